@@ -8,7 +8,7 @@ COPY . /source
 RUN UV_PROJECT_ENVIRONMENT=/opt/gitops-ctl UV_PYTHON_DOWNLOADS=never \
     uv sync --project /source --frozen --no-default-groups --no-editable --link-mode copy
 # kustomize and helm, pinned by SHA-256: packages on x86-64, and a build from Go modules on ARM64.
-RUN /opt/gitops-ctl/bin/python -m gitops_ctl.local.programs.renderers
+RUN /opt/gitops-ctl/bin/python -m gitops_ctl.server.programs.renderers
 # Without column numbers, bytecode is a tenth smaller.
 RUN /opt/gitops-ctl/bin/python -B -X no_debug_ranges /source/tools/image/shrink.py
 RUN /opt/gitops-ctl/bin/python -B /source/tools/image/check.py

@@ -12,7 +12,10 @@ from tests.support.cluster.control_plane import (
     newest_control_plane,
     pytest_configure,
 )
-from tests.support.forge.gitea import gitea, gitea_unsigned
+from tests.support.clusters.scheduling.control_planes import peer_plane
+from tests.support.clusters.scheduling.kueue import kueue, kueue_manager
+from tests.support.clusters.scheduling.nfd import nfd
+from tests.support.git.forge.gitea import gitea, gitea_unsigned
 from tests.support.runner.hypothesis_profiles import RANDOM
 from tests.support.runner.scheduling import (
     pytest_collection,
@@ -33,9 +36,6 @@ from tests.support.runner.tiers import (
     pytest_select_tier,
     pytest_testnodedown,
 )
-from tests.support.scheduling.control_planes import peer_plane
-from tests.support.scheduling.kueue import kueue, kueue_manager
-from tests.support.scheduling.nfd import nfd
 from tests.support.simulation.counts import pytest_terminal_summary
 
 __all__ = [

@@ -11,7 +11,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).parent.parent
 CHECKED_DIRECTORIES = ("gitops_ctl", "tests", "tools")
-GENERATED = "gitops_ctl/netpb"
+GENERATED = "gitops_ctl/api/proto"
 FILE_LINES = 500
 FUNCTION_LINES = 40
 EMPTY_NAMES = {"utils", "util", "helpers", "helper", "common", "misc"}

@@ -21,10 +21,10 @@ from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.api.schemas.json_schema import build_editor_schema
 from gitops_ctl.cli.main import COMMANDS, cli
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
-from gitops_ctl.telemetry.controller_worker_metrics import ControllerWorkerMetrics
-from gitops_ctl.telemetry.device_worker_metrics import DeviceMetrics
-from gitops_ctl.telemetry.metrics import Metrics
+from gitops_ctl.kube.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
+from gitops_ctl.kube.telemetry.controller_worker_metrics import ControllerWorkerMetrics
+from gitops_ctl.kube.telemetry.device_worker_metrics import DeviceMetrics
+from gitops_ctl.kube.telemetry.metrics import Metrics
 from tools.reason_tables import render_catalog
 
 ROOT = Path(__file__).resolve().parent.parent

@@ -1,4 +1,4 @@
-"""`python -m tools.generate_stubs`: writes `gitops_ctl/netpb` from the protocol files that Talos and OpenConfig publish.
+"""`python -m tools.generate_stubs`: writes `gitops_ctl/api/proto` from the protocol files that Talos and OpenConfig publish.
 
 The files come from the Go modules named below, whose checksums are pinned here; the protocol of the COSI state service is our own file.
 Each protocol file moves below the prefix of the package, because modules called `common`, `github` or `inspect` would hide others;
@@ -23,12 +23,12 @@ from pathlib import Path
 
 from grpc_tools import protoc
 
-from gitops_ctl.local.programs.golang import ensure_go
-from gitops_ctl.local.progress import stderr_progress
+from gitops_ctl.server.programs.golang import ensure_go
+from gitops_ctl.server.progress import stderr_progress
 
 ROOT = Path(__file__).parent.parent
-TARGET = ROOT / "gitops_ctl" / "netpb"
-PREFIX = "gitops_ctl/netpb"
+TARGET = ROOT / "gitops_ctl" / "api" / "proto"
+PREFIX = "gitops_ctl/api/proto"
 
 
 @dataclass(frozen=True)

@@ -2,8 +2,8 @@
 
 from typing import Final
 
-from gitops_ctl.network.adapters import catalyst_center, nexus_dashboard, sdwan
-from gitops_ctl.network.adapters.registry import AdapterRegistry
+from gitops_ctl.controllers.adapters import catalyst_center, nexus_dashboard, sdwan
+from gitops_ctl.controllers.adapters.registry import AdapterRegistry
 
 ADAPTERS: Final = AdapterRegistry(
     [

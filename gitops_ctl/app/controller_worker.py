@@ -5,17 +5,17 @@ from pathlib import Path
 
 from gitops_ctl.app.adapters import ADAPTERS
 from gitops_ctl.app.lifecycle import run_unless_shutdown, run_until_shutdown
+from gitops_ctl.controllers import names
+from gitops_ctl.controllers.model import WorkerBinding
+from gitops_ctl.controllers.worker.material import MaterialPaths
+from gitops_ctl.controllers.worker.startup import StartRefusedError, fetch_bound_controller, verify_pod
+from gitops_ctl.controllers.worker.worker import ControllerWorker
 from gitops_ctl.core.json_value import get_object
 from gitops_ctl.core.system.process import make_replica_identity, watch_shutdown_signals
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
-from gitops_ctl.network import names
-from gitops_ctl.network.model import WorkerBinding
-from gitops_ctl.network.worker.material import MaterialPaths
-from gitops_ctl.network.worker.startup import StartRefusedError, fetch_bound_controller, verify_pod
-from gitops_ctl.network.worker.worker import ControllerWorker
-from gitops_ctl.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
-from gitops_ctl.telemetry.logs import get_logger
+from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
+from gitops_ctl.kube.telemetry.logs import get_logger
 
 log = get_logger(__name__)
 

@@ -16,23 +16,23 @@ from gitops_ctl.app.render_options import RenderDependencies, RenderOptions
 from gitops_ctl.app.rendering import ManagerRendering
 from gitops_ctl.app.revision_reader import RevisionReader
 from gitops_ctl.app.wiring.shared import SharedDependencies
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.controllers.options import NetworkOptions
+from gitops_ctl.core.repository.clones.cache import CloneCache
+from gitops_ctl.core.repository.remote.transport import ChildTransport
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.forge.http import HttpxClient
-from gitops_ctl.git.clones.cache import CloneCache
-from gitops_ctl.git.remote.transport import ChildTransport
+from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.proposal.branch import ProposalGit
+from gitops_ctl.git.proposal.controller import ProposalController, ProposalOptions
+from gitops_ctl.git.source.checks.controller import ChecksController, ChecksOptions, SharedCaches
+from gitops_ctl.git.source.checks.sandbox import CheckSandbox
+from gitops_ctl.git.source.controller import GitSourceController, GitSourceOptions
+from gitops_ctl.git.source.resolved_files import StaleSandbox
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import InformerTiming
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.network.options import NetworkOptions
-from gitops_ctl.proposal.branch import ProposalGit
-from gitops_ctl.proposal.controller import ProposalController, ProposalOptions
-from gitops_ctl.rollout.intervals import RolloutIntervals
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.source.checks.controller import ChecksController, ChecksOptions, SharedCaches
-from gitops_ctl.source.checks.sandbox import CheckSandbox
-from gitops_ctl.source.controller import GitSourceController, GitSourceOptions
-from gitops_ctl.source.resolved_files import StaleSandbox
 from gitops_ctl.sync.controller import SyncController, SyncOptions
 from gitops_ctl.sync.desired.loader import CheckedLoader
 from gitops_ctl.trust.provenance import AcceptedRevisions

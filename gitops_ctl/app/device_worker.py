@@ -9,30 +9,30 @@ from pathlib import Path
 
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.device.gnoi.client import GnoiClient
-from gitops_ctl.device.images.sources import ImageSources
-from gitops_ctl.device.images.spool import ImageSpool
-from gitops_ctl.device.images.url_policy import AddressRules
-from gitops_ctl.device.journal.store import ClaimJournal, JournalLocked
-from gitops_ctl.device.lab_clients import LabGnoiClient, LabNetconfClient
-from gitops_ctl.device.netconf.client import NetconfClient
-from gitops_ctl.device.worker.device_context import (
+from gitops_ctl.core.url_policy import AddressRules
+from gitops_ctl.devices.access.gnoi.client import GnoiClient
+from gitops_ctl.devices.access.images.sources import ImageSources
+from gitops_ctl.devices.access.images.spool import ImageSpool
+from gitops_ctl.devices.access.journal.store import ClaimJournal, JournalLocked
+from gitops_ctl.devices.access.lab_clients import LabGnoiClient, LabNetconfClient
+from gitops_ctl.devices.access.netconf.client import NetconfClient
+from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.config.worker.mask_key import MaskKeyCopy, MaskKeyFile
+from gitops_ctl.devices.config.worker.worker import ConfigWorker
+from gitops_ctl.devices.upgrades.worker.executor import UpgradeExecutor
+from gitops_ctl.devices.worker.device_context import (
     DeviceWorkerDependencies,
     DeviceWorkerIntervals,
     NetworkWorkerDependencies,
 )
-from gitops_ctl.device.worker.identity import fetch_identity
-from gitops_ctl.device.worker.network.worker import NetworkWorker
-from gitops_ctl.device.worker.node.worker import NodeWorker
-from gitops_ctl.device.worker.secret_reader import SecretReader
-from gitops_ctl.iosxe.worker.dependencies import ConfigWorkerDependencies
-from gitops_ctl.iosxe.worker.mask_key import MaskKeyCopy, MaskKeyFile
-from gitops_ctl.iosxe.worker.worker import ConfigWorker
+from gitops_ctl.devices.worker.identity import fetch_identity
+from gitops_ctl.devices.worker.network.worker import NetworkWorker
+from gitops_ctl.devices.worker.node.worker import NodeWorker
+from gitops_ctl.devices.worker.secret_reader import SecretReader
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.kube.telemetry.device_worker_metrics import DeviceMetrics
 from gitops_ctl.kube.worker_pod import GRACE_PERIOD_S
-from gitops_ctl.rollout.worker.executor import UpgradeExecutor
-from gitops_ctl.telemetry.device_worker_metrics import DeviceMetrics
 
 _CONTROLLER = "gitops-ctl.dev/device-worker"
 _LOCK_POLL_S = 0.5

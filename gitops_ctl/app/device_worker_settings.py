@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, Literal
 
-from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S
+from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
 
 SPOOL_LIMIT: Final = 16 * 2**30
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 from gitops_ctl.app.metrics import measure_configs, measure_rollouts, measure_scheduling
 from gitops_ctl.app.on_demand import DomainControllers
 from gitops_ctl.app.optional_domains import OptionalDomains
-from gitops_ctl.telemetry.metrics import Metrics
+from gitops_ctl.kube.telemetry.metrics import Metrics
 
 if TYPE_CHECKING:
     from gitops_ctl.app.wiring.fleet import FleetControllers

@@ -5,16 +5,16 @@ from typing import Any, NamedTuple
 
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.fleet.device import Device, decode_device
-from gitops_ctl.fleet.node import DeviceNode, decode_node
-from gitops_ctl.fleet.policy.evaluate import FleetPolicy
+from gitops_ctl.devices.model.device import Device, decode_device
+from gitops_ctl.devices.model.node import DeviceNode, decode_node
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.devices.nodes.cached import CachedDevice, CachedDeviceNode
+from gitops_ctl.devices.nodes.caches import TopologyCaches
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.upgrades.fleet_view import Enqueue
+from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
+from gitops_ctl.devices.upgrades.plan.fleet_scan import DeviceVersions, VersionKey
 from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
-from gitops_ctl.managed_topology.cached import CachedDevice, CachedDeviceNode
-from gitops_ctl.managed_topology.caches import TopologyCaches
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.rollout.fleet_view import Enqueue
-from gitops_ctl.rollout.ledger.bootstrap import parse_policy_record
-from gitops_ctl.rollout.plan.fleet_scan import DeviceVersions, VersionKey
 
 
 class _Entry(NamedTuple):

@@ -6,14 +6,14 @@ from typing import Any, NamedTuple
 from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_bool, get_object
-from gitops_ctl.fleet.json_fields import get_str_map
-from gitops_ctl.fleet.policy.evaluate import FleetPolicy
-from gitops_ctl.iosxe.model import DeviceState
+from gitops_ctl.devices.config.model import DeviceState
+from gitops_ctl.devices.model.json_fields import get_str_map
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.devices.nodes.cached import CachedDevice
+from gitops_ctl.devices.nodes.caches import TopologyCaches
+from gitops_ctl.devices.nodes.devices.plan.maintenance import is_open
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
-from gitops_ctl.managed_topology.cached import CachedDevice
-from gitops_ctl.managed_topology.caches import TopologyCaches
-from gitops_ctl.managed_topology.devices.plan.maintenance import is_open
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.trust.attribution.declared import OwnedObject, parse_owner
 from gitops_ctl.trust.authority.needs import digest_device_access
 

@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import Any, Final, Protocol
 
 from gitops_ctl.kube.runtime.events import EventRecorder
-from gitops_ctl.telemetry.logs import get_logger
+from gitops_ctl.kube.telemetry.logs import get_logger
 
 FLUSH_S: Final = 3.0
 """Time to flush the last Events. With the drain and the release, it fits into a Pod's 30 s grace period."""

@@ -8,7 +8,7 @@ import click
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.kube.runtime.loop_lag import watch_lag
-from gitops_ctl.telemetry.logs import get_logger
+from gitops_ctl.kube.telemetry.logs import get_logger
 
 log = get_logger(__name__)
 

@@ -21,25 +21,25 @@ from gitops_ctl.app.lifecycle import run_unless_shutdown
 from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher
 from gitops_ctl.app.monitoring import NotifyOptions, run_monitoring
 from gitops_ctl.app.render_options import RenderOptions
+from gitops_ctl.app.sharding.coordinator import ShardCoordinator
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.controllers.options import NetworkOptions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.repository.remote.transport import ChildTransport
 from gitops_ctl.core.system.process import watch_shutdown_signals
-from gitops_ctl.git.remote.transport import ChildTransport
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
+from gitops_ctl.git.source.webhook import build_webhook_app
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.first_uid import fetch_cluster_id
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeadershipLost, LeaseTiming
 from gitops_ctl.kube.runtime.loop_lag import watch_lag
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.network.options import NetworkOptions
-from gitops_ctl.rollout.intervals import RolloutIntervals
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.sharding.coordinator import ShardCoordinator
-from gitops_ctl.source.webhook import build_webhook_app
+from gitops_ctl.kube.telemetry.endpoints import Endpoints, add_availability_guard, build_health_app, build_metrics_app
+from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.sync.dependencies import SyncDependencies
-from gitops_ctl.telemetry.endpoints import Endpoints, add_availability_guard, build_health_app, build_metrics_app
-from gitops_ctl.telemetry.metrics import Metrics
 
 
 @dataclass(frozen=True, slots=True)

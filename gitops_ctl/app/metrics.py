@@ -10,16 +10,16 @@ from gitops_ctl.api.gitops.sync import SyncCounts
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.git.remote.push import PushRequest, PushResult
-from gitops_ctl.git.remote.transport import FetchRequest, FetchResult, RemoteTip
-from gitops_ctl.proposal.branch import ProposalGit
+from gitops_ctl.core.repository.remote.push import PushRequest, PushResult
+from gitops_ctl.core.repository.remote.transport import FetchRequest, FetchResult, RemoteTip
+from gitops_ctl.git.proposal.branch import ProposalGit
+from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.sync.lister import SyncLister
-from gitops_ctl.telemetry.metrics import Metrics
 
 if TYPE_CHECKING:
-    from gitops_ctl.iosxe.controller import ConfigController
-    from gitops_ctl.rollout.reconciler import RolloutReconciler
-    from gitops_ctl.scheduling.controller import SchedulingController
+    from gitops_ctl.clusters.scheduling.controller import SchedulingController
+    from gitops_ctl.devices.config.controller import ConfigController
+    from gitops_ctl.devices.upgrades.reconciler import RolloutReconciler
 
 ResultT = TypeVar("ResultT")
 HoldsSource = Callable[[NamespacedName], bool]

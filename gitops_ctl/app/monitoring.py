@@ -15,6 +15,8 @@ from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 from gitops_ctl.api.summary import ObjectSummary, summarize
 from gitops_ctl.app.controllers import Controllers
 from gitops_ctl.app.metrics import HoldsSource
+from gitops_ctl.app.notify.model import Subject
+from gitops_ctl.app.notify.plan import list_problems
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -22,14 +24,12 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.events import EventKind, EventRecorder
 from gitops_ctl.kube.runtime.informer import Informer
-from gitops_ctl.notify.model import Subject
-from gitops_ctl.notify.plan import list_problems
-from gitops_ctl.telemetry.metrics import Metrics
-from gitops_ctl.telemetry.resource_metrics import ResourceState
+from gitops_ctl.kube.telemetry.metrics import Metrics
+from gitops_ctl.kube.telemetry.resource_metrics import ResourceState
 
 if TYPE_CHECKING:
-    from gitops_ctl.notify.notifier import Notifier
-    from gitops_ctl.notify.record import RecordStore
+    from gitops_ctl.app.notify.notifier import Notifier
+    from gitops_ctl.app.notify.record import RecordStore
 
 T = TypeVar("T")
 
@@ -147,7 +147,7 @@ async def run_monitoring(
     monitor, clock, tasks = ResourceMonitor(controllers, holds=holds), client.clock, []
     metrics.resources.read, metrics.resources.clock = monitor.list_states, clock
     if notify is not None:
-        from gitops_ctl.notify.record import RecordStore  # noqa: PLC0415
+        from gitops_ctl.app.notify.record import RecordStore  # noqa: PLC0415
 
         notifier, store = _build_notifier(notify.path, metrics, events, clock), RecordStore(client, notify.namespace)
         work = (notifier.run(), monitor.notify(notifier, store, notify.is_elected, clock))
@@ -162,9 +162,9 @@ async def run_monitoring(
 
 def _build_notifier(path: Path, metrics: Metrics, events: EventRecorder, clock: Clock) -> "Notifier":
     # Imported here, so that a manager without notifications stays small.
-    from gitops_ctl.notify.notifier import Notifier  # noqa: PLC0415
-    from gitops_ctl.notify.outbox import NotifyDependencies  # noqa: PLC0415
-    from gitops_ctl.notify.sender import ChildSender  # noqa: PLC0415
+    from gitops_ctl.app.notify.notifier import Notifier  # noqa: PLC0415
+    from gitops_ctl.app.notify.outbox import NotifyDependencies  # noqa: PLC0415
+    from gitops_ctl.app.notify.sender import ChildSender  # noqa: PLC0415
 
     def emit(obj: JsonObject, kind: EventKind, reason: str, note: str) -> None:
         events.emit(obj, type=kind, reason=reason, action="Notify", note=note)

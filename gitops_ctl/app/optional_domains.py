@@ -10,17 +10,17 @@ from typing import TYPE_CHECKING
 
 from gitops_ctl.app.on_demand import DomainControllers, OnDemandDomain, Trigger, wait_for_group, wait_for_object
 from gitops_ctl.app.wiring.shared import SharedDependencies
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.controllers.options import NetworkOptions
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube import resources
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.network.options import NetworkOptions
-from gitops_ctl.rollout.intervals import RolloutIntervals
-from gitops_ctl.scheduling.options import SchedulingOptions
 
 if TYPE_CHECKING:
     from gitops_ctl.app.wiring.fleet import FleetControllers
-    from gitops_ctl.cni.controller import CniController
-    from gitops_ctl.network.controller import NetworkControllerManager
-    from gitops_ctl.scheduling.controller import SchedulingController
+    from gitops_ctl.clusters.kube_proxy.controller import CniController
+    from gitops_ctl.clusters.scheduling.controller import SchedulingController
+    from gitops_ctl.controllers.controller import NetworkControllerManager
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from importlib import import_module
 from typing import Final
 
-from gitops_ctl.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 
 DOMAINS: Final = ("trust", "cni", "iosxe", "managed_topology", "network", "rollout", "scheduling")
 """Modules of `app.domains`, imported on first use. Rules for the same kind run in this order."""
@@ -25,6 +25,6 @@ def register_domains(
     """
     for name in DOMAINS:
         import_module(f"gitops_ctl.app.domains.{name}").register()
-    from gitops_ctl.scheduling.validation.rules import configure  # noqa: PLC0415 - as lazy as the domains
+    from gitops_ctl.clusters.scheduling.validation.rules import configure  # noqa: PLC0415 - as lazy as the domains
 
     configure(scheduling or SchedulingOptions(), nodes=nodes)

@@ -19,15 +19,15 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_object
-from gitops_ctl.device.images.url_policy import AddressRules
-from gitops_ctl.render.accepted import AcceptedRenderer, AuditedRender
-from gitops_ctl.render.programs import Programs, find_installed
-from gitops_ctl.render.remotes import RemoteStore
-from gitops_ctl.render.renderer import Renderer
-from gitops_ctl.render.repositories import Login
+from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.sync.desired.loader import DocumentValidator
 from gitops_ctl.sync.desired.rendered import RenderedSet, RenderPending, build_guard
 from gitops_ctl.sync.pipeline import get_service_account_user
+from gitops_ctl.sync.render.accepted import AcceptedRenderer, AuditedRender
+from gitops_ctl.sync.render.programs import Programs, find_installed
+from gitops_ctl.sync.render.remotes import RemoteStore
+from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.repositories import Login
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.trust.provenance import AcceptedRevision
 

@@ -6,13 +6,13 @@ from dataclasses import replace
 from threading import Lock
 from typing import Final
 
+from gitops_ctl.core.repository.clones.cache import CloneCache
+from gitops_ctl.core.repository.store import ObjectStore, TreeCache
+from gitops_ctl.core.repository.tree import diff_trees, find_entry
 from gitops_ctl.documents.check.checker import check_own_source
 from gitops_ctl.documents.diagnostic import sort_diagnostics
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
-from gitops_ctl.git.clones.cache import CloneCache
-from gitops_ctl.git.store import ObjectStore, TreeCache
-from gitops_ctl.git.tree import diff_trees, find_entry
 from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revoked
 

@@ -14,19 +14,19 @@ from typing import Any, Final
 from gitops_ctl.app.controllers import Controllers
 from gitops_ctl.app.lifecycle import DeferredRunnable
 from gitops_ctl.app.on_demand import run_together
+from gitops_ctl.app.sharding.coordinator import ShardCoordinator
+from gitops_ctl.app.sharding.gate import ShardedKind, ShardGate
+from gitops_ctl.app.sharding.leases import FLEET_LEASE, format_shard_lease
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
-from gitops_ctl.git.url import parse_url
+from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.git.source.follower import FollowerHooks
 from gitops_ctl.kube.runtime.controller import Reconcile
-from gitops_ctl.sharding.coordinator import ShardCoordinator
-from gitops_ctl.sharding.gate import ShardedKind, ShardGate
-from gitops_ctl.sharding.leases import FLEET_LEASE, format_shard_lease
-from gitops_ctl.source.follower import FollowerHooks
+from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.sync.reconciler import SyncReconciler
 from gitops_ctl.sync.shards.neighbours import NeighbourView
 from gitops_ctl.sync.shards.view import SourcesPending
-from gitops_ctl.telemetry.metrics import Metrics
 
 RECHECK_S: Final = 10.0
 """Fallback poll interval of a Sync that waits for other sources, which enqueue it when they have been read."""

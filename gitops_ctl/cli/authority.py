@@ -4,11 +4,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
-from gitops_ctl.git.history import is_ancestor
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import diff_trees
 from gitops_ctl.trust.attribution.input_history import InputHistoryCache
 from gitops_ctl.trust.authority.needs import DECIDING_KINDS
 from gitops_ctl.trust.authority.revision import open_audit

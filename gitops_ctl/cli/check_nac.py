@@ -17,8 +17,8 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS, is_data_file
 from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY, select_files
 from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
-from gitops_ctl.nac.files import DirectoryFiles
-from gitops_ctl.nac.model import NacError
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.model import NacError
 
 _T = TypeVar("_T")
 _FAILED: Final = "failed"

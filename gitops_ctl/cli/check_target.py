@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from gitops_ctl.core.repository.git_cli import list_git_ignored
 from gitops_ctl.documents.files.renderers import is_renderer_file
 from gitops_ctl.documents.files.selection import format_path, has_ignore_name, is_document_name
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
-from gitops_ctl.git.git_cli import list_git_ignored
 
 if TYPE_CHECKING:
     import pygit2
@@ -82,7 +82,7 @@ def open_repository(root: Path) -> "pygit2.Repository":
         Refused: its format is not supported.
     """
     # Only some options need Git, and libgit2 takes longer to import than a cached run takes.
-    from gitops_ctl.git.checkout import find_repository  # noqa: PLC0415
+    from gitops_ctl.core.repository.checkout import find_repository  # noqa: PLC0415
 
     repository = find_repository(root)
     if repository is None or not repository.workdir:
@@ -133,7 +133,7 @@ def _require_known(root: Path, missing: Sequence[Path]) -> None:
     """Reject missing paths that Git never knew. A list of changed files may include deleted ones."""
     if not missing:
         return
-    from gitops_ctl.git.checkout import find_repository  # noqa: PLC0415 - see open_repository
+    from gitops_ctl.core.repository.checkout import find_repository  # noqa: PLC0415 - see open_repository
 
     unknown = list(missing)
     if root.exists() and (repository := find_repository(root)) is not None:

@@ -10,7 +10,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
-from gitops_ctl.git.git_cli import read_local_git_section, run_git
+from gitops_ctl.core.repository.git_cli import read_local_git_section, run_git
 
 _SECTION: Final = "gitops-ctl"
 

@@ -22,8 +22,8 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.git.checkout import find_repository
-from gitops_ctl.git.commit_builder import write_tree
+from gitops_ctl.core.repository.checkout import find_repository
+from gitops_ctl.core.repository.commit_builder import write_tree
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 
 _SKIP_HINT: Final = "--no-check writes the consent anyway"

@@ -9,7 +9,7 @@ from gitops_ctl.cli.policy_template import NamedKey, read_keys
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import get_str
-from gitops_ctl.git.git_cli import read_git_config, run_git
+from gitops_ctl.core.repository.git_cli import read_git_config, run_git
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.history_report import report_history
 from gitops_ctl.trust.policy.model import TrustPolicy

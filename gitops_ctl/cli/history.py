@@ -10,10 +10,10 @@ import pygit2
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.git.checkout import find_repository
-from gitops_ctl.git.history import is_ancestor
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import find_entry
+from gitops_ctl.core.repository.checkout import find_repository
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.trust.chain import RangeRequest, Root
 from gitops_ctl.trust.policy.parser import policy_digest
 from gitops_ctl.trust.verify.first_seen import FirstSeen

@@ -11,8 +11,8 @@ from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, kubeconfi
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.kube.config import ClusterConfig
-from gitops_ctl.local.cluster.control_plane import build_client_context
-from gitops_ctl.local.state import SystemDirectory, find_system
+from gitops_ctl.server.cluster.control_plane import build_client_context
+from gitops_ctl.server.state import SystemDirectory, find_system
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 

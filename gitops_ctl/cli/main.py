@@ -38,7 +38,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "commit": ("gitops_ctl.cli.commit.command:commit", "Resolve, check and show edited data, and sign a commit."),
     "completion": ("gitops_ctl.cli.commands.completion:completion", "Print a shell completion script."),
     "consent": ("gitops_ctl.cli.commands.consent:consent", "Agree to a risky change that waits, for you to sign."),
-    "demo": ("gitops_ctl.cli.demo.command:demo", "Run a demo on this machine."),
+    "demo": ("gitops_ctl.lab.demo.command:demo", "Run a demo on this machine."),
     "diff": ("gitops_ctl.cli.commands.diff:diff", "Show what a checkout would change in the cluster."),
     "doctor": ("gitops_ctl.cli.doctor.command:doctor", "Check an installation, and name the fix of each problem."),
     "down": ("gitops_ctl.cli.commands.up:down", "Stop the local system that `up` started."),
@@ -52,7 +52,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     ),
     "follow": ("gitops_ctl.cli.follow.command:follow", "Follow a commit device by device until it has landed."),
     "init": ("gitops_ctl.cli.setup.init:init", "Create a repository with a trust policy and a signed first commit."),
-    "lab": ("gitops_ctl.cli.lab.command:lab", "Start simulated switches, to try or rehearse without hardware."),
+    "lab": ("gitops_ctl.lab.cli.command:lab", "Start simulated switches, to try or rehearse without hardware."),
     "manager": ("gitops_ctl.cli.run.manager:manager", "Run the controllers."),
     "migrate": (
         "gitops_ctl.cli.migrate.command:migrate",

@@ -63,7 +63,7 @@ def build_worker_hint(target: ClusterTarget) -> str:
     named = target.kubeconfig or os.environ.get("KUBECONFIG")
     if recorded is None or target.context or (named and Path(named).absolute() != recorded.kubeconfig):
         return ""
-    from gitops_ctl.local.state import SystemDirectory  # noqa: PLC0415 - slow to import
+    from gitops_ctl.server.state import SystemDirectory  # noqa: PLC0415 - slow to import
 
     system = SystemDirectory(recorded.kubeconfig.parent)
     state = system.state() if recorded.kubeconfig == system.admin_kubeconfig else None

@@ -14,7 +14,7 @@ from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_list
-from gitops_ctl.git.git_cli import read_git_config
+from gitops_ctl.core.repository.git_cli import read_git_config
 from gitops_ctl.trust.policy.keys import KeyOwner, OwnerKind, TrustedKey
 from gitops_ctl.trust.signatures.openpgp import CertificateRefused, load_certificate, split_certificates
 from gitops_ctl.trust.signatures.ssh_key import SshFormatError, SshUnsupported, parse_key_line

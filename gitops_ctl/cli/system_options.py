@@ -9,8 +9,8 @@ from typing import Any, Final, TypeVar
 import click
 
 from gitops_ctl.api import patterns
-from gitops_ctl.fleet.name_formats import is_dns_label
-from gitops_ctl.local.options import SystemOptions
+from gitops_ctl.core.name_formats import is_dns_label
+from gitops_ctl.server.options import SystemOptions
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 DEFAULT_PORT: Final = 6443

@@ -57,7 +57,7 @@ def _format_change_line(line: str) -> object:
     """Clean a line of a device diff. Where the diff has named or hidden a secret, redacting again would garble that."""
     from markupsafe import escape  # noqa: PLC0415 - only pages need it
 
-    from gitops_ctl.nac.model import KEPT_SECRET  # noqa: PLC0415
+    from gitops_ctl.documents.nac.model import KEPT_SECRET  # noqa: PLC0415
 
     return escape(_spell_out(line)) if any(mark in line for mark in (REDACTED, KEPT_SECRET, "<secret ")) else line
 

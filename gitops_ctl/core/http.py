@@ -1,4 +1,4 @@
-"""The HTTP client interface for forges, implemented in `forge/http.py`.
+"""The HTTP client interface for forges, implemented in `git/forge/http.py`.
 
 Any response with a status below 500 is returned for the caller to interpret. Otherwise the client raises, and the
 exception type tells whether the request may have taken effect.

@@ -12,13 +12,13 @@ from threading import Lock
 from typing import Final
 
 from gitops_ctl.api.patterns import normalize_directory
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import DEFAULT_LIMITS, DirectoryCache, TreeLimits, find_entry, walk_tree
+from gitops_ctl.core.repository.tree_entries import DIRECTORY
 from gitops_ctl.documents.document_set import DocumentSet, FileReader, assemble_set, get_first_errors, load_directory
 from gitops_ctl.documents.files.renderers import list_candidates_above
 from gitops_ctl.documents.files.selection import TreeFile
 from gitops_ctl.documents.loader import Loaded, LoadLimits, load
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import DEFAULT_LIMITS, DirectoryCache, TreeLimits, find_entry, walk_tree
-from gitops_ctl.git.tree_entries import DIRECTORY
 
 __all__ = ["DocumentCache", "DocumentSet", "get_first_errors", "load_directory", "load_per_sync", "load_set"]
 

@@ -10,8 +10,8 @@ from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
-from gitops_ctl.git.history import list_first_parents
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.history import list_first_parents
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache, build_verifier
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.model import TrustPolicy

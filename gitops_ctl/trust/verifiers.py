@@ -5,10 +5,10 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Protocol
 
+from gitops_ctl.core.repository.history import list_commits_between
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.single_upgrade import UPGRADE
-from gitops_ctl.git.history import list_commits_between
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.changes.classify import BlobDocuments
 from gitops_ctl.trust.changes.fast_path import FastPath
 from gitops_ctl.trust.lru import LruCache

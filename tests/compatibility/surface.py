@@ -20,9 +20,9 @@ import click
 import yaml
 
 import gitops_ctl
-from gitops_ctl import telemetry
 from gitops_ctl.cli.main import cli
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.kube import telemetry
 
 PACKAGE = Path(gitops_ctl.__file__).parent
 ROOT = PACKAGE.parent
@@ -146,7 +146,7 @@ def _describe_member(value: Any, path: str) -> Iterator[str]:
 def parse_sources() -> dict[str, ast.Module]:
     """Return the syntax tree of every hand-written module, by its path in the package."""
     paths = {path.relative_to(PACKAGE).as_posix(): path for path in sorted(PACKAGE.rglob("*.py"))}
-    return {name: ast.parse(path.read_bytes()) for name, path in paths.items() if not name.startswith("netpb/")}
+    return {name: ast.parse(path.read_bytes()) for name, path in paths.items() if not name.startswith("api/proto/")}
 
 
 @cache

@@ -12,19 +12,19 @@ from gitops_ctl.api.base import parse
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.trust_policy import TrustPolicyDocument
 from gitops_ctl.api.kinds import ALL_KINDS
+from gitops_ctl.app.sharding import leases
+from gitops_ctl.app.sharding.plan import get_shard
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.device.journal.store import ClaimJournal
-from gitops_ctl.fleet.ledger.codec import decode_ledger, encode_ledger
+from gitops_ctl.devices.access.journal.store import ClaimJournal
+from gitops_ctl.devices.model.ledger.codec import decode_ledger, encode_ledger
+from gitops_ctl.git.source.restore import parse_acceptance
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
-from gitops_ctl.local.state import SystemDirectory
-from gitops_ctl.sharding import leases
-from gitops_ctl.sharding.plan import get_shard
-from gitops_ctl.source.restore import parse_acceptance
+from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.sync.inventory.store import decode_entry, encode_entry
 from gitops_ctl.trust.chain import Root
 from gitops_ctl.trust.policy.parser import load_policy
 from tests.compatibility.releases import FIXTURES, RELEASES, clone_repository, read_json
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.trust.scenario import TrustScenario
 
 STATE = FIXTURES / "0f9a7593" / "state"

@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.local.state import SystemDirectory
-from gitops_ctl.local.workers.device import WorkerHost
+from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.workers.device import WorkerHost
 from tests.compatibility.releases import FIXTURES, read_json
-from tests.support.iosxe.worker import CONFIGS, DEVICE, LEASE, NAMESPACE, run_with_worker
+from tests.support.devices.config.worker import CONFIGS, DEVICE, LEASE, NAMESPACE, run_with_worker
 
 STATE = FIXTURES / "1b339986" / "state"
 OLD = {10: "users-10", 20: "users-20", 99: "foreign"}

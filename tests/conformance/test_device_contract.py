@@ -2,10 +2,14 @@
 
 import pytest
 
-from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
-from tests.support.iosxe.device import RealDevice
-from tests.unit.iosxe.worker.transaction.test_device_contract import TestConfirmedCommit, TestEditing, TestLocks
-from tests.unit.iosxe.worker.transaction.test_transaction_contract import TestTransaction
+from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from tests.support.devices.config.device import RealDevice
+from tests.unit.devices.config.worker.transaction.test_device_contract import (
+    TestConfirmedCommit,
+    TestEditing,
+    TestLocks,
+)
+from tests.unit.devices.config.worker.transaction.test_transaction_contract import TestTransaction
 
 __all__ = ["TestConfirmedCommit", "TestEditing", "TestLocks", "TestTransaction"]
 

@@ -1,10 +1,10 @@
-"""OpenTofu gives the results that tests/unit/nac/test_hcl.py expects of our HCL implementation."""
+"""OpenTofu gives the results that tests/unit/documents/nac/test_hcl.py expects of our HCL implementation."""
 
 import base64
 import json
 import subprocess
 
-from tests.support.iosxe.nac import HCL_CASES
+from tests.support.devices.config.nac import HCL_CASES
 from tools.peers.opentofu import find_opentofu
 
 

@@ -3,7 +3,7 @@
 import pytest
 from lxml import etree
 
-from gitops_ctl.device.netconf.client import NetconfClient, NetconfRefused
+from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused
 from tools.conformance.netconfd import BASE_NAMESPACE, LIMITS, NATIVE_NAMESPACE
 
 VLAN = '<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{}</vlan-list></vlan>'

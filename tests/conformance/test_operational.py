@@ -6,17 +6,17 @@ from pathlib import Path
 import pytest
 from lxml import etree
 
-from gitops_ctl.device.apps.model import Step, Workload
-from gitops_ctl.device.apps.requests import build_request
-from gitops_ctl.device.apps.translate import translate_pod
-from gitops_ctl.device.netconf.client import NetconfReply
-from gitops_ctl.device.operational import queries
-from gitops_ctl.fleet.apps import get_app_name
-from gitops_ctl.local.simulators.gnoi import switch
-from gitops_ctl.local.simulators.iosxe import app_hosting, models
-from gitops_ctl.local.simulators.iosxe.netconf import OPERATIONAL_MODULES
-from gitops_ctl.local.simulators.iosxe.state import new_device, new_member
-from tests.support.device.apps import a_hosting, a_pod
+from gitops_ctl.devices.access.netconf.client import NetconfReply
+from gitops_ctl.devices.access.operational import queries
+from gitops_ctl.devices.apps.model import Step, Workload
+from gitops_ctl.devices.apps.requests import build_request
+from gitops_ctl.devices.apps.translate import translate_pod
+from gitops_ctl.devices.model.apps import get_app_name
+from gitops_ctl.lab.simulators.gnoi import switch
+from gitops_ctl.lab.simulators.iosxe import app_hosting, models
+from gitops_ctl.lab.simulators.iosxe.netconf import OPERATIONAL_MODULES
+from gitops_ctl.lab.simulators.iosxe.state import new_device, new_member
+from tests.support.devices.access.apps import a_hosting, a_pod
 from tools.conformance.libyang import LibyangValidator
 from tools.conformance.yang_copies import YangModules
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.iosxe.plans import ManagedDevice, PlanCases
+from tests.support.devices.config.plans import ManagedDevice, PlanCases
 
 
 @pytest.fixture

@@ -10,16 +10,16 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.iosxe.mapping.catalog import list_table_keys
-from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_configuration
-from gitops_ctl.iosxe.mapping.facts import FACTS_FILE
-from gitops_ctl.iosxe.mapping.native_xml import build_native
-from gitops_ctl.iosxe.mapping.profile import PLATFORMS, RELEASES, Profile, find_platform
-from gitops_ctl.iosxe.validation.routed_ports import MANAGEMENT_PORT, check_routed_ports
-from gitops_ctl.nac.files import DirectoryFiles
-from gitops_ctl.nac.resolve import resolve_project
-from tests.support.iosxe.table_rows import NOT_SHOWN, find_prerequisites, matches
-from tests.support.iosxe.worker import find_condition, run_with_worker
+from gitops_ctl.devices.config.mapping.catalog import list_table_keys
+from gitops_ctl.devices.config.mapping.engine import render_configuration, validate_configuration
+from gitops_ctl.devices.config.mapping.facts import FACTS_FILE
+from gitops_ctl.devices.config.mapping.native_xml import build_native
+from gitops_ctl.devices.config.mapping.profile import PLATFORMS, RELEASES, Profile, find_platform
+from gitops_ctl.devices.config.validation.routed_ports import MANAGEMENT_PORT, check_routed_ports
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.resolve import resolve_project
+from tests.support.devices.config.table_rows import NOT_SHOWN, find_prerequisites, matches
+from tests.support.devices.config.worker import find_condition, run_with_worker
 from tools.conformance.apply import JUDGED_PROFILE
 from tools.conformance.libyang import LibyangValidator
 from tools.conformance.row_cases import generate_cases

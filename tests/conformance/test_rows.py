@@ -4,8 +4,8 @@ from collections import Counter
 
 import pytest
 
-from gitops_ctl.iosxe.mapping.catalog import list_table_keys
-from tests.support.iosxe.table_rows import NOT_SHOWN, find_prerequisites, matches
+from gitops_ctl.devices.config.mapping.catalog import list_table_keys
+from tests.support.devices.config.table_rows import NOT_SHOWN, find_prerequisites, matches
 from tools.conformance.apply import JUDGED_PROFILE
 from tools.conformance.row_cases import generate_cases
 from tools.conformance.row_checks import build_batches, check_alone, check_on_device

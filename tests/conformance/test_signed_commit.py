@@ -9,11 +9,11 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.devices.config.mapping.native_xml import parse_native
 from tests.e2e.test_up_devices import DOCUMENTS, folder, run, run_kubectl  # noqa: F401  a fixture
 from tests.support.cluster.controllers import ADMIN, PLATFORM, make_keys, policy_text
-from tests.support.git.repositories import RepoBuilder
-from tests.support.iosxe.plans import describe
+from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.devices.config.plans import describe
 from tests.support.sync.harness import until
 
 pytestmark = pytest.mark.timeout(600)

@@ -11,18 +11,17 @@ import aiohttp
 import pytest
 import yaml
 
-from gitops_ctl.scheduling.flavors.hardware import compute_node_flavors
-from gitops_ctl.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.flavors.hardware import compute_node_flavors
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from tests.contract.client import Api
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.kueue import KueueStandIn
 from tests.doubles.kueue_objects import assigned_hosts, condition
 from tests.doubles.nfd import LABELS, NfdStandIn
 from tests.doubles.peer_crds import FILE, install, published, rendered
-from tests.support.runner.processes import until
-from tests.support.scheduling.contract_harness import ContractHarness
-from tests.support.scheduling.control_planes import WORKER_NAMESPACE, TopologyPlane
-from tests.support.scheduling.kueue import (
+from tests.support.clusters.scheduling.contract_harness import ContractHarness
+from tests.support.clusters.scheduling.control_planes import WORKER_NAMESPACE, TopologyPlane
+from tests.support.clusters.scheduling.kueue import (
     BASE,
     ZONE,
     cluster_queue,
@@ -34,6 +33,7 @@ from tests.support.scheduling.kueue import (
     totals,
     workload,
 )
+from tests.support.runner.processes import until
 
 pytestmark = pytest.mark.contract
 

@@ -8,20 +8,20 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, Literal
 
 from gitops_ctl.core.errors import InternalError
-from gitops_ctl.device.gnoi.channel import GnoiUnavailable
-from gitops_ctl.device.gnoi.client import RebootStatus, StandbyState, StandbySupervisor, VerifyResult
-from gitops_ctl.device.gnoi.errors import GnoiNotProvisioned, GnoiUnsupported
-from gitops_ctl.device.gnoi.install_stream import (
+from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
+from gitops_ctl.devices.access.gnoi.client import RebootStatus, StandbyState, StandbySupervisor, VerifyResult
+from gitops_ctl.devices.access.gnoi.errors import GnoiNotProvisioned, GnoiUnsupported
+from gitops_ctl.devices.access.gnoi.install_stream import (
     CHUNK_BYTES,
     ImageContent,
     InstallLimits,
     InstallParameters,
     InstallProgress,
 )
-from gitops_ctl.device.gnoi.target import GnoiTarget
-from gitops_ctl.device.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
-from gitops_ctl.local.simulators.gnoi import switch
-from gitops_ctl.local.simulators.gnoi.package import PackageError, PackageReceiver
+from gitops_ctl.devices.access.gnoi.target import GnoiTarget
+from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
+from gitops_ctl.lab.simulators.gnoi import switch
+from gitops_ctl.lab.simulators.gnoi.package import PackageError, PackageReceiver
 from tests.doubles.netconf import MemoryDevice
 
 Point = Callable[[str, str, Literal["before", "after"]], Awaitable[None]]

@@ -11,10 +11,10 @@ from lxml import etree
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import ReplyLost, Unavailable
-from gitops_ctl.device.netconf.client import NetconfLimits, NetconfReply, SshEndpoint, UnusableResponse
-from gitops_ctl.device.netconf.reply import BASE, parse_reply
-from gitops_ctl.local.simulators.iosxe.netconf import OperationalSession, SessionClosed
-from gitops_ctl.local.simulators.iosxe.state import DeviceFile
+from gitops_ctl.devices.access.netconf.client import NetconfLimits, NetconfReply, SshEndpoint, UnusableResponse
+from gitops_ctl.devices.access.netconf.reply import BASE, parse_reply
+from gitops_ctl.lab.simulators.iosxe.netconf import OperationalSession, SessionClosed
+from gitops_ctl.lab.simulators.iosxe.state import DeviceFile
 
 
 class MemoryDevice(DeviceFile):
@@ -36,7 +36,7 @@ class MemoryDevice(DeviceFile):
         return device
 
     def fault(self, kind: str, **members: Any) -> None:
-        """See gitops_ctl/local/simulators/iosxe/netconf.py."""
+        """See gitops_ctl/lab/simulators/iosxe/netconf.py."""
         with self.change() as device:
             device["faults"].append({"for": "netconf", "kind": kind, **members})
 

@@ -12,9 +12,9 @@ from typing import Any
 
 import yaml
 
-from gitops_ctl.local.cluster.kueue import KUEUE_CRDS
-from gitops_ctl.local.cluster.nfd import NFD_CRDS
-from gitops_ctl.local.programs.manifests import fetch_module_files
+from gitops_ctl.server.cluster.kueue import KUEUE_CRDS
+from gitops_ctl.server.cluster.nfd import NFD_CRDS
+from gitops_ctl.server.programs.manifests import fetch_module_files
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.request import Request
 

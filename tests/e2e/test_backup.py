@@ -14,18 +14,15 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_MASS_REMOVAL,
     SYSTEM_NAMESPACE,
 )
-from gitops_ctl.backup import restore
-from gitops_ctl.backup.archive import decrypt_backup, read_identities
-from gitops_ctl.backup.lease import FIELD_MANAGER
-from gitops_ctl.backup.model import ADMISSION, OWN_RESOURCES, RESOURCES, format_name
-from gitops_ctl.bootstrap.rbac import ServiceAccountRef, build_grant
-from gitops_ctl.cli.demo.environment import build_secret
-from gitops_ctl.cli.demo.repository import load_example_documents
-from gitops_ctl.cli.demo.rollout.environment import build_rollout_workers
-from gitops_ctl.cli.demo.rollout.repository import SINGLE, TEAM, render_rollout
+from gitops_ctl.app.backup import restore
+from gitops_ctl.app.backup.archive import decrypt_backup, read_identities
+from gitops_ctl.app.backup.lease import FIELD_MANAGER
+from gitops_ctl.app.backup.model import ADMISSION, OWN_RESOURCES, RESOURCES, format_name
+from gitops_ctl.app.bootstrap.rbac import ServiceAccountRef, build_grant
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.kube.resources import (
     CONFIG_MAP,
     GIT_SOURCE,
@@ -36,14 +33,17 @@ from gitops_ctl.kube.resources import (
     SYNC,
     UPGRADE,
 )
-from gitops_ctl.local.cluster.control_plane import issue_kubeconfig
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
-from gitops_ctl.local.simulators.switches import SimulatedFleet, SwitchSpec
-from gitops_ctl.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.lab.demo.environment import build_secret
+from gitops_ctl.lab.demo.repository import load_example_documents
+from gitops_ctl.lab.demo.rollout.environment import build_rollout_workers
+from gitops_ctl.lab.demo.rollout.repository import SINGLE, TEAM, render_rollout
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+from gitops_ctl.lab.simulators.switches import SimulatedFleet, SwitchSpec
+from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from tests.support.cluster.backup_site import NAMESPACE, BackupSite, list_chart_objects
 from tests.support.cluster.controllers import ADMIN
-from tests.support.iosxe.worker import WRITES
+from tests.support.devices.config.worker import WRITES
 from tests.support.runner.processes import processes_of
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]

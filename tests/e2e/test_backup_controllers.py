@@ -8,11 +8,11 @@ import pytest
 from gitops_ctl.api.names import (
     ANNOTATION_RESTORED_AT,
 )
-from gitops_ctl.cli.demo.controllers.environment import start_controllers
-from gitops_ctl.cli.demo.controllers.scenario import ControllersScenario
 from gitops_ctl.kube.resources import (
     NETWORK_CONTROLLER_CONFIG,
 )
+from gitops_ctl.lab.demo.controllers.environment import start_controllers
+from gitops_ctl.lab.demo.controllers.scenario import ControllersScenario
 from tests.support.cluster.backup_site import BackupSite
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.support.git.keys import SshKey
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.keys import SshKey
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import run_cli
 
 pytestmark = pytest.mark.e2e

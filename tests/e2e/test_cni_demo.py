@@ -10,7 +10,16 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.cni.demo import Demo, Watch, assert_printed, forge_says, kept_demo, planted, scrape, start_demo
+from tests.support.clusters.kube_proxy.demo import (
+    Demo,
+    Watch,
+    assert_printed,
+    forge_says,
+    kept_demo,
+    planted,
+    scrape,
+    start_demo,
+)
 from tests.support.runner.processes import processes_of, until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]

@@ -8,11 +8,11 @@ import pytest
 from gitops_ctl.cli.onboard.onboarding import Onboarding
 from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.git.git_cli import run_git
-from gitops_ctl.local.programs.cache import get_programs_cache
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from tests.support.iosxe.nac_checkout import NacCheckout
-from tests.support.iosxe.onboarding import PASSWORD, ListedSwitches, become_new_user
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.server.programs.cache import get_programs_cache
+from tests.support.devices.config.nac_checkout import NacCheckout
+from tests.support.devices.config.onboarding import PASSWORD, ListedSwitches, become_new_user
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
 

@@ -8,11 +8,11 @@ from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
 from gitops_ctl.cli.kinds import GIT_SOURCE
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.git.git_cli import run_git
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
-from tests.support.iosxe.nac_checkout import NacCheckout
-from tests.support.iosxe.onboarding import PASSWORD, ListedSwitches, become_new_user
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+from tests.support.devices.config.nac_checkout import NacCheckout
+from tests.support.devices.config.onboarding import PASSWORD, ListedSwitches, become_new_user
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(300)]
 

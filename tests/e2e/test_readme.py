@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.local.git.server import find_git
-from tests.support.cni.demo import assert_printed
+from gitops_ctl.server.git.server import find_git
+from tests.support.clusters.kube_proxy.demo import assert_printed
 from tests.support.runner.processes import processes_of, until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]

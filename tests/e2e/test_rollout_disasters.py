@@ -14,14 +14,14 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.cli.demo.repository import NETWORK
-from gitops_ctl.cli.demo.rollout.environment import build_rollout_manager
-from gitops_ctl.cli.demo.rollout.repository import FIRST
+from gitops_ctl.app.sharding.leases import FLEET_LEASE, format_shard_lease, get_holder
+from gitops_ctl.app.sharding.plan import get_shard
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.sharding.leases import FLEET_LEASE, format_shard_lease, get_holder
-from gitops_ctl.sharding.plan import get_shard
+from gitops_ctl.lab.demo.repository import NETWORK
+from gitops_ctl.lab.demo.rollout.environment import build_rollout_manager
+from gitops_ctl.lab.demo.rollout.repository import FIRST
 from tests.support.cluster.shards import LEASES, set_lease_role
-from tests.support.rollout.demo_site import BY_HAND, ONCE, Site, planned_site
+from tests.support.devices.upgrades.demo_site import BY_HAND, ONCE, Site, planned_site
 
 pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(900)]
 

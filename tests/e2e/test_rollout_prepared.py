@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.cli.demo.repository import APPROVER, NETWORK
 from gitops_ctl.core.timestamps import to_rfc3339
-from tests.support.rollout.demo_site import ADMIN, PAIR, PREPARING, Site, planned_site
+from gitops_ctl.lab.demo.repository import APPROVER, NETWORK
+from tests.support.devices.upgrades.demo_site import ADMIN, PAIR, PREPARING, Site, planned_site
 
 pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(900)]
 

@@ -11,13 +11,13 @@ from pathlib import Path
 import pytest
 import yaml
 
-from gitops_ctl.cli.demo.repository import APPROVER, NETWORK
-from gitops_ctl.cli.demo.rollout.repository import NAMESPACE
 from gitops_ctl.cli.prepare_change import EXIT_CHANGED
 from gitops_ctl.core.json_value import get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.rollout.proposals.desired import ACTIVATION, APPROVAL, CONTROL, INVALIDATION
-from tests.support.rollout.demo_site import ADMIN, PAIR, PREPARING, Site, planned_site
+from gitops_ctl.devices.upgrades.proposals.desired import ACTIVATION, APPROVAL, CONTROL, INVALIDATION
+from gitops_ctl.lab.demo.repository import APPROVER, NETWORK
+from gitops_ctl.lab.demo.rollout.repository import NAMESPACE
+from tests.support.devices.upgrades.demo_site import ADMIN, PAIR, PREPARING, Site, planned_site
 
 pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(900)]
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from gitops_ctl.local.programs.cache import get_programs_cache
+from gitops_ctl.server.programs.cache import get_programs_cache
 from tools.dist import UV
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.cli.demo.repository import APPROVER
-from gitops_ctl.cli.demo.rollout.repository import FIRST
 from gitops_ctl.cli.prepare_change import EXIT_CHANGED
 from gitops_ctl.core.json_value import get_str
-from gitops_ctl.rollout.proposals.desired import APPROVAL
-from tests.support.rollout.demo_site import PAIR, planned_site
+from gitops_ctl.devices.upgrades.proposals.desired import APPROVAL
+from gitops_ctl.lab.demo.repository import APPROVER
+from gitops_ctl.lab.demo.rollout.repository import FIRST
+from tests.support.devices.upgrades.demo_site import PAIR, planned_site
 from tests.support.ui.browser import open_browser
 from tests.support.ui.view import check_page, run_view
 

@@ -8,11 +8,11 @@ from types import SimpleNamespace
 
 import pytest
 
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.kube import resources
-from gitops_ctl.local.cluster.control_plane import build_client_context
-from gitops_ctl.local.simulators.controllers.catalyst_center.server import CatalystCenterSimulator
-from gitops_ctl.local.state import SystemDirectory
-from gitops_ctl.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.lab.simulators.controllers.catalyst_center.server import CatalystCenterSimulator
+from gitops_ctl.server.cluster.control_plane import build_client_context
+from gitops_ctl.server.state import SystemDirectory
 from tests.support.api.network_controllers import a_controller, a_controller_config
 from tests.support.cluster.control_plane import AuditLog
 from tests.support.cluster.plain_api import PlainApi

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
-from gitops_ctl.local.state import SystemDirectory
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+from gitops_ctl.server.state import SystemDirectory
 from tests.support.cluster.controllers import ADMIN, PLATFORM, make_keys, policy_text
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import run_cli
 from tests.support.runner.processes import processes_of
 from tests.support.sync.harness import until

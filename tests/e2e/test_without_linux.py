@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from tests.support.cluster.plain_api import PlainApi, install_crds
-from tests.support.git.keys import SshKey
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.keys import SshKey
+from tests.support.core.repository.repositories import RepoBuilder
 
 pytestmark = pytest.mark.e2e
 

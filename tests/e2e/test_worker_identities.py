@@ -10,26 +10,26 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.cli.demo.driver import poll_until
-from gitops_ctl.cli.demo.environment import DemoCluster, DemoEnvironment, build_secret
-from gitops_ctl.cli.demo.repository import load_example_documents
-from gitops_ctl.cli.demo.rollout.environment import build_rollout_manager, build_rollout_workers
-from gitops_ctl.cli.demo.rollout.repository import FIRST, NAMESPACE, TEAM, list_example_switches, point_to_simulator
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.fleet import names
-from gitops_ctl.fleet.handoff import NODE_MARKER, REQUEST
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.handoff import NODE_MARKER, REQUEST
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, DEVICE, LEASE, NODE, POD, ROLE_BINDING, SERVICE_ACCOUNT
-from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.local.managed_topology import install_topology
-from gitops_ctl.local.manager import RestartingProcess, install_product
-from gitops_ctl.local.processes import ProcessSpec
-from gitops_ctl.local.simulators.switches import SimulatedFleet
-from gitops_ctl.local.workers.device import wait_for_worker_pod
+from gitops_ctl.lab.demo.driver import poll_until
+from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_secret
+from gitops_ctl.lab.demo.repository import load_example_documents
+from gitops_ctl.lab.demo.rollout.environment import build_rollout_manager, build_rollout_workers
+from gitops_ctl.lab.demo.rollout.repository import FIRST, NAMESPACE, TEAM, list_example_switches, point_to_simulator
+from gitops_ctl.lab.simulators.switches import SimulatedFleet
+from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
+from gitops_ctl.server.managed_topology import install_topology
+from gitops_ctl.server.manager import RestartingProcess, install_product
+from gitops_ctl.server.processes import ProcessSpec
+from gitops_ctl.server.workers.device import wait_for_worker_pod
 from tests.support.cluster.control_plane import AuditLog
-from tests.support.rollout.demo_site import ONCE, PAIR, PREPARING, Site, planned_site
+from tests.support.devices.upgrades.demo_site import ONCE, PAIR, PREPARING, Site, planned_site
 from tools.render_install import chart_objects
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]

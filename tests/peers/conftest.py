@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support.git.forks import forked_children
+from tests.support.core.repository.forks import forked_children
 
 
 @pytest.fixture

@@ -7,19 +7,19 @@ from pathlib import Path
 import pytest
 import yaml
 
-from gitops_ctl.cli.demo.cni.environment import build_machines
-from gitops_ctl.cli.demo.cni.repository import CLUSTER, CLUSTER_FILE, NAMESPACE, VALUES_FILE
-from gitops_ctl.cli.demo.environment import DemoCluster, DemoEnvironment, build_secret
-from gitops_ctl.cli.demo.repository import load_example_documents, read_example
-from gitops_ctl.local.cluster.control_plane import issue_kubeconfig
-from gitops_ctl.local.simulators.talos_machines import TalosMachines
-from gitops_ctl.local.simulators.target_cluster import (
+from gitops_ctl.lab.demo.cni.environment import build_machines
+from gitops_ctl.lab.demo.cni.repository import CLUSTER, CLUSTER_FILE, NAMESPACE, VALUES_FILE
+from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_secret
+from gitops_ctl.lab.demo.repository import load_example_documents, read_example
+from gitops_ctl.lab.simulators.talos_machines import TalosMachines
+from gitops_ctl.lab.simulators.target_cluster import (
     CiliumValues,
     Forwarder,
     build_target_options,
     build_worker_rbac,
     deploy_cilium,
 )
+from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from tests.support.pods.cluster import PodCluster, poll
 from tests.support.pods.repository import Repository
 from tests.support.pods.workers import count_restarts, wait_for_field

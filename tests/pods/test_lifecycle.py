@@ -11,8 +11,8 @@ import pytest
 import yaml
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from tests.support.pods.cluster import (
     IMAGE_REPOSITORY,
     MANAGER_NAMESPACE,

@@ -9,9 +9,9 @@ from contextlib import asynccontextmanager
 import pytest
 import yaml
 
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from gitops_ctl.local.simulators.iosxe.switch import Fault, SimulatedSwitch
-from gitops_ctl.managed_topology.workers.plan import JOURNAL_DIR
+from gitops_ctl.devices.nodes.workers.plan import JOURNAL_DIR
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import Fault, SimulatedSwitch
 from tests.support.pods.cluster import DEADLINE_S, PodCluster, poll
 from tests.support.pods.repository import Repository
 from tests.support.pods.workers import (

@@ -7,19 +7,19 @@ from pathlib import Path
 import pytest
 import yaml
 
-from gitops_ctl.cli.demo.environment import build_secret
-from gitops_ctl.cli.demo.repository import load_example_documents
-from gitops_ctl.cli.demo.rollout.repository import (
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.lab.demo.environment import build_secret
+from gitops_ctl.lab.demo.repository import load_example_documents
+from gitops_ctl.lab.demo.rollout.repository import (
     FIRST,
     NAMESPACE,
     list_example_switches,
     point_to_simulator,
     render_rollout,
 )
-from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.local.certificates import write_ssh_key
-from gitops_ctl.local.simulators.iosxe.state import DeviceFile
-from gitops_ctl.local.simulators.switches import SimulatedFleet
+from gitops_ctl.lab.simulators.iosxe.state import DeviceFile
+from gitops_ctl.lab.simulators.switches import SimulatedFleet
+from gitops_ctl.server.certificates import write_ssh_key
 from tests.support.pods.cluster import PodCluster, poll, read_commands
 from tests.support.pods.repository import Repository
 from tests.support.pods.workers import NETWORK_WORKER, NODE_WORKER, add_rules, format_pod, grant_rights, wait_for_field

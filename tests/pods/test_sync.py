@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.git.keys import SshKey
-from tests.support.git.servers import SshGitServer
+from tests.support.core.repository.keys import SshKey
+from tests.support.core.repository.servers import SshGitServer
 from tests.support.pods.cluster import PodCluster
 from tests.support.pods.repository import Repository, format_config_map
 

@@ -10,9 +10,9 @@ from collections.abc import Callable
 
 import pytest
 
-from gitops_ctl.cni.worker import cluster
-from tests.support.cni.simulation.real_worker import scripted_target
-from tests.support.cni.simulation.scenarios import (
+from gitops_ctl.clusters.kube_proxy.worker import cluster
+from tests.support.clusters.kube_proxy.simulation.real_worker import scripted_target
+from tests.support.clusters.kube_proxy.simulation.scenarios import (
     STORIES,
     Scenario,
     doubled,
@@ -21,10 +21,10 @@ from tests.support.cni.simulation.scenarios import (
     to_enabled,
     to_replaced,
 )
+from tests.support.clusters.talos.read_once import read_once
 from tests.support.simulation.counts import RUNS
 from tests.support.simulation.faults import Kind
 from tests.support.simulation.search import Search
-from tests.support.talos.read_once import read_once
 
 __all__ = ["read_once"]
 
@@ -104,7 +104,7 @@ def test_two_reconcilers_and_two_workers_at_once_make_one_migration(target: str)
 def test_the_rules_see_a_removal_while_an_agent_runs_the_old_mode() -> None:
     from datetime import UTC, datetime
 
-    from tests.support.cni.live_cluster import Live, LiveMachine
+    from tests.support.clusters.kube_proxy.live_cluster import Live, LiveMachine
 
     live = Live(datetime(2026, 3, 1, tzinfo=UTC), {"cp-1": LiveMachine("cp-1", "controlplane", "disabled")})
     live.act({"id": "x/1-y/z#1", "action": "remove-kube-proxy"})

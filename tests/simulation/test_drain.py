@@ -1,6 +1,6 @@
 """Injects a fault or a user action at every I/O point of a rollout that drains.
 
-The invariants in tests/support/rollout/simulation/drain.py hold beside those of every rollout: no Pod is deleted or
+The invariants in tests/support/devices/upgrades/simulation/drain.py hold beside those of every rollout: no Pod is deleted or
 evicted by force, the PodDisruptionBudget holds, no foreign cordon is removed, and nothing of a drain is left behind.
 """
 
@@ -13,15 +13,15 @@ from unittest import mock
 
 import pytest
 
-from gitops_ctl.fleet.names import DRAIN_SAFE
-from gitops_ctl.rollout.drain import plan
-from gitops_ctl.rollout.steps import drain_node
-from tests.support.rollout.admission_harness import NODES
-from tests.support.rollout.simulation.drain import DRAINS, PODS, SPARE, DrainSimulation, two_pods
-from tests.support.rollout.simulation.faults import AT_ONCE, FAULTS, At, Event
-from tests.support.rollout.simulation.invariants import InvariantBroken
-from tests.support.rollout.simulation.operators import ACTIONS, standing_of
-from tests.support.rollout.simulation.search import Search
+from gitops_ctl.devices.model.names import DRAIN_SAFE
+from gitops_ctl.devices.upgrades.drain import plan
+from gitops_ctl.devices.upgrades.steps import drain_node
+from tests.support.devices.upgrades.admission_harness import NODES
+from tests.support.devices.upgrades.simulation.drain import DRAINS, PODS, SPARE, DrainSimulation, two_pods
+from tests.support.devices.upgrades.simulation.faults import AT_ONCE, FAULTS, At, Event
+from tests.support.devices.upgrades.simulation.invariants import InvariantBroken
+from tests.support.devices.upgrades.simulation.operators import ACTIONS, standing_of
+from tests.support.devices.upgrades.simulation.search import Search
 from tests.support.simulation.counts import JOINED, RUNS
 from tests.support.simulation.loop import run_virtually
 

@@ -1,6 +1,6 @@
 """Requests a handoff at every I/O point of a rollout, and injects a fault at every point of a handoff.
 
-The invariants are in tests/support/managed_topology/simulation.py: no mutation is sent twice or to a released device, no
+The invariants are in tests/support/devices/nodes/simulation.py: no mutation is sent twice or to a released device, no
 rollout holds a device that is leaving, nothing is deleted by force, a foreign cordon stays, and no phase is undone.
 """
 
@@ -11,16 +11,16 @@ from unittest import mock
 
 import pytest
 
-from gitops_ctl.managed_topology.devices.plan import handoff
-from tests.support.managed_topology.simulation import (
+from gitops_ctl.devices.nodes.devices.plan import handoff
+from tests.support.devices.nodes.simulation import (
     ACTIVATING_TURN,
     HANDOFF,
     IdentitySearch,
     assert_sound,
     build_search,
 )
-from tests.support.rollout.simulation.faults import AT_ONCE, FAULTS, Event
-from tests.support.rollout.simulation.invariants import InvariantBroken
+from tests.support.devices.upgrades.simulation.faults import AT_ONCE, FAULTS, Event
+from tests.support.devices.upgrades.simulation.invariants import InvariantBroken
 
 pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]
 

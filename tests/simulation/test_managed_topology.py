@@ -13,13 +13,12 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.errors import Conflict, ReplyLost
-from gitops_ctl.fleet import names
+from gitops_ctl.devices.model import names
 from gitops_ctl.kube.request import ApiRequest
 from tests.doubles.apiserver.direct import Side
 from tests.support.api.rollouts import an_upgrade
 from tests.support.api.upgrades import an_admission
-from tests.support.kube.verbs import WRITE_VERBS
-from tests.support.managed_topology.harness import (
+from tests.support.devices.nodes.harness import (
     DEVICES,
     LEASES,
     LEAVES,
@@ -28,7 +27,8 @@ from tests.support.managed_topology.harness import (
     DeviceHarness,
     with_device_harness,
 )
-from tests.support.managed_topology.objects import NAMESPACE
+from tests.support.devices.nodes.objects import NAMESPACE
+from tests.support.kube.verbs import WRITE_VERBS
 
 pytestmark = pytest.mark.simulation
 

@@ -1,6 +1,6 @@
 """Injects a fault or a user action at every I/O point of a software rollout.
 
-The invariants in tests/support/rollout/simulation/invariants.py hold throughout: no mutation is sent twice or
+The invariants in tests/support/devices/upgrades/simulation/invariants.py hold throughout: no mutation is sent twice or
 unclaimed, every grant has a reservation, budgets hold, and nothing is claimed after a stop. Every run settles or
 reports what it waits for, and a recovery ends whatever needs one.
 """
@@ -13,15 +13,15 @@ from unittest import mock
 
 import pytest
 
-from gitops_ctl.device.journal.store import ClaimJournal
-from gitops_ctl.fleet import claim_gate
-from gitops_ctl.rollout.worker import journal
-from tests.support.rollout.admission_harness import DEVICES
-from tests.support.rollout.simulation.faults import AT_ONCE, FAULTS, At, Event
-from tests.support.rollout.simulation.invariants import InvariantBroken
-from tests.support.rollout.simulation.operators import ACTIONS
-from tests.support.rollout.simulation.scenarios import STORIES, Scenario
-from tests.support.rollout.simulation.search import Restore, Search
+from gitops_ctl.devices.access.journal.store import ClaimJournal
+from gitops_ctl.devices.model import claim_gate
+from gitops_ctl.devices.upgrades.worker import journal
+from tests.support.devices.upgrades.admission_harness import DEVICES
+from tests.support.devices.upgrades.simulation.faults import AT_ONCE, FAULTS, At, Event
+from tests.support.devices.upgrades.simulation.invariants import InvariantBroken
+from tests.support.devices.upgrades.simulation.operators import ACTIONS
+from tests.support.devices.upgrades.simulation.scenarios import STORIES, Scenario
+from tests.support.devices.upgrades.simulation.search import Restore, Search
 from tests.support.simulation.counts import JOINED, RUNS
 
 pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.support.rollout.simulation.environment import RolloutSimulation
-from tests.support.rollout.simulation.worker import NEW, OLD, THIRD
+from tests.support.devices.upgrades.simulation.environment import RolloutSimulation
+from tests.support.devices.upgrades.simulation.worker import NEW, OLD, THIRD
 
 pytestmark = pytest.mark.simulation
 

@@ -1,6 +1,6 @@
 """Replaces the workers' accounts at every I/O point of a rollout, and injects a fault at every point of a replacement.
 
-The invariants are in tests/support/managed_topology/simulation.py: no mutation is sent twice, a rotation revokes nothing
+The invariants are in tests/support/devices/nodes/simulation.py: no mutation is sent twice, a rotation revokes nothing
 during a mutation, nothing is deleted by force, a foreign cordon stays, and no account exists beside an older one's Pod.
 """
 
@@ -11,9 +11,9 @@ from unittest import mock
 
 import pytest
 
-from gitops_ctl.managed_topology.workers.accounts import AccountRotator
-from gitops_ctl.managed_topology.workers.fence import MutationFence
-from tests.support.managed_topology.simulation import (
+from gitops_ctl.devices.nodes.workers.accounts import AccountRotator
+from gitops_ctl.devices.nodes.workers.fence import MutationFence
+from tests.support.devices.nodes.simulation import (
     ACTIVATING_TURN,
     EXPOSE,
     NEW_EPOCH,
@@ -21,8 +21,8 @@ from tests.support.managed_topology.simulation import (
     assert_sound,
     build_search,
 )
-from tests.support.rollout.simulation.faults import AT_ONCE, FAULTS, Event
-from tests.support.rollout.simulation.invariants import InvariantBroken
+from tests.support.devices.upgrades.simulation.faults import AT_ONCE, FAULTS, Event
+from tests.support.devices.upgrades.simulation.invariants import InvariantBroken
 
 pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]
 

@@ -13,9 +13,9 @@ import pytest
 
 from tests.doubles.apiserver.store import Change, Store
 from tests.doubles.kueue import Variant
-from tests.support.scheduling.simulation.invariants import QUEUES, WORKLOADS, SchedulingInvariants, quotas
-from tests.support.scheduling.simulation.scenarios import STORIES, Scenario, search_of
-from tests.support.scheduling.simulation.walks import walked
+from tests.support.clusters.scheduling.simulation.invariants import QUEUES, WORKLOADS, SchedulingInvariants, quotas
+from tests.support.clusters.scheduling.simulation.scenarios import STORIES, Scenario, search_of
+from tests.support.clusters.scheduling.simulation.walks import walked
 from tests.support.simulation.environment import Broken
 from tests.support.simulation.faults import Kind
 from tests.support.simulation.search import Search

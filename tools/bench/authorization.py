@@ -19,7 +19,7 @@ import pygit2
 
 from gitops_ctl.api.names import API_VERSION, POLICY_PATH
 from gitops_ctl.core.canonical import digest_bytes
-from gitops_ctl.local.programs.cache import get_programs_cache
+from gitops_ctl.server.programs.cache import get_programs_cache
 from tools.bench.documents import config_map
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.signed_history import EMAIL, SshKey

@@ -15,11 +15,11 @@ from typing import Any
 import aiohttp
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
-from gitops_ctl.iosxe.mapping.profile import RELEASES
-from gitops_ctl.local.processes import ProcessGroup
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
-from gitops_ctl.local.workers.device import WorkerHost, wait_for_worker_pod, write_token_kubeconfig
+from gitops_ctl.devices.config.mapping.profile import RELEASES
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+from gitops_ctl.server.processes import ProcessGroup
+from gitops_ctl.server.workers.device import WorkerHost, wait_for_worker_pod, write_token_kubeconfig
 from tools.bench.devices import Site, serial
 from tools.bench.environment import BenchEnvironment
 from tools.bench.figures import Figure, Report, Target

@@ -5,9 +5,9 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.fleet import names
-from tests.support.managed_topology.objects import APP_ACCOUNT, NETWORK_ACCOUNT, POLICY, policy_objects
-from tests.support.rollout.harness import COHORT, FAMILY, document
+from gitops_ctl.devices.model import names
+from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT, POLICY, policy_objects
+from tests.support.devices.upgrades.harness import COHORT, FAMILY, document
 from tools.render_install import chart_objects
 
 Tree = dict[str, Any]

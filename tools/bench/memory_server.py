@@ -24,14 +24,14 @@ from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.core.timestamps import format_micro_time, from_rfc3339, to_rfc3339
-from gitops_ctl.fleet import names
-from gitops_ctl.fleet.device import decode_device
-from gitops_ctl.fleet.health import conditions_hash
-from gitops_ctl.fleet.identity import canonical_identity, device_identity_hash, device_key, mutation_lease_name
-from gitops_ctl.fleet.policy.evaluate import parse_policy
-from gitops_ctl.fleet.projection import Projection, projected_labels
-from gitops_ctl.fleet.worker_revision import worker_revision
-from gitops_ctl.managed_topology.admission_check import build_probes
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.device import decode_device
+from gitops_ctl.devices.model.health import conditions_hash
+from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash, device_key, mutation_lease_name
+from gitops_ctl.devices.model.policy.evaluate import parse_policy
+from gitops_ctl.devices.model.projection import Projection, projected_labels
+from gitops_ctl.devices.model.worker_revision import worker_revision
+from gitops_ctl.devices.nodes.admission_check import build_probes
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.patches import merge_patched
@@ -39,7 +39,7 @@ from tests.doubles.apiserver.request import Answer, Request
 from tests.doubles.apiserver.store import Change, Collection
 from tests.doubles.apiserver.streams import Streams
 from tests.doubles.peer_crds import install
-from tests.support.managed_topology.objects import APP_ACCOUNT, NETWORK_ACCOUNT
+from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT
 from tools.bench.devices import FRESHNESS_S, HEARTBEAT_S, LEASE_S, Site, collection, is_ready
 
 Tree = dict[str, Any]

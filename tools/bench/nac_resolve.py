@@ -10,11 +10,11 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from gitops_ctl.cli.nac.options import resolve_files
-from gitops_ctl.iosxe.mapping.engine import render_configuration
-from gitops_ctl.iosxe.mapping.native_xml import parse_native
-from gitops_ctl.iosxe.plan.diff import compute_plan
-from gitops_ctl.iosxe.plan.ownership import decode_ownership
-from gitops_ctl.nac.files import DirectoryFiles
+from gitops_ctl.devices.config.mapping.engine import render_configuration
+from gitops_ctl.devices.config.mapping.native_xml import parse_native
+from gitops_ctl.devices.config.plan.diff import compute_plan
+from gitops_ctl.devices.config.plan.ownership import decode_ownership
+from gitops_ctl.documents.nac.files import DirectoryFiles
 from tools.bench.figures import Figure, Report, Target
 
 PROGRAM = (sys.executable, "-m", "gitops_ctl")

@@ -19,19 +19,19 @@ from lxml import etree
 from ncclient import manager
 
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.device.netconf.client import NetconfClient, SshEndpoint
-from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter
-from gitops_ctl.iosxe.mapping.engine import render_configuration
-from gitops_ctl.iosxe.mapping.native_xml import parse_native
-from gitops_ctl.iosxe.mapping.profile import Profile
-from gitops_ctl.iosxe.plan.diff import compute_plan, is_applied
-from gitops_ctl.iosxe.plan.ownership import decode_ownership
-from gitops_ctl.iosxe.worker.change_steps import PlanSteps
-from gitops_ctl.iosxe.worker.transaction.context import TransactionContext
-from gitops_ctl.iosxe.worker.transaction.model import Attempt, PreparedChange, RunningConfig, TransactionResult
-from gitops_ctl.iosxe.worker.transaction.run import run_transaction
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
+from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint
+from gitops_ctl.devices.config.mapping.edit import build_edit, build_filter
+from gitops_ctl.devices.config.mapping.engine import render_configuration
+from gitops_ctl.devices.config.mapping.native_xml import parse_native
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.plan.diff import compute_plan, is_applied
+from gitops_ctl.devices.config.plan.ownership import decode_ownership
+from gitops_ctl.devices.config.worker.change_steps import PlanSteps
+from gitops_ctl.devices.config.worker.transaction.context import TransactionContext
+from gitops_ctl.devices.config.worker.transaction.model import Attempt, PreparedChange, RunningConfig, TransactionResult
+from gitops_ctl.devices.config.worker.transaction.run import run_transaction
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from tools.bench.figures import Figure, Report, Target
 from tools.conformance.netconfd import BASE_NAMESPACE, LIMITS, NATIVE_NAMESPACE, Netconfd
 from tools.conformance.yang_copies import copy_for_netconfd, find_modules

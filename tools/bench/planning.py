@@ -30,22 +30,28 @@ from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.fleet import names
-from gitops_ctl.fleet.encoding import compact_json
-from gitops_ctl.fleet.ledger.codec import Ledger, Reservation, encode_ledger
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.encoding import compact_json
+from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation, encode_ledger
+from gitops_ctl.devices.nodes.cached import trim_device, trim_node
+from gitops_ctl.devices.nodes.caches import TopologyCaches
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.upgrades.blockers import Blocker
+from gitops_ctl.devices.upgrades.fleet_view import FleetView
+from gitops_ctl.devices.upgrades.ledger.bootstrap import BoundPolicy
+from gitops_ctl.devices.upgrades.ledger.budgets import BudgetLimits, EffectivePolicy, Fleet, ReserveRequest, reserve
+from gitops_ctl.devices.upgrades.ledger.store import LedgerRef, LedgerStore
+from gitops_ctl.devices.upgrades.ledger.transitions import (
+    SettledProof,
+    bind_child,
+    get_record_acquisition,
+    grant,
+    settle,
+)
+from gitops_ctl.devices.upgrades.steps.planning import PlanningDependencies, plan_rollout
 from gitops_ctl.kube.runtime.cache import Cache, CacheChange, CacheEntry
-from gitops_ctl.managed_topology.cached import trim_device, trim_node
-from gitops_ctl.managed_topology.caches import TopologyCaches
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.rollout.blockers import Blocker
-from gitops_ctl.rollout.fleet_view import FleetView
-from gitops_ctl.rollout.ledger.bootstrap import BoundPolicy
-from gitops_ctl.rollout.ledger.budgets import BudgetLimits, EffectivePolicy, Fleet, ReserveRequest, reserve
-from gitops_ctl.rollout.ledger.store import LedgerRef, LedgerStore
-from gitops_ctl.rollout.ledger.transitions import SettledProof, bind_child, get_record_acquisition, grant, settle
-from gitops_ctl.rollout.steps.planning import PlanningDependencies, plan_rollout
-from tests.support.fleet import ledger as records
-from tests.support.rollout import planning as objects
+from tests.support.devices.model import ledger as records
+from tests.support.devices.upgrades import planning as objects
 from tools.bench.process import rss_mib
 
 Tree = dict[str, Any]

@@ -15,12 +15,12 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.edit.editor import YamlEdit
-from gitops_ctl.forge.proposal_request import DesiredProposal, build_proposal
+from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposal
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.local.git.gitea import BOT, OWNER, GiteaServer, find_gitea
-from gitops_ctl.local.git.gitea_client import GiteaClient
-from gitops_ctl.local.manager import MANAGER_ACCOUNT, force_apply
-from gitops_ctl.local.progress import open_progress
+from gitops_ctl.server.git.gitea import BOT, OWNER, GiteaServer, find_gitea
+from gitops_ctl.server.git.gitea_client import GiteaClient
+from gitops_ctl.server.manager import MANAGER_ACCOUNT, force_apply
+from gitops_ctl.server.progress import open_progress
 from tools.bench.environment import NAMESPACE, BenchEnvironment
 from tools.bench.figures import Figure, Report, Target
 

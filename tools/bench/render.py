@@ -7,15 +7,15 @@ from functools import partial
 from pathlib import Path
 
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.local.programs.renderers import locate_renderer
-from gitops_ctl.render.programs import HELM, KUSTOMIZE, Programs
-from gitops_ctl.render.remotes import RemoteStore
-from gitops_ctl.render.renderer import Renderer
-from gitops_ctl.render.trees import GitTree
-from tests.support.git.repositories import RepoBuilder
-from tests.support.render.inputs import chart, kustomization, make_sync, manifest
+from gitops_ctl.server.programs.renderers import locate_renderer
+from gitops_ctl.sync.render.programs import HELM, KUSTOMIZE, Programs
+from gitops_ctl.sync.render.remotes import RemoteStore
+from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.trees import GitTree
+from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.sync.render.inputs import chart, kustomization, make_sync, manifest
 from tools.bench.documents import application
 from tools.bench.figures import Figure, Report, Target
 

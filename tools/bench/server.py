@@ -11,9 +11,9 @@ from itertools import cycle
 from pathlib import Path
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.iosxe.mapping.profile import RELEASES
+from gitops_ctl.devices.config.mapping.profile import RELEASES
 from gitops_ctl.kube.resources import IOSXE_CONFIG, LEASE
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from tests.support.cluster.server import Server, run_server
 from tests.support.runner.processes import is_running, until
 from tools.bench.figures import Figure, Report, Target

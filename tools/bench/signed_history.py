@@ -18,7 +18,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.canonical import digest_bytes
-from gitops_ctl.local.programs.cache import get_programs_cache
+from gitops_ctl.server.programs.cache import get_programs_cache
 from tools.bench.documents import config_map
 from tools.bench.environment import policy_text
 

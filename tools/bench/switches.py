@@ -14,8 +14,8 @@ from typing import Any
 
 import paramiko
 
-from gitops_ctl.local.simulators.iosxe.state import DeviceFile, new_device
-from tests.support.device.netconf_password import PasswordServer
+from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, new_device
+from tests.support.devices.access.netconf_password import PasswordServer
 from tools.bench.devices import serial
 
 USER, PASSWORD = "operator", "only-for-the-benchmark"

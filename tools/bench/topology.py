@@ -14,19 +14,19 @@ from typing import Any
 
 import yaml
 
+from gitops_ctl.clusters.scheduling.names import WORKER_NAMESPACE
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue
+from gitops_ctl.clusters.scheduling.queues.plan import QueueInputs as Seen
+from gitops_ctl.clusters.scheduling.queues.plan import QueuePlan, plan_queue
+from gitops_ctl.clusters.scheduling.selectors import get_labels
+from gitops_ctl.clusters.scheduling.validation.queues import build_initial_apply
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.local.cluster.kueue import KUEUE_CRDS
-from gitops_ctl.local.cluster.nfd import NFD_CRDS
-from gitops_ctl.local.manager import force_apply
-from gitops_ctl.local.programs.manifests import fetch_module_files
-from gitops_ctl.scheduling.names import WORKER_NAMESPACE
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.scheduling.queues.model import ManagedQueue
-from gitops_ctl.scheduling.queues.plan import QueueInputs as Seen
-from gitops_ctl.scheduling.queues.plan import QueuePlan, plan_queue
-from gitops_ctl.scheduling.selectors import get_labels
-from gitops_ctl.scheduling.validation.queues import build_initial_apply
+from gitops_ctl.server.cluster.kueue import KUEUE_CRDS
+from gitops_ctl.server.cluster.nfd import NFD_CRDS
+from gitops_ctl.server.manager import force_apply
+from gitops_ctl.server.programs.manifests import fetch_module_files
 from tools.bench.cold_apply import bare_loop
 from tools.bench.environment import MANAGER_AGENT, BenchEnvironment
 from tools.bench.figures import Figure, Report, Target

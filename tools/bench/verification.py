@@ -12,7 +12,7 @@ import time
 from datetime import UTC, datetime
 from pathlib import Path
 
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, Root, VerdictCache, judge_range
 from gitops_ctl.trust.verify.first_seen import FirstSeen
 from tools.bench.figures import Figure, Report, Target

@@ -3,13 +3,13 @@
 from dataclasses import asdict
 from typing import Any
 
-from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter
-from gitops_ctl.iosxe.mapping.engine import render_configuration
-from gitops_ctl.iosxe.mapping.native_xml import parse_native
-from gitops_ctl.iosxe.mapping.profile import Profile
-from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
-from gitops_ctl.iosxe.plan.diff import Plan, compute_plan, is_applied, settle_ownership
-from gitops_ctl.iosxe.plan.ownership import decode_ownership, encode_ownership
+from gitops_ctl.devices.config.mapping.edit import build_edit, build_filter
+from gitops_ctl.devices.config.mapping.engine import render_configuration
+from gitops_ctl.devices.config.mapping.native_xml import parse_native
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.mapping.secret_mask import SecretMask
+from gitops_ctl.devices.config.plan.diff import Plan, compute_plan, is_applied, settle_ownership
+from gitops_ctl.devices.config.plan.ownership import decode_ownership, encode_ownership
 from tools.conformance.netconfd import Netconfd
 
 JUDGED_PROFILE = Profile("17.15")

@@ -8,15 +8,15 @@ from functools import reduce
 from itertools import islice
 from typing import Any
 
-from gitops_ctl.iosxe.mapping.converters import CONVERTERS
-from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration
-from gitops_ctl.iosxe.mapping.facts import YangNode, load_facts
-from gitops_ctl.iosxe.mapping.forms import is_chosen
-from gitops_ctl.iosxe.mapping.profile import Profile
-from gitops_ctl.iosxe.mapping.syntax import OWN_VALUE, POSITION, Condition, Placeholder, Template, Variable
-from gitops_ctl.iosxe.mapping.table import Group, Row, Shape, load_table
-from gitops_ctl.iosxe.mapping.tree import ConfigNode
-from gitops_ctl.iosxe.mapping.values import is_valid_value
+from gitops_ctl.devices.config.mapping.converters import CONVERTERS
+from gitops_ctl.devices.config.mapping.engine import InvalidConfiguration
+from gitops_ctl.devices.config.mapping.facts import YangNode, load_facts
+from gitops_ctl.devices.config.mapping.forms import is_chosen
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.mapping.syntax import OWN_VALUE, POSITION, Condition, Placeholder, Template, Variable
+from gitops_ctl.devices.config.mapping.table import Group, Row, Shape, load_table
+from gitops_ctl.devices.config.mapping.tree import ConfigNode
+from gitops_ctl.devices.config.mapping.values import is_valid_value
 from tools.conformance.row_data import Key, RowCase
 from tools.conformance.samples import COMMON_VALUES, list_matches, list_samples
 

@@ -40,7 +40,7 @@ UNUSED = (
 )
 WITH_SOURCE = (
     "gitops_ctl/api",  # the docstrings of its fields become the descriptions in schemas
-    "gitops_ctl/local/child.py",  # is run by its path
+    "gitops_ctl/server/child.py",  # is run by its path
     "certifi",  # MPL
     "paramiko",  # LGPL
 )

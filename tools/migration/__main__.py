@@ -29,8 +29,9 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.document_set import load_directory
 from gitops_ctl.documents.rules.hooks import RUN_EVENTS, list_hook_events
-from gitops_ctl.migrate.files import write_files
-from gitops_ctl.migrate.model import (
+from gitops_ctl.sync.drift.diff import diff_objects
+from gitops_ctl.sync.migrate.files import write_files
+from gitops_ctl.sync.migrate.model import (
     KUSTOMIZATION,
     ClusterMigration,
     MigrateOptions,
@@ -39,8 +40,7 @@ from gitops_ctl.migrate.model import (
     identify,
     is_tool_kind,
 )
-from gitops_ctl.migrate.run import RenderTools, plan_migration
-from gitops_ctl.sync.drift.diff import diff_objects
+from gitops_ctl.sync.migrate.run import RenderTools, plan_migration
 from tools.migration.charts import UNREACHABLE, LocalChartStore, find_chart_sources, find_repositories
 from tools.migration.reference import NoReferenceError, ReferenceBuilder, Tree
 

@@ -15,9 +15,9 @@ import yaml
 from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote
 from gitops_ctl.cli.migrate.command import describe_repository
 from gitops_ctl.core.canonical import digest_bytes
-from gitops_ctl.migrate.context import normalize_url
-from gitops_ctl.render.errors import build_fetch_error
-from gitops_ctl.render.remotes import RemoteStore
+from gitops_ctl.sync.migrate.context import normalize_url
+from gitops_ctl.sync.render.errors import build_fetch_error
+from gitops_ctl.sync.render.remotes import RemoteStore
 
 UNREACHABLE = "no local copy"
 _RAW_FILE = re.compile(r"https://raw\.githubusercontent\.com/([^/]+/[^/]+)/([^/]+)/(.+)")

@@ -20,9 +20,9 @@ import yaml
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import get_object, get_str
-from gitops_ctl.local.programs.renderers import locate_renderer
-from gitops_ctl.migrate.argo.sources import match_braces
-from gitops_ctl.migrate.model import SyncDraft
+from gitops_ctl.server.programs.renderers import locate_renderer
+from gitops_ctl.sync.migrate.argo.sources import match_braces
+from gitops_ctl.sync.migrate.model import SyncDraft
 from tools.migration.charts import LocalChartStore
 
 Tree = dict[str, Any]

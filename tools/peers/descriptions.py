@@ -15,7 +15,7 @@ from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, TerminalError, Unavailable
-from gitops_ctl.local.programs.cache import get_programs_cache
+from gitops_ctl.server.programs.cache import get_programs_cache
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from gitops_ctl.core.system.file_lock import lock_path
-from gitops_ctl.local.programs.cache import get_programs_cache
+from gitops_ctl.server.programs.cache import get_programs_cache
 
 _UV = Path(__file__).parents[2] / ".uv" / "bin" / "uv"
 

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import IO
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.local.cluster.kind import find_kind
+from gitops_ctl.server.cluster.kind import find_kind
 from tools.pods.commands import ROOT, SetupError, call
 from tools.pods.images import CURRENT_IMAGE, ensure_released_image
 from tools.pods.kind import KindCluster

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import IO
 
-from gitops_ctl.local.processes import build_child_argv, signal_group
+from gitops_ctl.server.processes import build_child_argv, signal_group
 
 ROOT = Path(__file__).resolve().parents[2]
 # Whatever the command starts or mounts ends with it.

@@ -6,7 +6,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from gitops_ctl.local.processes import GO_GC_ENVIRONMENT, ProcessGroup, ProcessSpec
+from gitops_ctl.server.processes import GO_GC_ENVIRONMENT, ProcessGroup, ProcessSpec
 from tools.pods.commands import run
 
 NAME = "node-1"

@@ -14,8 +14,8 @@ from pathlib import Path
 from resource import RLIMIT_NOFILE, RLIMIT_NPROC, getrlimit
 
 from gitops_ctl.core.system.file_lock import lock_path
-from gitops_ctl.local.cluster.kind import get_engine_name
-from gitops_ctl.local.programs.cache import get_programs_cache
+from gitops_ctl.server.cluster.kind import get_engine_name
+from gitops_ctl.server.programs.cache import get_programs_cache
 from tools.pods.commands import CONTAINED, ROOT, SetupError, run
 from tools.pods.components import SANDBOX_IMAGE
 

@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 
 from gitops_ctl.core.system.file_lock import lock_path
-from gitops_ctl.local.processes import build_child_argv
+from gitops_ctl.server.processes import build_child_argv
 from tools.pods import cgroups, components
 from tools.pods.commands import CONTAINED
 

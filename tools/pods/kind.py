@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from pathlib import Path
 
-from gitops_ctl.local.cluster.kind import create_cluster, delete_cluster, get_cluster_name, get_engine_name
-from gitops_ctl.local.state import SystemDirectory
+from gitops_ctl.server.cluster.kind import create_cluster, delete_cluster, get_cluster_name, get_engine_name
+from gitops_ctl.server.state import SystemDirectory
 from tools.pods.commands import run
 from tools.pods.images import Engine
 

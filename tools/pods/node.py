@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from gitops_ctl.core.system.file_lock import lock_path
-from gitops_ctl.local.processes import read_log_tail
-from gitops_ctl.local.programs.cache import get_programs_cache
-from gitops_ctl.local.programs.conda import is_supported_platform
+from gitops_ctl.server.processes import read_log_tail
+from gitops_ctl.server.programs.cache import get_programs_cache
+from gitops_ctl.server.programs.conda import is_supported_platform
 from tools.pods import cgroups, keeper
 from tools.pods.commands import CONTAINED, ROOT, SetupError, run
 from tools.pods.components import ADDRESS, CNI_PLUGINS, NAME, STATE

@@ -18,7 +18,7 @@
   "cisco-virtual-kubelet-controller-worker-mutation" (list
     (dict "apiGroups" (list "coordination.k8s.io") "resources" (list "leases") "verbs" (list "get" "create" "update")))
 }}
-# The only roles that the manager may bind to a controller worker. They must equal gitops_ctl/network/roles.py.
+# The only roles that the manager may bind to a controller worker. They must equal gitops_ctl/controllers/roles.py.
 {{- range $name, $rules := $workers }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,6 +1,6 @@
 """The ModelDeployment kind: groups of Pods that Kueue places by topology and admits together.
 
-`scheduling/deployments/spec_rules.py` has the rules for Pod templates, which the CRD cannot express.
+`clusters/scheduling/deployments/spec_rules.py` has the rules for Pod templates, which the CRD cannot express.
 """
 
 from collections.abc import Mapping

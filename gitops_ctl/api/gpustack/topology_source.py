@@ -1,7 +1,7 @@
 """The TopologySource kind: the Node labels that form a topology, and the source of their values.
 
 This module has the rules that depend only on the object, which the model and the CRD share.
-`scheduling/sources/spec_rules.py` has the full set, including rules that depend on configuration; `gitops-ctl check`
+`clusters/scheduling/sources/spec_rules.py` has the full set, including rules that depend on configuration; `gitops-ctl check`
 and the controller use it.
 """
 

@@ -3,9 +3,9 @@
 from functools import cache
 
 from gitops_ctl.api.names import ICHOR_GROUP
-from gitops_ctl.cni.validation.annotations import check_annotations
-from gitops_ctl.cni.validation.helm import check_helm
-from gitops_ctl.cni.validation.holds import TALOS_CLUSTER, check_consent, check_migration_in_progress
+from gitops_ctl.clusters.kube_proxy.validation.annotations import check_annotations
+from gitops_ctl.clusters.kube_proxy.validation.helm import check_helm
+from gitops_ctl.clusters.kube_proxy.validation.holds import TALOS_CLUSTER, check_consent, check_migration_in_progress
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.documents.rules.document_rules import register_check
 from gitops_ctl.documents.rules.holds import register_hold

@@ -3,17 +3,17 @@
 from functools import cache
 
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
-from gitops_ctl.documents.redaction import register_spec_comparison
-from gitops_ctl.documents.rules.document_rules import register_check
-from gitops_ctl.documents.rules.references import register_references
-from gitops_ctl.documents.rules.set_rules import register_set_rule
-from gitops_ctl.iosxe.validation.documents import (
+from gitops_ctl.devices.config.validation.documents import (
     IOSXE_CONFIG,
     OVERLAP_RULE,
     check_config,
     compare_specs,
     find_device_reference,
 )
+from gitops_ctl.documents.redaction import register_spec_comparison
+from gitops_ctl.documents.rules.document_rules import register_check
+from gitops_ctl.documents.rules.references import register_references
+from gitops_ctl.documents.rules.set_rules import register_set_rule
 from gitops_ctl.sync.health.kstatus import compute_generic_health, register_health
 from gitops_ctl.sync.model import CURRENT, HealthStatus, ObjectHealth
 

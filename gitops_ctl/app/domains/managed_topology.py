@@ -3,9 +3,9 @@
 from functools import cache
 
 from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.nodes.validation import validate_handoff_request
 from gitops_ctl.documents.rules.document_rules import register_check
-from gitops_ctl.fleet import names
-from gitops_ctl.managed_topology.validation import validate_handoff_request
 
 
 @cache

@@ -7,6 +7,13 @@ from collections.abc import Iterable, Sequence
 from functools import cache
 
 from gitops_ctl.api.names import ANNOTATION_RESTORED_AT
+from gitops_ctl.controllers.validation.documents import (
+    NETWORK_CONTROLLER,
+    NETWORK_CONTROLLER_CONFIG,
+    check_identity,
+    find_config_references,
+    list_related_objects,
+)
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -18,13 +25,6 @@ from gitops_ctl.documents.rules.live_overrides import register_live_override
 from gitops_ctl.documents.rules.references import register_references
 from gitops_ctl.documents.rules.set_rules import SetRule, register_set_rule
 from gitops_ctl.documents.shape import ObjectDiagnostic
-from gitops_ctl.network.validation.documents import (
-    NETWORK_CONTROLLER,
-    NETWORK_CONTROLLER_CONFIG,
-    check_identity,
-    find_config_references,
-    list_related_objects,
-)
 from gitops_ctl.sync.health.kstatus import register_health
 from gitops_ctl.sync.model import CURRENT, HealthStatus, ObjectHealth
 
@@ -58,7 +58,7 @@ def assess_health(obj: JsonObject) -> ObjectHealth:
 
 def _check_document(document: Document) -> Iterable[ObjectDiagnostic]:
     from gitops_ctl.app.adapters import ADAPTERS  # noqa: PLC0415
-    from gitops_ctl.network.validation.spec import check_config, check_controller  # noqa: PLC0415
+    from gitops_ctl.controllers.validation.spec import check_config, check_controller  # noqa: PLC0415
 
     check = check_controller if document.id.group_kind == NETWORK_CONTROLLER else check_config
     return check(document, ADAPTERS)
@@ -73,21 +73,21 @@ def end_restore_hold(obj: JsonObject, live: JsonObject) -> JsonObject:
 
 
 def _hold_restored(question: HoldInputs) -> ObjectDiagnostic | None:
-    from gitops_ctl.network.validation.restored import hold_restored_config  # noqa: PLC0415
+    from gitops_ctl.controllers.validation.restored import hold_restored_config  # noqa: PLC0415
 
     return hold_restored_config(question)
 
 
 def _check_set(documents: Sequence[Document], namespace: str) -> Iterable[Diagnostic]:
     from gitops_ctl.app.adapters import ADAPTERS  # noqa: PLC0415
-    from gitops_ctl.network.validation.config_set import check_config_set  # noqa: PLC0415
+    from gitops_ctl.controllers.validation.config_set import check_config_set  # noqa: PLC0415
 
     return check_config_set(documents, namespace, ADAPTERS)
 
 
 def _compare_sources(live: JsonObject, desired: JsonObject) -> Iterable[tuple[str, JsonValue, JsonValue]]:
     from gitops_ctl.app.adapters import ADAPTERS  # noqa: PLC0415
-    from gitops_ctl.network.redaction import redact_sources  # noqa: PLC0415
+    from gitops_ctl.controllers.redaction import redact_sources  # noqa: PLC0415
     from gitops_ctl.sync.drift.diff import diff_values, is_same  # noqa: PLC0415
 
     specs = get_object(live, "spec"), get_object(desired, "spec")

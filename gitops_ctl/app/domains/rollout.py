@@ -3,14 +3,14 @@
 from functools import cache
 
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.upgrades.evaluate.health import get_failure_message, is_current
+from gitops_ctl.devices.upgrades.validation import apps, drain, holds, policy, rules
+from gitops_ctl.devices.upgrades.validation.rules import DEVICE, ROLLOUT
 from gitops_ctl.documents.rules.annotations import one_of, register_annotation
 from gitops_ctl.documents.rules.document_rules import register_check
 from gitops_ctl.documents.rules.holds import register_hold
 from gitops_ctl.documents.rules.live_overrides import register_live_override
 from gitops_ctl.documents.rules.set_rules import register_set_rule
-from gitops_ctl.rollout.evaluate.health import get_failure_message, is_current
-from gitops_ctl.rollout.validation import apps, drain, holds, policy, rules
-from gitops_ctl.rollout.validation.rules import DEVICE, ROLLOUT
 from gitops_ctl.sync.health.kstatus import compute_generic_health, register_health
 from gitops_ctl.sync.model import CURRENT, HealthStatus, ObjectHealth
 

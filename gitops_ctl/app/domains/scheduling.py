@@ -3,25 +3,25 @@
 from functools import cache
 
 from gitops_ctl.api.names import FIELD_MANAGER_SCHEDULING
-from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.documents.rules.annotations import register_annotation
-from gitops_ctl.documents.rules.document_rules import register_check, register_general_check
-from gitops_ctl.documents.rules.holds import register_hold
-from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
-from gitops_ctl.scheduling.health import queue_pending_reason, source_pending_reason
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.scheduling.validation import rules
-from gitops_ctl.scheduling.validation.model_deployments import check_model_deployment
-from gitops_ctl.scheduling.validation.queues import (
+from gitops_ctl.clusters.scheduling.health import queue_pending_reason, source_pending_reason
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.validation import rules
+from gitops_ctl.clusters.scheduling.validation.model_deployments import check_model_deployment
+from gitops_ctl.clusters.scheduling.validation.queues import (
     build_adoption_apply,
     build_initial_apply,
     build_release_apply,
     is_managed_queue,
     move_policy_to_annotation,
 )
-from gitops_ctl.scheduling.validation.rules import CLUSTER_QUEUE
-from gitops_ctl.scheduling.validation.snapshots import CONFIG_MAP, SOURCE
-from gitops_ctl.scheduling.validation.workloads import check_required_levels
+from gitops_ctl.clusters.scheduling.validation.rules import CLUSTER_QUEUE
+from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOURCE
+from gitops_ctl.clusters.scheduling.validation.workloads import check_required_levels
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.documents.rules.annotations import register_annotation
+from gitops_ctl.documents.rules.document_rules import register_check, register_general_check
+from gitops_ctl.documents.rules.holds import register_hold
+from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
 from gitops_ctl.sync.apply.create_hooks import CreateHook, register_create_hook
 from gitops_ctl.sync.desired.transform import register_transform
 from gitops_ctl.sync.health.kstatus import compute_generic_health, register_health

@@ -1,8 +1,8 @@
 """Build the controller of Talos clusters."""
 
 from gitops_ctl.app.wiring.shared import SharedDependencies
-from gitops_ctl.cni.controller import CniController, CniOptions
-from gitops_ctl.cni.values_lookup import ValuesLookup
+from gitops_ctl.clusters.kube_proxy.controller import CniController, CniOptions
+from gitops_ctl.clusters.kube_proxy.values_lookup import ValuesLookup
 
 
 def build_cni(shared: SharedDependencies) -> CniController:

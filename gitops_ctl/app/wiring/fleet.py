@@ -11,16 +11,16 @@ from gitops_ctl.app.iosxe_inventory import TopologyInventory
 from gitops_ctl.app.on_demand import run_together
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.fleet.policy.evaluate import FleetPolicy
-from gitops_ctl.iosxe.controller import ConfigController
-from gitops_ctl.iosxe.dependencies import ConfigDependencies
+from gitops_ctl.devices.config.controller import ConfigController
+from gitops_ctl.devices.config.dependencies import ConfigDependencies
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.devices.nodes.controller import ManagedTopologyController
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.upgrades.controller import RolloutController, RolloutOptions
+from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
+from gitops_ctl.devices.upgrades.ledger.bootstrap import bind_policy
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.builder import ManagedController
-from gitops_ctl.managed_topology.controller import ManagedTopologyController
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.rollout.controller import RolloutController, RolloutOptions
-from gitops_ctl.rollout.intervals import RolloutIntervals
-from gitops_ctl.rollout.ledger.bootstrap import bind_policy
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,8 +1,8 @@
 """Build the controller that answers ModelDeployments while no namespace is enabled for them."""
 
 from gitops_ctl.app.wiring.shared import SharedDependencies
-from gitops_ctl.scheduling.deployments.not_enabled import NotEnabledController
-from gitops_ctl.scheduling.deployments.writer import ReplicaWriter
+from gitops_ctl.clusters.scheduling.deployments.not_enabled import NotEnabledController
+from gitops_ctl.clusters.scheduling.deployments.writer import ReplicaWriter
 
 
 def build_models(shared: SharedDependencies) -> NotEnabledController:

@@ -5,9 +5,9 @@ from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConf
 from gitops_ctl.app import adapters
 from gitops_ctl.app.crds import require_crd
 from gitops_ctl.app.wiring.shared import SharedDependencies
-from gitops_ctl.network.controller import NetworkControllerManager
-from gitops_ctl.network.dependencies import NetworkDependencies
-from gitops_ctl.network.options import NetworkOptions
+from gitops_ctl.controllers.controller import NetworkControllerManager
+from gitops_ctl.controllers.dependencies import NetworkDependencies
+from gitops_ctl.controllers.options import NetworkOptions
 
 
 def build_network(shared: SharedDependencies, options: NetworkOptions) -> NetworkControllerManager:

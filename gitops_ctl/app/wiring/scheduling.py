@@ -1,8 +1,8 @@
 """Build the controller of topology-aware scheduling."""
 
 from gitops_ctl.app.wiring.shared import SharedDependencies
-from gitops_ctl.scheduling.controller import SchedulingController
-from gitops_ctl.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.controller import SchedulingController
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 
 
 def build_scheduling(shared: SharedDependencies, options: SchedulingOptions) -> SchedulingController:

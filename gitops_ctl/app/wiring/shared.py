@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from gitops_ctl.app.revision_reader import RevisionReader
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.git.clones.cache import CloneCache
+from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import Emit, EventKind, EventRecorder
 from gitops_ctl.kube.runtime.informer import InformerTiming

@@ -8,11 +8,11 @@ from typing import Any, BinaryIO, Final
 
 import click
 
-from gitops_ctl.backup.archive import decrypt_backup, needs_passphrase, read_identities
-from gitops_ctl.backup.model import Backup, format_name
-from gitops_ctl.backup.plan import has_other_content, list_notes
-from gitops_ctl.backup.progress import wait_until_compared
-from gitops_ctl.backup.restore import RestorePlan, apply_restore, plan_restore
+from gitops_ctl.app.backup.archive import decrypt_backup, needs_passphrase, read_identities
+from gitops_ctl.app.backup.model import Backup, format_name
+from gitops_ctl.app.backup.plan import has_other_content, list_notes
+from gitops_ctl.app.backup.progress import wait_until_compared
+from gitops_ctl.app.backup.restore import RestorePlan, apply_restore, plan_restore
 from gitops_ctl.cli.backup.passphrase import read_passphrase
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.installation import installation_options, load_installation

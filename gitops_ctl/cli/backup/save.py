@@ -8,10 +8,10 @@ from typing import Any, BinaryIO
 
 import click
 
-from gitops_ctl.backup.archive import encrypt_backup, parse_recipients, write_file
-from gitops_ctl.backup.collect import collect_backup
-from gitops_ctl.backup.model import Backup, format_name
-from gitops_ctl.backup.move import require_movable, stop_installation
+from gitops_ctl.app.backup.archive import encrypt_backup, parse_recipients, write_file
+from gitops_ctl.app.backup.collect import collect_backup
+from gitops_ctl.app.backup.model import Backup, format_name
+from gitops_ctl.app.backup.move import require_movable, stop_installation
 from gitops_ctl.cli.backup.passphrase import read_passphrase
 from gitops_ctl.cli.connection import connect, run_async
 from gitops_ctl.cli.installation import installation_options, load_installation

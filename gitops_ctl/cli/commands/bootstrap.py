@@ -20,8 +20,8 @@ from gitops_ctl.api import patterns
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, POLICY_PATH
-from gitops_ctl.bootstrap.grant import plan_grant
-from gitops_ctl.bootstrap.install import (
+from gitops_ctl.app.bootstrap.grant import plan_grant
+from gitops_ctl.app.bootstrap.install import (
     TENANT_MANAGER,
     PlannedChange,
     Tenant,
@@ -34,9 +34,9 @@ from gitops_ctl.bootstrap.install import (
     plan_change,
     with_image,
 )
-from gitops_ctl.bootstrap.rbac import Resources
-from gitops_ctl.bootstrap.root_summary import RemoteBranch, RootSummary, fetch_root_summary
-from gitops_ctl.bootstrap.update import (
+from gitops_ctl.app.bootstrap.rbac import Resources
+from gitops_ctl.app.bootstrap.root_summary import RemoteBranch, RootSummary, fetch_root_summary
+from gitops_ctl.app.bootstrap.update import (
     ExistingObjects,
     build_desired_objects,
     fetch_existing,
@@ -59,15 +59,15 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
-from gitops_ctl.git.remote.transport import ChildTransport, Credentials
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import find_entry
+from gitops_ctl.core.repository.remote.transport import ChildTransport, Credentials
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
-from gitops_ctl.local.manager import PRODUCT_MANAGER, load_product_objects, wait_until_established
-from gitops_ctl.local.state import SystemDirectory, default_directory
+from gitops_ctl.server.manager import PRODUCT_MANAGER, load_product_objects, wait_until_established
+from gitops_ctl.server.state import SystemDirectory, default_directory
 
 
 @dataclass(frozen=True, slots=True)

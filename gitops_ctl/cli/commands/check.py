@@ -15,19 +15,19 @@ from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.check_target import CheckScope, build_check_scope, open_repository
 from gitops_ctl.cli.findings import OUTPUT_FORMATS, CheckResult, write_findings
 from gitops_ctl.cli.scheduling.options import check_options
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.documents.check.cache import CheckCache
 from gitops_ctl.documents.check.repository import AcceptedVersion, CheckRequest, RenderReport, check_repository
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.files.nac_data import is_data_file
 from gitops_ctl.documents.files.selection import is_document_name
-from gitops_ctl.git.git_cli import run_git
-from gitops_ctl.scheduling.options import SchedulingOptions
 
 if TYPE_CHECKING:
     from gitops_ctl.documents.document_set import DocumentSet
@@ -253,8 +253,8 @@ def _list_policy_files(paths: Sequence[Path]) -> tuple[Path, ...]:
 
 def _load_accepted(root: Path, revision: str) -> AcceptedVersion:
     """Return the documents of `revision`, which are read only if a policy needs them."""
+    from gitops_ctl.core.repository.store import ObjectStore  # noqa: PLC0415
     from gitops_ctl.documents.revision_cache import load_per_sync  # noqa: PLC0415
-    from gitops_ctl.git.store import ObjectStore  # noqa: PLC0415
 
     repository = open_repository(root)
     try:
@@ -310,6 +310,6 @@ def _strip_status(obj: JsonObject) -> JsonObject:
 
 
 def _index_labels(objects: Iterable[JsonObject]) -> Nodes:
-    from gitops_ctl.scheduling.selectors import get_labels  # noqa: PLC0415
+    from gitops_ctl.clusters.scheduling.selectors import get_labels  # noqa: PLC0415
 
     return {get_str(obj, "metadata", "name"): get_labels(obj) for obj in objects}

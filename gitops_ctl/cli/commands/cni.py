@@ -26,9 +26,15 @@ from gitops_ctl.cli.prepare_change import (
     print_signing_steps,
     replace_file,
 )
-from gitops_ctl.cni.announcement import describe_migration
-from gitops_ctl.cni.cilium_features import FEATURE_NAMES
-from gitops_ctl.cni.values.locate import DesiredValues, ValuesLocator, ValuesPlan, ValuesRefused, plan_values
+from gitops_ctl.clusters.kube_proxy.announcement import describe_migration
+from gitops_ctl.clusters.kube_proxy.cilium_features import FEATURE_NAMES
+from gitops_ctl.clusters.kube_proxy.values.locate import (
+    DesiredValues,
+    ValuesLocator,
+    ValuesPlan,
+    ValuesRefused,
+    plan_values,
+)
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str

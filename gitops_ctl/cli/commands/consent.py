@@ -382,7 +382,7 @@ def _read_head_blob(root: Path, path: str) -> str:
     """Return the blob id of `path` at HEAD, or "" if there is no commit."""
     import pygit2  # noqa: PLC0415 - only this command needs Git
 
-    from gitops_ctl.git.checkout import find_repository  # noqa: PLC0415
+    from gitops_ctl.core.repository.checkout import find_repository  # noqa: PLC0415
 
     repository = find_repository(root)
     if repository is None or repository.head_is_unborn:

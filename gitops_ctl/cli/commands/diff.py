@@ -21,6 +21,7 @@ from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.scheduling.findings import live_findings
 from gitops_ctl.cli.scheduling.options import check_options
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
@@ -30,7 +31,6 @@ from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.revision_cache import DocumentCache, load_directory, load_set
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import GIT_SOURCE
-from gitops_ctl.scheduling.options import SchedulingOptions
 from gitops_ctl.sync.desired.index import DesiredStateIndex, DocumentLoader
 from gitops_ctl.sync.desired.loader import CheckedLoader, DocumentValidator
 from gitops_ctl.sync.desired.rendered import RenderedSet, RenderLoader, build_guard

@@ -38,9 +38,9 @@ from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
+from gitops_ctl.git.source.restore import parse_evidence
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.source.restore import parse_evidence
 from gitops_ctl.sync.explain.controls import describe_controls
 from gitops_ctl.trust.attribution.build import find_last_change
 from gitops_ctl.trust.attribution.declared import find_declared_document, parse_owner

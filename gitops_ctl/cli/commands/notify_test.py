@@ -6,13 +6,13 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.names import API_VERSION
+from gitops_ctl.app.notify.model import Notification, Problem, Subject, Topic
+from gitops_ctl.app.notify.options import load_settings
+from gitops_ctl.app.notify.sender import ChildSender
 from gitops_ctl.cli.output import echo, report_error
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.notify.model import Notification, Problem, Subject, Topic
-from gitops_ctl.notify.options import load_settings
-from gitops_ctl.notify.sender import ChildSender
 
 
 @click.command("notify-test")

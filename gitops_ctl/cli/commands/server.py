@@ -17,16 +17,16 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.name_formats import is_dns_label
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.fleet.name_formats import is_dns_label
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
-from gitops_ctl.local.certificates import MAX_ACCESS_DAYS, build_kubeconfig
-from gitops_ctl.local.cluster.control_plane import build_client_context
-from gitops_ctl.local.options import SystemOptions
-from gitops_ctl.local.server.installation import Step, plan_install, plan_uninstall, require_installable, require_root
-from gitops_ctl.local.server.people import Person, Role, grant_access, list_people, revoke_access
-from gitops_ctl.local.state import SERVER_DIRECTORY, SystemDirectory, SystemState, find_system
+from gitops_ctl.server.certificates import MAX_ACCESS_DAYS, build_kubeconfig
+from gitops_ctl.server.cluster.control_plane import build_client_context
+from gitops_ctl.server.options import SystemOptions
+from gitops_ctl.server.service.installation import Step, plan_install, plan_uninstall, require_installable, require_root
+from gitops_ctl.server.service.people import Person, Role, grant_access, list_people, revoke_access
+from gitops_ctl.server.state import SERVER_DIRECTORY, SystemDirectory, SystemState, find_system
 
 _DEFAULTS: Final = {"devices": DEFAULT_NAMESPACE, "controllers": DEFAULT_NAMESPACE, "port": DEFAULT_PORT}
 

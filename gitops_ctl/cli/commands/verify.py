@@ -22,8 +22,8 @@ from gitops_ctl.cli.rollout.graph import graph
 from gitops_ctl.cli.rollout.verify import plan
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.diagnostic import Diagnostic
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.history_report import CommitReport, find_range_start, report_history, report_newly_revoked
 from gitops_ctl.trust.report import COLUMNS, to_json, to_row

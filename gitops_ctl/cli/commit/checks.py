@@ -18,12 +18,12 @@ from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.repository.history import is_ancestor, list_first_parents
+from gitops_ctl.core.repository.tree import PathChange, find_entry
 from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY
 from gitops_ctl.documents.loader import load
-from gitops_ctl.git.history import is_ancestor, list_first_parents
-from gitops_ctl.git.tree import PathChange, find_entry
-from gitops_ctl.nac.export import is_edited_by_hand
-from gitops_ctl.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.export import is_edited_by_hand
+from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.history_report import report_history
 from gitops_ctl.trust.policy.parser import load_policy

@@ -33,11 +33,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config, run_git
 from gitops_ctl.core.system.gc_pause import pause_gc
-from gitops_ctl.git.git_cli import SIGNING_HINT, read_git_config, run_git
-from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
-from gitops_ctl.nac.device import build_object_name
-from gitops_ctl.nac.export import ExportOptions
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.documents.nac.export import ExportOptions
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ from gitops_ctl.cli.nac.updates import DirectoryUpdate
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.git.git_cli import run_git_on_index
+from gitops_ctl.core.repository.git_cli import run_git_on_index
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.documents.edit.editor import ABSENT, YamlEdit, splice
-from gitops_ctl.nac.device import build_object_name
+from gitops_ctl.documents.nac.device import build_object_name
 
 _POINTER: Final = "/spec/allowUnconfirmedWrites"
 

@@ -11,7 +11,7 @@ from gitops_ctl.cli.nac.updates import DirectoryUpdate
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.git.git_cli import SIGNING_HINT, read_git_config, run_git
+from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config, run_git
 
 
 def sign_draft(trust: TrustCheck, draft: Draft, updates: Sequence[DirectoryUpdate], *, message: str) -> str:

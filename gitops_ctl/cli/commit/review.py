@@ -16,13 +16,13 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_str
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.iosxe.explain.device_diff import DeviceDiff, compare_fleets
-from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
-from gitops_ctl.iosxe.explain.enforcing import add_comparison
-from gitops_ctl.iosxe.explain.forecast import PlannedWrite, forecast_obstacles
-from gitops_ctl.iosxe.explain.observation import read_observation
-from gitops_ctl.iosxe.plan.notes import SAVE_NOTE
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.enforcing import add_comparison
+from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_obstacles
+from gitops_ctl.devices.config.explain.observation import read_observation
+from gitops_ctl.devices.config.plan.notes import SAVE_NOTE
 
 _OPT_IN_NOTE: Final = (
     "allowUnconfirmedWrites: from now on the device is written to without a rollback; a change that cuts it off "

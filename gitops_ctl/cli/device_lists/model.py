@@ -8,7 +8,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.nac.device import build_object_name
+from gitops_ctl.documents.nac.device import build_object_name
 
 NETCONF_PORT: Final = 830
 _HOST_NAME: Final = re.compile(r"(?=.{1,253}$)([a-z0-9]([-a-z0-9]*[a-z0-9])?\.)*[a-z0-9]([-a-z0-9]*[a-z0-9])?")

@@ -3,12 +3,12 @@
 from dataclasses import replace
 
 from gitops_ctl.cli.device_lists.model import DeviceList, build_device, build_refusal, describe_skipped
-from gitops_ctl.nac.files import ProjectFiles
-from gitops_ctl.nac.model import NacError
-from gitops_ctl.nac.project_inventory import load_inventory
-from gitops_ctl.nac.resolve import resolve_project
-from gitops_ctl.nac.secrets import contains_secret
-from gitops_ctl.nac.terraform import find_inputs
+from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.model import NacError
+from gitops_ctl.documents.nac.project_inventory import load_inventory
+from gitops_ctl.documents.nac.resolve import resolve_project
+from gitops_ctl.documents.nac.secrets import contains_secret
+from gitops_ctl.documents.nac.terraform import find_inputs
 
 
 def read_project_hosts(files: ProjectFiles, root: str) -> DeviceList:

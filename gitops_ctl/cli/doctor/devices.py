@@ -6,17 +6,17 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
 from gitops_ctl.cli.doctor.check import Finding, Installation, format_subject
 from gitops_ctl.cli.doctor.product import check_deployment
+from gitops_ctl.controllers.names import WORKER_SELECTOR, build_worker_name
 from gitops_ctl.core.errors import Refused, TerminalError
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
-from gitops_ctl.device.credentials import parse_device_endpoint
-from gitops_ctl.device.worker.secret_reader import ObservedSecret, SecretReader
-from gitops_ctl.fleet.jump_host import get_jump_secret, list_secret_names
-from gitops_ctl.iosxe.worker.secret_refs import extract_value
+from gitops_ctl.devices.access.credentials import parse_device_endpoint
+from gitops_ctl.devices.config.worker.secret_refs import extract_value
+from gitops_ctl.devices.model.jump_host import get_jump_secret, list_secret_names
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.nodes.workers.plan import OWNED, PLANE_LABEL, Plane
+from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
+from gitops_ctl.devices.worker.secret_reader import ObservedSecret, SecretReader
 from gitops_ctl.kube import resources
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.managed_topology.workers.plan import OWNED, PLANE_LABEL, Plane
-from gitops_ctl.network.names import WORKER_SELECTOR, build_worker_name
-from gitops_ctl.rollout.ledger.bootstrap import parse_policy_record
 
 _DEVICE_WORKERS: Final = ",".join(f"{key}={value}" for key, value in OWNED.items())
 

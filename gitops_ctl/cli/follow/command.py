@@ -17,8 +17,8 @@ from gitops_ctl.cli.manager_hint import fetch_manager_hint
 from gitops_ctl.cli.nac.stale import find_stale_in_commit
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.git.history import is_ancestor
-from gitops_ctl.iosxe.explain.progress import Stage
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.devices.config.explain.progress import Stage
 
 _VERDICTS: Final = {
     FollowResult.LANDED: "has landed",

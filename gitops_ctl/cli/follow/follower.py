@@ -28,11 +28,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_reachable
+from gitops_ctl.core.repository.tree import PathChange
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.git.git_cli import run_git
-from gitops_ctl.git.history import is_ancestor, list_commits_between, list_reachable
-from gitops_ctl.git.tree import PathChange
-from gitops_ctl.iosxe.explain.progress import Stage, assess_progress
+from gitops_ctl.devices.config.explain.progress import Stage, assess_progress
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

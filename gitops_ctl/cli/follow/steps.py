@@ -12,7 +12,7 @@ from gitops_ctl.cli.kinds import get_ready_condition
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
-from gitops_ctl.iosxe.explain.progress import DeviceProgress, Stage
+from gitops_ctl.devices.config.explain.progress import DeviceProgress, Stage
 
 NOT_PUSHED: Final = "NotPushed"
 

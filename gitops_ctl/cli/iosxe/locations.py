@@ -7,10 +7,10 @@ from gitops_ctl.cli.nac.options import resolve_files, show_path
 from gitops_ctl.cli.nac.revisions import load_documents
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
+from gitops_ctl.documents.nac.export import find_source
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.model import ResolvedProject
 from gitops_ctl.documents.parsing.positions import locate
-from gitops_ctl.nac.export import find_source
-from gitops_ctl.nac.files import DirectoryFiles
-from gitops_ctl.nac.model import ResolvedProject
 
 _load_documents = cache(load_documents)
 

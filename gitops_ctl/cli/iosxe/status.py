@@ -11,7 +11,7 @@ from gitops_ctl.cli.kinds import IOSXE_CONFIG, get_ready_condition
 from gitops_ctl.cli.listing import list_visible_objects
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.iosxe.model import SLOT_REASONS, WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.model import SLOT_REASONS, WARNING_REASONS, GrantReason
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

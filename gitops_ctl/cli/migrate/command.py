@@ -15,13 +15,13 @@ from gitops_ctl.cli.render.checkout import CheckoutRenderer, open_user_remotes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.git.checkout import find_repository
-from gitops_ctl.migrate.checkout import join_path
-from gitops_ctl.migrate.files import FileAction, write_files
-from gitops_ctl.migrate.model import ClusterMigration, Finding, MigrateOptions
-from gitops_ctl.migrate.run import Migration, RenderTools, plan_migration
-from gitops_ctl.migrate.steps import list_steps
-from gitops_ctl.render.remotes import RemoteStore
+from gitops_ctl.core.repository.checkout import find_repository
+from gitops_ctl.sync.migrate.checkout import join_path
+from gitops_ctl.sync.migrate.files import FileAction, write_files
+from gitops_ctl.sync.migrate.model import ClusterMigration, Finding, MigrateOptions
+from gitops_ctl.sync.migrate.run import Migration, RenderTools, plan_migration
+from gitops_ctl.sync.migrate.steps import list_steps
+from gitops_ctl.sync.render.remotes import RemoteStore
 
 _DEFAULTS = MigrateOptions()
 

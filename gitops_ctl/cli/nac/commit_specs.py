@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import PathChange, diff_trees
+from gitops_ctl.core.repository.tree_entries import TreeEntry
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_spec
 from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import Document, load
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import PathChange, diff_trees
-from gitops_ctl.git.tree_entries import TreeEntry
-from gitops_ctl.iosxe.explain.device_spec import DeviceSpec, read_device_spec
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, Resource
 
 

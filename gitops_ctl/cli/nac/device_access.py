@@ -18,14 +18,14 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused, TerminalError
 from gitops_ctl.core.host_key import find_pinned_keys
 from gitops_ctl.core.json_value import get_object, get_str
-from gitops_ctl.device.credentials import NETCONF_PORT, SSH_PORT, parse_device_endpoint, parse_jump_host
-from gitops_ctl.device.netconf.client import NetconfClient, SshEndpoint, parse_ssh_endpoint
-from gitops_ctl.device.netconf.editor import NetconfEditor
-from gitops_ctl.device.worker.secret_reader import SecretReader
-from gitops_ctl.fleet.jump_host import get_jump_secret
-from gitops_ctl.iosxe.mapping.facts import load_facts
-from gitops_ctl.iosxe.mapping.profile import find_platform
-from gitops_ctl.nac.device import build_object_name
+from gitops_ctl.devices.access.credentials import NETCONF_PORT, SSH_PORT, parse_device_endpoint, parse_jump_host
+from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint, parse_ssh_endpoint
+from gitops_ctl.devices.access.netconf.editor import NetconfEditor
+from gitops_ctl.devices.config.mapping.facts import load_facts
+from gitops_ctl.devices.config.mapping.profile import find_platform
+from gitops_ctl.devices.model.jump_host import get_jump_secret
+from gitops_ctl.devices.worker.secret_reader import SecretReader
+from gitops_ctl.documents.nac.device import build_object_name
 
 PASSWORD_VARIABLE: Final = "GITOPS_CTL_DEVICE_PASSWORD"  # noqa: S105
 JUMP_PASSWORD_VARIABLE: Final = "GITOPS_CTL_JUMP_PASSWORD"  # noqa: S105

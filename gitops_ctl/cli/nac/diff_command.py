@@ -14,11 +14,11 @@ from gitops_ctl.cli.nac.stale import StaleDirectory, find_stale_in_checkout, fin
 from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.text import DiffForm
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
-from gitops_ctl.iosxe.explain.device_diff import DeviceDiff, compare_fleets
-from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
-from gitops_ctl.iosxe.explain.text import DiffForm
-from gitops_ctl.nac.device import build_object_name
+from gitops_ctl.documents.nac.device import build_object_name
 
 EXIT_DIFFERENT: Final = 2
 _Item = TypeVar("_Item", DeviceSpec, DeviceDiff)

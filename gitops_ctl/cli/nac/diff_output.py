@@ -5,10 +5,10 @@ from collections.abc import Sequence
 from gitops_ctl.cli.nac.stale import StaleDirectory
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.iosxe.explain.commands import RENDERING_NOTE
-from gitops_ctl.iosxe.explain.data_diff import format_data_json
-from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
-from gitops_ctl.iosxe.explain.text import DiffForm, fold_diffs, format_diff, name_devices
+from gitops_ctl.devices.config.explain.commands import RENDERING_NOTE
+from gitops_ctl.devices.config.explain.data_diff import format_data_json
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.explain.text import DiffForm, fold_diffs, format_diff, name_devices
 
 
 def print_diffs(

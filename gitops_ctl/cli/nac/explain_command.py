@@ -12,10 +12,10 @@ import click
 from gitops_ctl.cli.nac.options import find_checkout, load_project, path_argument, select_device, show_path
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.devices.config.validation.secrets import find_secret_leaves
+from gitops_ctl.documents.nac.model import Node, ResolvedDevice
+from gitops_ctl.documents.nac.secrets import describe_secrets, find_secret_key
 from gitops_ctl.documents.pointer import format_pointer, parse_pointer
-from gitops_ctl.iosxe.validation.secrets import find_secret_leaves
-from gitops_ctl.nac.model import Node, ResolvedDevice
-from gitops_ctl.nac.secrets import describe_secrets, find_secret_key
 
 _KEY_STEP: Final = re.compile(r"\[([^\]]*)\]|([^.\[\]]+)")
 

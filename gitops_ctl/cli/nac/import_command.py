@@ -20,15 +20,15 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.unreadable_text import decode_xml
-from gitops_ctl.iosxe.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
-from gitops_ctl.iosxe.mapping.coverage import ImportCoverage, measure_coverage
-from gitops_ctl.iosxe.mapping.data import describe_pointer
-from gitops_ctl.iosxe.mapping.facts import load_facts
-from gitops_ctl.iosxe.mapping.importer import ImportResult
-from gitops_ctl.iosxe.mapping.native_xml import parse_native
-from gitops_ctl.iosxe.mapping.profile import Profile
-from gitops_ctl.nac.device import build_object_name
-from gitops_ctl.nac.model import KEPT_SECRET
+from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
+from gitops_ctl.devices.config.mapping.coverage import ImportCoverage, measure_coverage
+from gitops_ctl.devices.config.mapping.data import describe_pointer
+from gitops_ctl.devices.config.mapping.facts import load_facts
+from gitops_ctl.devices.config.mapping.importer import ImportResult
+from gitops_ctl.devices.config.mapping.native_xml import parse_native
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.documents.nac.model import KEPT_SECRET
 
 MAX_XML_BYTES: Final = 64 * 2**20
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)

@@ -14,9 +14,9 @@ from gitops_ctl.cli.iosxe.locations import locate_value
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
-from gitops_ctl.iosxe.explain.enforcing import add_comparison
-from gitops_ctl.iosxe.explain.observation import read_observation
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.explain.enforcing import add_comparison
+from gitops_ctl.devices.config.explain.observation import read_observation
 
 _PREVIEW_TIMEOUT_S: Final = 30.0
 _PAGE_SIZE: Final = 25

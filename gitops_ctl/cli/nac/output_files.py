@@ -7,9 +7,9 @@ from pathlib import Path
 from gitops_ctl.cli.nac.options import find_checkout
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.nac.export import ExportOptions, ExportPlan, plan_export
-from gitops_ctl.nac.files import DirectoryFiles
-from gitops_ctl.nac.model import ResolvedProject
+from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.model import ResolvedProject
 
 
 class OutputFiles(DirectoryFiles):

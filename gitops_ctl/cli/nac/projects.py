@@ -5,14 +5,14 @@ from collections.abc import Collection, Sequence
 
 from gitops_ctl.app.adapters import ADAPTERS
 from gitops_ctl.cli.nac.options import resolve_files
+from gitops_ctl.controllers.validation.repository import check_controller_projects, check_resolved_file
+from gitops_ctl.devices.config.validation.repository import check_projects
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.iosxe.validation.repository import check_projects
-from gitops_ctl.nac.controllers.products import select_device_files
-from gitops_ctl.nac.export import format_resolve_command
-from gitops_ctl.nac.files import ProjectFiles, RecordingFiles
-from gitops_ctl.nac.model import ProjectReport
-from gitops_ctl.network.validation.repository import check_controller_projects, check_resolved_file
+from gitops_ctl.documents.nac.controllers.products import select_device_files
+from gitops_ctl.documents.nac.export import format_resolve_command
+from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
+from gitops_ctl.documents.nac.model import ProjectReport
 
 
 def check_all_projects(

@@ -21,11 +21,11 @@ from gitops_ctl.cli.nac.options import (
 from gitops_ctl.cli.nac.output_files import plan_resolved_files, write_plan
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_json, write_result
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.nac.controllers.products import CONTROLLER_PRODUCTS, IOSXE, PRODUCTS, list_products
-from gitops_ctl.nac.export import ExportOptions, ExportPlan, sort_keys
-from gitops_ctl.nac.files import DirectoryFiles
-from gitops_ctl.nac.model import ResolvedProject
-from gitops_ctl.nac.writer import format_yaml
+from gitops_ctl.documents.nac.controllers.products import CONTROLLER_PRODUCTS, IOSXE, PRODUCTS, list_products
+from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, sort_keys
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.model import ResolvedProject
+from gitops_ctl.documents.nac.writer import format_yaml
 
 _CONTROLLER_OPTIONS: Final = ("controller", "name", "show")
 

@@ -8,16 +8,16 @@ from gitops_ctl.app.adapters import ADAPTERS
 from gitops_ctl.cli.nac.options import find_checkout, find_root, report_problems, show_path
 from gitops_ctl.cli.nac.output_files import OutputFiles
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, format_json, write_result
+from gitops_ctl.controllers.validation.project import UNSUPPORTED_HINT, ControllerProject, load_controller_project
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.documents.nac.controllers.export import ExportTarget, list_managed_sections, plan_config_export
+from gitops_ctl.documents.nac.controllers.resolve import MODULE_DEFAULTS, ResolvedDocument, list_origins
+from gitops_ctl.documents.nac.export import ExportPlan, sort_keys
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.writer import format_yaml
 from gitops_ctl.documents.pointer import parse_pointer
-from gitops_ctl.nac.controllers.export import ExportTarget, list_managed_sections, plan_config_export
-from gitops_ctl.nac.controllers.resolve import MODULE_DEFAULTS, ResolvedDocument, list_origins
-from gitops_ctl.nac.export import ExportPlan, sort_keys
-from gitops_ctl.nac.files import DirectoryFiles
-from gitops_ctl.nac.writer import format_yaml
-from gitops_ctl.network.validation.project import UNSUPPORTED_HINT, ControllerProject, load_controller_project
 
 
 def load_project(path: Path, product: str) -> ControllerProject:

@@ -7,19 +7,19 @@ from pathlib import Path
 
 from gitops_ctl.cli.history import Checkout
 from gitops_ctl.cli.nac.options import report_problems, resolve_files
+from gitops_ctl.core.repository.git_cli import list_git_ignored
+from gitops_ctl.core.repository.tree import walk_tree
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, apply_raw_data, read_device_specs
+from gitops_ctl.devices.config.validation.discovery import DiscoveredProject, find_projects
+from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet, FileReader, assemble_set
 from gitops_ctl.documents.files.selection import TreeFile
 from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
 from gitops_ctl.documents.loader import load
+from gitops_ctl.documents.nac.controllers.products import select_device_files
+from gitops_ctl.documents.nac.files import DirectoryFiles, ListedFiles, ProjectFiles
 from gitops_ctl.documents.revision_cache import load_per_sync
-from gitops_ctl.git.git_cli import list_git_ignored
-from gitops_ctl.git.tree import walk_tree
-from gitops_ctl.iosxe.explain.device_spec import DeviceSpec, apply_raw_data, read_device_specs
-from gitops_ctl.iosxe.validation.discovery import DiscoveredProject, find_projects
-from gitops_ctl.iosxe.validation.project import validate_project
-from gitops_ctl.nac.controllers.products import select_device_files
-from gitops_ctl.nac.files import DirectoryFiles, ListedFiles, ProjectFiles
 
 
 def load_commit(checkout: Checkout, revision: str) -> list[DeviceSpec]:

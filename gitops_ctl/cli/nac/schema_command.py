@@ -5,7 +5,7 @@ import sys
 
 import click
 
-from gitops_ctl.iosxe.explain.raw_schema import build_raw_schema
+from gitops_ctl.devices.config.explain.raw_schema import build_raw_schema
 
 
 @click.command("schema")

@@ -18,9 +18,9 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.nac.export import find_source, format_resolve_command
-from gitops_ctl.nac.files import ProjectFiles
-from gitops_ctl.nac.model import Origin
+from gitops_ctl.documents.nac.export import find_source, format_resolve_command
+from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.model import Origin
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,16 +10,16 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.repository.git_cli import list_git_ignored
 from gitops_ctl.documents.files.selection import EntryT, select_files
 from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
 from gitops_ctl.documents.loader import Document, load
-from gitops_ctl.git.git_cli import list_git_ignored
-from gitops_ctl.nac.export import SOURCE_ANNOTATION, find_source, is_same_source
-from gitops_ctl.nac.files import MAX_FILE_BYTES, DirectoryFiles, ListedFiles, ProjectFiles, RecordingFiles
-from gitops_ctl.nac.model import NacError, Origin
+from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION, find_source, is_same_source
+from gitops_ctl.documents.nac.files import MAX_FILE_BYTES, DirectoryFiles, ListedFiles, ProjectFiles, RecordingFiles
+from gitops_ctl.documents.nac.model import NacError, Origin
 
 if TYPE_CHECKING:
-    from gitops_ctl.git.store import ObjectStore
+    from gitops_ctl.core.repository.store import ObjectStore
 
 _SOURCE_LINE: Final = re.compile(re.escape(SOURCE_ANNOTATION.encode()) + rb"""["']?\s*:\s*[^\n]*""")
 _CONTROLLER_KIND: Final = "NetworkControllerConfig"
@@ -58,7 +58,7 @@ def open_work_tree(checkout: Path) -> RepositoryTree:
 
 def open_commit_tree(store: "ObjectStore", commit: str) -> RepositoryTree:
     """Open the files of a commit. As on disk, a symlink to a file of the repository is followed."""
-    from gitops_ctl.git.tree import walk_tree  # noqa: PLC0415 - libgit2 is slow to import
+    from gitops_ctl.core.repository.tree import walk_tree  # noqa: PLC0415 - libgit2 is slow to import
 
     entries = list(walk_tree(store, store.links(commit).tree))
     blobs = {entry.path: entry.id for entry in entries if stat.S_ISREG(entry.mode)}

@@ -10,13 +10,13 @@ from typing import Final
 from gitops_ctl.cli.nac.options import resolve_files
 from gitops_ctl.cli.nac.trees import ResolveTarget
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
 from gitops_ctl.documents.diagnostic import Diagnostic
-from gitops_ctl.iosxe.validation.project import validate_project
-from gitops_ctl.nac.export import ExportOptions, ExportPlan, plan_export
-from gitops_ctl.nac.files import ProjectFiles, RecordingFiles
-from gitops_ctl.nac.incremental import ChangedDevices, InputDigests, compute_digest
-from gitops_ctl.nac.model import NacError, ResolvedProject
+from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
+from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
+from gitops_ctl.documents.nac.incremental import ChangedDevices, InputDigests, compute_digest
+from gitops_ctl.documents.nac.model import NacError, ResolvedProject
 
 _SECRET_REFS: Final = b"\n  secretRefs:\n"
 

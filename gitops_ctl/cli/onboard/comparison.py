@@ -6,14 +6,14 @@ from typing import Final
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
-from gitops_ctl.bootstrap.install import TENANT_MANAGER, Tenant
+from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, get_ready_condition
 from gitops_ctl.cli.onboard.model import Comparison, OnboardedDevice
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.iosxe.plan.notes import list_plan_notes
+from gitops_ctl.devices.config.plan.notes import list_plan_notes
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.local.progress import Progress
+from gitops_ctl.server.progress import Progress
 
 _POLL_S: Final = 0.25
 _SETTLE_S: Final = 20.0

@@ -4,11 +4,11 @@ import signal
 
 from lxml import etree
 
-from gitops_ctl.iosxe.explain.raw_data import import_resolvable
-from gitops_ctl.iosxe.mapping.coverage import ImportCoverage, measure_coverage
-from gitops_ctl.iosxe.mapping.importer import ImportResult
-from gitops_ctl.iosxe.mapping.native_xml import parse_native
-from gitops_ctl.iosxe.mapping.profile import Profile
+from gitops_ctl.devices.config.explain.raw_data import import_resolvable
+from gitops_ctl.devices.config.mapping.coverage import ImportCoverage, measure_coverage
+from gitops_ctl.devices.config.mapping.importer import ImportResult
+from gitops_ctl.devices.config.mapping.native_xml import parse_native
+from gitops_ctl.devices.config.mapping.profile import Profile
 
 
 def convert_configuration(xml: bytes, profile: Profile) -> tuple[ImportResult, ImportCoverage]:

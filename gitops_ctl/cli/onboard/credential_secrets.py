@@ -10,8 +10,8 @@ from gitops_ctl.cli.onboard.device_files import build_cisco_device
 from gitops_ctl.cli.onboard.model import OnboardedDevice
 from gitops_ctl.core.host_key import format_known_hosts_line
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
-from gitops_ctl.device.credentials import SshEndpoint
-from gitops_ctl.fleet.jump_host import get_jump_secret
+from gitops_ctl.devices.access.credentials import SshEndpoint
+from gitops_ctl.devices.model.jump_host import get_jump_secret
 
 _OWNER: Final = ("app.kubernetes.io/managed-by", "gitops-ctl-onboard")
 

@@ -17,16 +17,16 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
-from gitops_ctl.device.credentials import NETCONF_PORT, SSH_PORT
+from gitops_ctl.devices.access.credentials import NETCONF_PORT, SSH_PORT
+from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.devices.model.names import MANAGED
 from gitops_ctl.documents.files.ignore import IGNORE_FILE
-from gitops_ctl.fleet.names import MANAGED
-from gitops_ctl.iosxe.validation.project import validate_project
-from gitops_ctl.nac.device import build_object_name
-from gitops_ctl.nac.export import ExportOptions, ExportPlan
-from gitops_ctl.nac.files import DirectoryFiles
-from gitops_ctl.nac.layout.files import ImportedDevice, plan_data_files
-from gitops_ctl.nac.model import NacError
-from gitops_ctl.nac.writer import format_yaml
+from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.layout.files import ImportedDevice, plan_data_files
+from gitops_ctl.documents.nac.model import NacError
+from gitops_ctl.documents.nac.writer import format_yaml
 
 
 def list_data_devices(repository: DraftRepository) -> set[str]:

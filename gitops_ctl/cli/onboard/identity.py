@@ -7,7 +7,7 @@ from gitops_ctl.cli.onboard.model import OnboardedDevice
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
-from gitops_ctl.device.credentials import NETCONF_PORT
+from gitops_ctl.devices.access.credentials import NETCONF_PORT
 from gitops_ctl.documents.loader import Document
 
 _MAX_NAME_LENGTH = 63

@@ -5,10 +5,10 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.names import GROUP, POLICY_PATH
-from gitops_ctl.bootstrap.grant import plan_grant
-from gitops_ctl.bootstrap.install import TENANT_MANAGER, Tenant, apply_change, plan_change, with_image
-from gitops_ctl.bootstrap.rbac import Resources
-from gitops_ctl.bootstrap.update import build_desired_objects
+from gitops_ctl.app.bootstrap.grant import plan_grant
+from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant, apply_change, plan_change, with_image
+from gitops_ctl.app.bootstrap.rbac import Resources
+from gitops_ctl.app.bootstrap.update import build_desired_objects
 from gitops_ctl.cli.history import Checkout
 from gitops_ctl.cli.onboard.layout import RepositoryLayout, is_within
 from gitops_ctl.cli.onboard.system import LiveState, TargetSystem
@@ -20,8 +20,8 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG
-from gitops_ctl.local.managed_topology import apply_topology_objects
-from gitops_ctl.local.manager import PRODUCT_MANAGER, force_apply, load_product_objects, wait_until_established
+from gitops_ctl.server.managed_topology import apply_topology_objects
+from gitops_ctl.server.manager import PRODUCT_MANAGER, force_apply, load_product_objects, wait_until_established
 
 _TOPOLOGY_ARGUMENTS: Final = (
     "--managed-topology",

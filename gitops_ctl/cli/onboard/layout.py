@@ -12,7 +12,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
-from gitops_ctl.nac.export import find_source
+from gitops_ctl.documents.nac.export import find_source
 
 DEFAULT_NAMESPACE: Final = "network"
 

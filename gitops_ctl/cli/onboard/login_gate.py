@@ -8,7 +8,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.device.netconf.client import NetconfClient, NetconfSession, SshEndpoint
+from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfSession, SshEndpoint
 
 _MAX_REJECTIONS: Final = 2
 

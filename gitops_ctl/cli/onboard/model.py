@@ -7,11 +7,11 @@ from pathlib import Path
 from gitops_ctl.cli.device_lists.model import ListedDevice
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import EMPTY, JsonObject
-from gitops_ctl.device.credentials import SshEndpoint
-from gitops_ctl.iosxe.mapping.coverage import ImportCoverage
-from gitops_ctl.iosxe.mapping.importer import ImportResult
-from gitops_ctl.iosxe.mapping.profile import Profile
-from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.access.credentials import SshEndpoint
+from gitops_ctl.devices.config.mapping.coverage import ImportCoverage
+from gitops_ctl.devices.config.mapping.importer import ImportResult
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
 
 StoredSecrets = Mapping[str, Mapping[str, bytes]]
 """The data of the credential Secrets that the cluster has, by name."""

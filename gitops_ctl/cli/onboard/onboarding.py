@@ -10,7 +10,7 @@ from typing import Final
 import click
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.bootstrap.install import Tenant, build_sync
+from gitops_ctl.app.bootstrap.install import Tenant, build_sync
 from gitops_ctl.cli.checkout_cluster import read_checkout_cluster, record_checkout_cluster
 from gitops_ctl.cli.commands.bootstrap import parse_tenant
 from gitops_ctl.cli.connection import connect, run_async
@@ -32,10 +32,10 @@ from gitops_ctl.cli.onboard.system import LiveState, choose_system
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.git.git_cli import run_git
-from gitops_ctl.git.url import parse_url
-from gitops_ctl.local.progress import open_progress
-from gitops_ctl.nac.files import DirectoryFiles
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.server.progress import open_progress
 
 _LOCAL_INTERVAL: Final = "5s"
 """A fetch from the same machine costs almost nothing."""

@@ -24,7 +24,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_list
-from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.trust.policy.model import POLICY_KIND
 from gitops_ctl.trust.policy.parser import load_policy
 

@@ -19,16 +19,16 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.repository.git_cli import list_git_ignored, read_local_git_section, run_git
 from gitops_ctl.documents.files.ignore import IGNORE_FILE
 from gitops_ctl.documents.files.nac_data import is_data_file
 from gitops_ctl.documents.files.selection import select_files
 from gitops_ctl.documents.files.worktree import find_repository_root, read_entry, scan_worktree
 from gitops_ctl.documents.loader import Document, load
-from gitops_ctl.git.git_cli import list_git_ignored, read_local_git_section, run_git
-from gitops_ctl.nac.controllers.products import select_device_files
-from gitops_ctl.nac.export import find_source
-from gitops_ctl.nac.files import DirectoryFiles
-from gitops_ctl.nac.terraform import guess_root
+from gitops_ctl.documents.nac.controllers.products import select_device_files
+from gitops_ctl.documents.nac.export import find_source
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.terraform import guess_root
 
 _KIND_MARKS: Final = (b"CiscoDevice", b"IOSXEConfig", b"Sync")
 _VARIABLE_FILES: Final = (".tfvars", ".tfvars.json")

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from gitops_ctl.bootstrap.install import Tenant, fetch_installed_image
-from gitops_ctl.bootstrap.update import ExistingObjects, fetch_existing
+from gitops_ctl.app.bootstrap.install import Tenant, fetch_installed_image
+from gitops_ctl.app.bootstrap.update import ExistingObjects, fetch_existing
 from gitops_ctl.cli.checkout_cluster import CheckoutCluster, read_checkout_cluster
 from gitops_ctl.cli.connection import ClusterTarget, connect, load_cluster_config
 from gitops_ctl.core.clock import SystemClock
@@ -17,10 +17,10 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.kubeconfig import read_current_context
 from gitops_ctl.kube.resources import ROLE, SECRET
-from gitops_ctl.local.options import SystemOptions
-from gitops_ctl.local.progress import open_progress
-from gitops_ctl.local.state import SystemDirectory, SystemState, default_directory
-from gitops_ctl.local.system import Provider, bring_up, take_down
+from gitops_ctl.server.options import SystemOptions
+from gitops_ctl.server.progress import open_progress
+from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory
+from gitops_ctl.server.system import Provider, bring_up, take_down
 
 _WORKERS_ROLE = "gitops-ctl-device-workers"
 

@@ -21,9 +21,9 @@ from gitops_ctl.cli.recover.stall import Stall, find_stall
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.git.git_cli import SIGNING_HINT, run_git
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import diff_trees
+from gitops_ctl.core.repository.git_cli import SIGNING_HINT, run_git
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.history_report import get_subject, report_history
 from gitops_ctl.trust.recovery.declaration import format_trailer

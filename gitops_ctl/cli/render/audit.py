@@ -15,11 +15,11 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.render.accepted import AcceptedRenderer
-from gitops_ctl.render.programs import Programs
-from gitops_ctl.render.renderer import Renderer
+from gitops_ctl.sync.render.accepted import AcceptedRenderer
+from gitops_ctl.sync.render.programs import Programs
+from gitops_ctl.sync.render.renderer import Renderer
 from gitops_ctl.trust.attribution.input_history import InputHistoryCache, InputHistoryReader
 from gitops_ctl.trust.authority.revision import open_audit
 from gitops_ctl.trust.authority.screen import Authority

@@ -17,8 +17,8 @@ from gitops_ctl.documents.check.sync_paths import find_sync_paths
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.schemas.catalog import is_crd
-from gitops_ctl.render.checks import SyncOutput, check_outputs, list_rendered_files
-from gitops_ctl.render.declared import DeclaredSync, list_declared_syncs
+from gitops_ctl.sync.render.checks import SyncOutput, check_outputs, list_rendered_files
+from gitops_ctl.sync.render.declared import DeclaredSync, list_declared_syncs
 
 
 def check_renders(

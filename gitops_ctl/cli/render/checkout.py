@@ -11,19 +11,19 @@ from gitops_ctl.api.fields import SecretRef
 from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote, RemoteDirectory
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.cli.history import open_checkout
+from gitops_ctl.core.repository.git_cli import list_git_ignored
 from gitops_ctl.core.sandbox.memory_budget import MemoryBudget
-from gitops_ctl.device.images.url_policy import AddressRules
+from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.documents.document_set import DocumentSet
-from gitops_ctl.git.git_cli import list_git_ignored
-from gitops_ctl.local.programs.cache import get_programs_cache
-from gitops_ctl.local.programs.renderers import locate_renderer
-from gitops_ctl.render.checks import SyncOutput, render_declared
-from gitops_ctl.render.declared import DeclaredSync
-from gitops_ctl.render.programs import Programs
-from gitops_ctl.render.remotes import RemoteStore
-from gitops_ctl.render.renderer import Rendered, Renderer
-from gitops_ctl.render.repositories import Login
-from gitops_ctl.render.trees import FileTree, GitTree, WorkTree
+from gitops_ctl.server.programs.cache import get_programs_cache
+from gitops_ctl.server.programs.renderers import locate_renderer
+from gitops_ctl.sync.render.checks import SyncOutput, render_declared
+from gitops_ctl.sync.render.declared import DeclaredSync
+from gitops_ctl.sync.render.programs import Programs
+from gitops_ctl.sync.render.remotes import RemoteStore
+from gitops_ctl.sync.render.renderer import Rendered, Renderer
+from gitops_ctl.sync.render.repositories import Login
+from gitops_ctl.sync.render.trees import FileTree, GitTree, WorkTree
 
 _ANY_NETWORK: Final = ("0.0.0.0/0", "::/0")
 """A user's own servers may be private. Link-local and metadata addresses stay refused."""

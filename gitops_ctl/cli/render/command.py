@@ -17,8 +17,8 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.redact import redact_object
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.loader import Document, load
-from gitops_ctl.render.declared import SYNC_MARKER, DeclaredSync, list_declared_syncs, require_no_nulls
-from gitops_ctl.render.trees import FileTree, walk_documents
+from gitops_ctl.sync.render.declared import SYNC_MARKER, DeclaredSync, list_declared_syncs, require_no_nulls
+from gitops_ctl.sync.render.trees import FileTree, walk_documents
 
 
 class _ObjectDumper(yaml.SafeDumper):

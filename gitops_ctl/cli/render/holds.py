@@ -20,16 +20,16 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.documents.rules.hooks import parse_hook
-from gitops_ctl.git.tree import diff_trees
-from gitops_ctl.render.accepted import AuditedRender
-from gitops_ctl.render.checks import SyncOutput
-from gitops_ctl.render.declared import DeclaredSync
 from gitops_ctl.sync.desired.rendered import was_deleted_from_git
+from gitops_ctl.sync.render.accepted import AuditedRender
+from gitops_ctl.sync.render.checks import SyncOutput
+from gitops_ctl.sync.render.declared import DeclaredSync
 
 _ANY_KIND: Final = GroupKind("", "")
 """Stands for the kinds that no rule names."""

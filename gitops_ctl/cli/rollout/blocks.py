@@ -12,10 +12,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, get_condition
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
-from gitops_ctl.fleet.upgrade import PREPARE_ONLY, Upgrade, find_unused
-from gitops_ctl.rollout.drain.model import TIMED_OUT
-from gitops_ctl.rollout.evaluate.control import CANARY_RESUME
-from gitops_ctl.rollout.plan.frozen import RolloutControl, parse_control
+from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_unused
+from gitops_ctl.devices.upgrades.drain.model import TIMED_OUT
+from gitops_ctl.devices.upgrades.evaluate.control import CANARY_RESUME
+from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl, parse_control
 
 CONTROL: Final = "/spec/control"
 ACTIVATION: Final = "/spec/activationApproval"

@@ -49,13 +49,13 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.model.names import CAMPAIGN_UID, OPERATIONS_GROUP, ROLLOUT_KIND, UPGRADE_KIND
+from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.documents.edit.editor import ABSENT, YamlEdit, read_documents, splice
 from gitops_ctl.documents.files.worktree import find_repository_root, scan_worktree
 from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
 from gitops_ctl.documents.rules.holds import HoldInputs, find_hold
 from gitops_ctl.documents.single_upgrade import convert_upgrade
-from gitops_ctl.fleet.names import CAMPAIGN_UID, OPERATIONS_GROUP, ROLLOUT_KIND, UPGRADE_KIND
-from gitops_ctl.fleet.upgrade import decode_upgrade
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 _API: Final = f"/apis/{OPERATIONS_GROUP}/v1alpha1"

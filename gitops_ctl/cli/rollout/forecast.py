@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from gitops_ctl.cli.output import CommandResult, Table
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
-from gitops_ctl.rollout.plan.forecast import DeviceForecast, PlanForecast, PlanMembership, is_published
-from gitops_ctl.rollout.plan.problem import PlanProblem
-from gitops_ctl.rollout.plan.spec import DEFAULT_CANARY_SOAK_S, DEFAULT_WAVE_SOAK_S
+from gitops_ctl.devices.upgrades.plan.forecast import DeviceForecast, PlanForecast, PlanMembership, is_published
+from gitops_ctl.devices.upgrades.plan.problem import PlanProblem
+from gitops_ctl.devices.upgrades.plan.spec import DEFAULT_CANARY_SOAK_S, DEFAULT_WAVE_SOAK_S
 
 _COLUMNS = ("DEVICE", "PLACE", "WAVE", "COHORT", "SOURCE", "RUNS", "WHY")
 

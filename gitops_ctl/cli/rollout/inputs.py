@@ -9,10 +9,10 @@ from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY, DEVICE_KIND, GROUP, OPERATIONS_GROUP, POLICY_KEY
+from gitops_ctl.devices.upgrades.plan.sources import SourceSecret, parse_source_secret
 from gitops_ctl.documents.document_set import load_directory
 from gitops_ctl.documents.files.worktree import find_repository_root
-from gitops_ctl.fleet.names import COMPONENT, COMPONENT_POLICY, DEVICE_KIND, GROUP, OPERATIONS_GROUP, POLICY_KEY
-from gitops_ctl.rollout.plan.sources import SourceSecret, parse_source_secret
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

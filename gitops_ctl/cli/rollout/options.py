@@ -6,7 +6,7 @@ from typing import Any, Final, TypeVar
 
 import click
 
-from gitops_ctl.rollout.intervals import RolloutIntervals
+from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 
 R = TypeVar("R")
 _DEFAULTS: Final = RolloutIntervals()

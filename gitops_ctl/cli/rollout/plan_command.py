@@ -28,16 +28,16 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model.device import decode_device
+from gitops_ctl.devices.model.names import ROLLOUT_KIND
+from gitops_ctl.devices.model.node import decode_node
+from gitops_ctl.devices.model.upgrade import decode_upgrade
+from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
+from gitops_ctl.devices.upgrades.plan.field_order import order_intent
+from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScan, FleetScanner
+from gitops_ctl.devices.upgrades.plan.forecast import PlanForecast, plan_forecast
+from gitops_ctl.devices.upgrades.plan.freeze import FreezeInput
 from gitops_ctl.documents.single_upgrade import convert_upgrade
-from gitops_ctl.fleet.device import decode_device
-from gitops_ctl.fleet.names import ROLLOUT_KIND
-from gitops_ctl.fleet.node import decode_node
-from gitops_ctl.fleet.upgrade import decode_upgrade
-from gitops_ctl.rollout.ledger.bootstrap import parse_policy_record
-from gitops_ctl.rollout.plan.field_order import order_intent
-from gitops_ctl.rollout.plan.fleet_scan import FleetScan, FleetScanner
-from gitops_ctl.rollout.plan.forecast import PlanForecast, plan_forecast
-from gitops_ctl.rollout.plan.freeze import FreezeInput
 
 EXIT_PLANNED: Final = 2
 EXIT_BLOCKED: Final = 1

@@ -12,20 +12,20 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, Forbidden, NotFound, Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
-from gitops_ctl.fleet.device import Device, decode_device
-from gitops_ctl.fleet.ledger.codec import Ledger, decode_ledger
-from gitops_ctl.fleet.names import LEDGER_KEY, OPERATIONS_GROUP, ROLLOUT_KIND
-from gitops_ctl.fleet.node import DeviceNode, decode_node
-from gitops_ctl.fleet.upgrade import decode_upgrade
-from gitops_ctl.rollout.evaluate.preconditions import list_active_pods
-from gitops_ctl.rollout.explain.inputs import ExplainInputs, SyncHold
-from gitops_ctl.rollout.ledger.bootstrap import parse_policy_record
-from gitops_ctl.rollout.ledger.store import config_map_path
-from gitops_ctl.rollout.plan.epochs import ObservedFleetPolicy
-from gitops_ctl.rollout.plan.fleet_scan import FleetScan, FleetScanner
-from gitops_ctl.rollout.plan.frozen import FrozenRollout, parse_frozen_rollout
-from gitops_ctl.rollout.plan.sources import SourceSecret
-from gitops_ctl.rollout.plan.targets import FrozenTarget
+from gitops_ctl.devices.model.device import Device, decode_device
+from gitops_ctl.devices.model.ledger.codec import Ledger, decode_ledger
+from gitops_ctl.devices.model.names import LEDGER_KEY, OPERATIONS_GROUP, ROLLOUT_KIND
+from gitops_ctl.devices.model.node import DeviceNode, decode_node
+from gitops_ctl.devices.model.upgrade import decode_upgrade
+from gitops_ctl.devices.upgrades.evaluate.preconditions import list_active_pods
+from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, SyncHold
+from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
+from gitops_ctl.devices.upgrades.ledger.store import config_map_path
+from gitops_ctl.devices.upgrades.plan.epochs import ObservedFleetPolicy
+from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScan, FleetScanner
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
+from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
+from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.cli.listing import list_visible_objects
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.fleet.names import OPERATIONS_GROUP
-from gitops_ctl.rollout.explain.progress import KIND, detail_lines, rollout_summary
+from gitops_ctl.devices.model.names import OPERATIONS_GROUP
+from gitops_ctl.devices.upgrades.explain.progress import KIND, detail_lines, rollout_summary
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

@@ -13,8 +13,8 @@ from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
-from gitops_ctl.fleet.identity import activation_child_name
-from gitops_ctl.fleet.names import (
+from gitops_ctl.devices.model.identity import activation_child_name
+from gitops_ctl.devices.model.names import (
     CAMPAIGN_UID,
     DEVICE_KIND,
     GROUP,
@@ -23,8 +23,14 @@ from gitops_ctl.fleet.names import (
     ROLLOUT_KIND,
     UPGRADE_KIND,
 )
-from gitops_ctl.rollout.verify.consistency import verify_consistency
-from gitops_ctl.rollout.verify.hashes import HashCheck, HashVerdict, format_subject, get_hash_input, verify_object
+from gitops_ctl.devices.upgrades.verify.consistency import verify_consistency
+from gitops_ctl.devices.upgrades.verify.hashes import (
+    HashCheck,
+    HashVerdict,
+    format_subject,
+    get_hash_input,
+    verify_object,
+)
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

@@ -22,16 +22,16 @@ from gitops_ctl.core.system.core_dumps import forbid_core_dumps
 from gitops_ctl.core.system.process import make_replica_identity, watch_shutdown_signals
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
-from gitops_ctl.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
-from gitops_ctl.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
-from gitops_ctl.telemetry.logs import configure_logs, get_logger
+from gitops_ctl.kube.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
+from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
+from gitops_ctl.kube.telemetry.logs import configure_logs, get_logger
 
 if TYPE_CHECKING:
     from aiohttp import web
 
-    from gitops_ctl.cni.worker.cluster import WorkerDependencies
-    from gitops_ctl.cni.worker.observe.probe import When
-    from gitops_ctl.cni.worker.worker import ClusterWorker
+    from gitops_ctl.clusters.kube_proxy.worker.cluster import WorkerDependencies
+    from gitops_ctl.clusters.kube_proxy.worker.observe.probe import When
+    from gitops_ctl.clusters.kube_proxy.worker.worker import ClusterWorker
 
 log = get_logger(__name__)
 
@@ -146,7 +146,7 @@ async def run_worker(settings: ClusterWorkerSettings) -> int:
     Raises:
         GitopsError: the management cluster is not configured. Nothing was started.
     """
-    from gitops_ctl.cni.worker.worker import ClusterWorker  # noqa: PLC0415 - the Talos client is not needed to print a help text
+    from gitops_ctl.clusters.kube_proxy.worker.worker import ClusterWorker  # noqa: PLC0415 - the Talos client is not needed to print a help text
 
     shutdown = watch_shutdown_signals()
     config = await load_cluster(settings.kubeconfig, settings.context, allow_exec=False)
@@ -189,10 +189,10 @@ def build_dependencies(
     client: KubeClient, settings: ClusterWorkerSettings, metrics: ClusterWorkerMetrics
 ) -> "WorkerDependencies":
     """Build the dependencies that all clusters of this worker share."""
-    from gitops_ctl.cni.worker.cluster import WorkerDependencies, WorkerIntervals  # noqa: PLC0415 - as above
-    from gitops_ctl.cni.worker.connections import build_connector  # noqa: PLC0415 - as above
-    from gitops_ctl.cni.worker.credentials import MountedCredentials  # noqa: PLC0415 - as above
-    from gitops_ctl.cni.worker.observe.probe import ProbeOptions  # noqa: PLC0415 - as above
+    from gitops_ctl.clusters.kube_proxy.worker.cluster import WorkerDependencies, WorkerIntervals  # noqa: PLC0415 - as above
+    from gitops_ctl.clusters.kube_proxy.worker.connections import build_connector  # noqa: PLC0415 - as above
+    from gitops_ctl.clusters.kube_proxy.worker.credentials import MountedCredentials  # noqa: PLC0415 - as above
+    from gitops_ctl.clusters.kube_proxy.worker.observe.probe import ProbeOptions  # noqa: PLC0415 - as above
 
     intervals = WorkerIntervals(observe_s=settings.interval_s, write_s=settings.write_s or settings.interval_s)
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import click
 
 from gitops_ctl.core.system.core_dumps import forbid_core_dumps
-from gitops_ctl.telemetry.logs import configure_logs
+from gitops_ctl.kube.telemetry.logs import configure_logs
 
 
 @click.command()
@@ -51,7 +51,7 @@ def controller(  # noqa: PLR0913 - one parameter per option
     """
     # The engine is not needed for a help text or for the other workers.
     from gitops_ctl.app.controller_worker import ControllerWorkerSettings, run_controller_worker  # noqa: PLC0415
-    from gitops_ctl.network.model import ControllerIdentity, WorkerBinding  # noqa: PLC0415
+    from gitops_ctl.controllers.model import ControllerIdentity, WorkerBinding  # noqa: PLC0415
 
     forbid_core_dumps()
     configure_logs(json_lines=not sys.stderr.isatty(), level=log_level)

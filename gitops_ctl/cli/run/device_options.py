@@ -10,7 +10,7 @@ from typing import Any, Final, TypeVar
 
 import click
 
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
 
 R = TypeVar("R")
 _DEFAULTS: Final = ManagedTopologyOptions()

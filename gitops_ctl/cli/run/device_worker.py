@@ -18,19 +18,19 @@ from gitops_ctl.app.lifecycle import run_unless_shutdown, run_until_shutdown
 from gitops_ctl.cli.run.device_options import NetworkType
 from gitops_ctl.core.system.core_dumps import forbid_core_dumps
 from gitops_ctl.core.system.process import watch_shutdown_signals
-from gitops_ctl.fleet import names
-from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
-from gitops_ctl.telemetry.device_worker_metrics import DeviceMetrics
-from gitops_ctl.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
-from gitops_ctl.telemetry.logs import configure_logs, get_logger
+from gitops_ctl.kube.telemetry.device_worker_metrics import DeviceMetrics
+from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
+from gitops_ctl.kube.telemetry.logs import configure_logs, get_logger
 
 if TYPE_CHECKING:
     from aiohttp import web
 
-    from gitops_ctl.device.worker.network.worker import NetworkWorker
-    from gitops_ctl.device.worker.node.worker import NodeWorker
+    from gitops_ctl.devices.worker.network.worker import NetworkWorker
+    from gitops_ctl.devices.worker.node.worker import NodeWorker
 
 log = get_logger(__name__)
 

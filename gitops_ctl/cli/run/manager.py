@@ -10,19 +10,19 @@ import click
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.app.manager import ManagerSettings, run_manager
 from gitops_ctl.app.render_options import RenderOptions
+from gitops_ctl.app.sharding.plan import MAX_SHARDS
 from gitops_ctl.cli.rollout.options import rollout_options
 from gitops_ctl.cli.run.device_options import NetworkType, device_options
 from gitops_ctl.cli.run.network_options import network_options
 from gitops_ctl.cli.scheduling.options import topology_options
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.controllers.options import NetworkOptions
 from gitops_ctl.core.system.core_dumps import forbid_core_dumps
 from gitops_ctl.core.system.process import make_replica_identity
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.network.options import NetworkOptions
-from gitops_ctl.rollout.intervals import RolloutIntervals
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.sharding.plan import MAX_SHARDS
-from gitops_ctl.telemetry.logs import configure_logs
+from gitops_ctl.kube.telemetry.logs import configure_logs
 
 _GC_THRESHOLDS = (50_000, 20, 20)
 """Allocations between two garbage collections, and how often the older generations are collected."""
@@ -130,7 +130,7 @@ def manager(  # noqa: PLR0913 - one parameter per option
 
 
 def _locate_renderer(name: str) -> Path:
-    from gitops_ctl.local.programs.renderers import locate_renderer  # noqa: PLC0415 - keeps the idle manager small
+    from gitops_ctl.server.programs.renderers import locate_renderer  # noqa: PLC0415 - keeps the idle manager small
 
     return locate_renderer(name)
 

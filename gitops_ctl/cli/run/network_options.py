@@ -6,8 +6,8 @@ from typing import Any, TypeVar
 
 import click
 
-from gitops_ctl.fleet.name_formats import is_dns_label
-from gitops_ctl.network.options import NetworkOptions
+from gitops_ctl.controllers.options import NetworkOptions
+from gitops_ctl.core.name_formats import is_dns_label
 
 R = TypeVar("R")
 

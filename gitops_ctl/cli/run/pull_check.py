@@ -6,8 +6,8 @@ import msgspec
 
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.run import pull_nac, pull_rollout_preview
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.source.checks.sandbox import serve
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.git.source.checks.sandbox import serve
 
 
 def prepare(settings: str) -> None:

@@ -3,12 +3,12 @@
 from collections.abc import Callable, Collection
 from datetime import datetime
 
+from gitops_ctl.devices.config.validation.documents import IOSXE_CONFIG
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS
 from gitops_ctl.documents.rules.tree_rules import register_tree_rule
-from gitops_ctl.iosxe.validation.documents import IOSXE_CONFIG
-from gitops_ctl.source.checks.previews import DeviceComparison, LiveConfigs, register_device_comparison
+from gitops_ctl.git.source.checks.previews import DeviceComparison, LiveConfigs, register_device_comparison
 
 
 def register() -> None:
@@ -25,7 +25,7 @@ def _check_raw_data(documents: DocumentSet, paths: Collection[str], read: Callab
     if not documents.data_files and all(document.id.kind not in RESOLVED_KINDS for document in documents.documents):
         return []
     from gitops_ctl.cli.nac.projects import check_all_projects  # noqa: PLC0415
-    from gitops_ctl.nac.files import ListedFiles  # noqa: PLC0415
+    from gitops_ctl.documents.nac.files import ListedFiles  # noqa: PLC0415
 
     reports = check_all_projects(
         ListedFiles(paths, read),
@@ -39,10 +39,10 @@ def _check_raw_data(documents: DocumentSet, paths: Collection[str], read: Callab
 def _compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, now: datetime) -> DeviceComparison:
     if not _has_configs(base) and not _has_configs(head):
         return DeviceComparison()
-    from gitops_ctl.iosxe.explain.device_diff import compare_fleets  # noqa: PLC0415
-    from gitops_ctl.iosxe.explain.device_spec import read_device_specs  # noqa: PLC0415
-    from gitops_ctl.iosxe.explain.enforcing import add_comparison  # noqa: PLC0415
-    from gitops_ctl.iosxe.explain.text import fold_diffs  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.device_spec import read_device_specs  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.enforcing import add_comparison  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.text import fold_diffs  # noqa: PLC0415
 
     # A document that cannot be read removes nothing: its object is held.
     before = [spec for spec in read_device_specs(base) if spec.id not in head.held and spec.file not in head.unreadable]

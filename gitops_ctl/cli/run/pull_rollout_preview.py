@@ -11,9 +11,9 @@ from gitops_ctl.cli.run.pull_scheduling_preview import preview_topology
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.fleet.names import DEVICE_KIND, GROUP, OPERATIONS_GROUP, ROLLOUT_KIND
-from gitops_ctl.rollout.plan.forecast import DeviceForecast, PlanMembership
-from gitops_ctl.source.checks.previews import PlanPreview, register_comparison, register_plan
+from gitops_ctl.devices.model.names import DEVICE_KIND, GROUP, OPERATIONS_GROUP, ROLLOUT_KIND
+from gitops_ctl.devices.upgrades.plan.forecast import DeviceForecast, PlanMembership
+from gitops_ctl.git.source.checks.previews import PlanPreview, register_comparison, register_plan
 
 ROLLOUT: Final = GroupKind(OPERATIONS_GROUP, ROLLOUT_KIND)
 

@@ -3,14 +3,14 @@
 from collections.abc import Iterator, Mapping
 from typing import Final
 
+from gitops_ctl.clusters.scheduling.sources.model import TopologySource
+from gitops_ctl.clusters.scheduling.sources.snapshot import decode
+from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOURCE
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.documents.document_set import DocumentSet
-from gitops_ctl.scheduling.sources.model import TopologySource
-from gitops_ctl.scheduling.sources.snapshot import decode
-from gitops_ctl.scheduling.validation.snapshots import CONFIG_MAP, SOURCE
-from gitops_ctl.source.checks.previews import PullPlan
+from gitops_ctl.git.source.checks.previews import PullPlan
 
 _NEEDS_A_CLUSTER: Final = (
     "Not included: profiles, flavors, queue drains and evicted Workloads. Run gitops-ctl plan topology against "

@@ -4,6 +4,12 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
+from gitops_ctl.clusters.scheduling.explain.forecast import ProposedDocuments
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems
+from gitops_ctl.clusters.scheduling.validation.queues import check_queue, is_managed_queue
+from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOURCE, snapshot_problems
+from gitops_ctl.clusters.scheduling.validation.workloads import check_required_levels, find_requirements
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind
@@ -13,12 +19,6 @@ from gitops_ctl.documents.document_set import DocumentSet, load_directory
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.shape import ObjectDiagnostic
-from gitops_ctl.scheduling.explain.forecast import ProposedDocuments
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.scheduling.sources.spec_rules import source_problems
-from gitops_ctl.scheduling.validation.queues import check_queue, is_managed_queue
-from gitops_ctl.scheduling.validation.snapshots import CONFIG_MAP, SOURCE, snapshot_problems
-from gitops_ctl.scheduling.validation.workloads import check_required_levels, find_requirements
 
 _LOCAL_QUEUE = GroupKind("kueue.x-k8s.io", "LocalQueue")
 _CHECK = "`gitops-ctl check` shows all of them"

@@ -9,13 +9,13 @@ from gitops_ctl.cli.connection import ClusterTarget, connect, kubeconfig_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_option, write_result
 from gitops_ctl.cli.scheduling.inputs import NODES, kueue_path, read_live_cluster, read_manager_options
 from gitops_ctl.cli.scheduling.options import SchedulingOverrides, override_options
+from gitops_ctl.clusters.scheduling.explain.context import node_lines, queue_lines
+from gitops_ctl.clusters.scheduling.explain.decisions import ExplanationLine
+from gitops_ctl.clusters.scheduling.queues.model import is_managed
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.scheduling.explain.context import node_lines, queue_lines
-from gitops_ctl.scheduling.explain.decisions import ExplanationLine
-from gitops_ctl.scheduling.queues.model import is_managed
 
 _COLUMNS = ("FACT", "VALUE")
 

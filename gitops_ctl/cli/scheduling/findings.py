@@ -8,18 +8,18 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 
 from gitops_ctl.cli.scheduling.inputs import NODES, SOURCES, list_objects
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.selectors import get_labels
+from gitops_ctl.clusters.scheduling.sources.model import TopologySource
+from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_API_VERSION
+from gitops_ctl.clusters.scheduling.sources.plan import SourceInputs, plan_source
+from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems
+from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOURCE, snapshot_problems
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.scheduling.selectors import get_labels
-from gitops_ctl.scheduling.sources.model import TopologySource
-from gitops_ctl.scheduling.sources.node_features import NODE_FEATURE_API_VERSION
-from gitops_ctl.scheduling.sources.plan import SourceInputs, plan_source
-from gitops_ctl.scheduling.sources.spec_rules import source_problems
-from gitops_ctl.scheduling.validation.snapshots import CONFIG_MAP, SOURCE, snapshot_problems
 from gitops_ctl.sync.explain.model import LiveDiagnostic
 
 

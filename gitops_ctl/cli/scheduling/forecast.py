@@ -4,16 +4,16 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 from gitops_ctl.cli.output import CommandResult, Table
+from gitops_ctl.clusters.scheduling.explain.forecast import DocumentChange, Forecast, SourceChange
+from gitops_ctl.clusters.scheduling.explain.preview import QueueChange, QueueOutcome
+from gitops_ctl.clusters.scheduling.queues.drain import ALLOW_DRAIN
+from gitops_ctl.clusters.scheduling.queues.workload import map_local_queues
+from gitops_ctl.clusters.scheduling.topologies.plan import profile_in_flavor_name
+from gitops_ctl.clusters.scheduling.validation.workloads import find_requirements, get_local_queue
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.quantity import format_quantity
-from gitops_ctl.scheduling.explain.forecast import DocumentChange, Forecast, SourceChange
-from gitops_ctl.scheduling.explain.preview import QueueChange, QueueOutcome
-from gitops_ctl.scheduling.queues.drain import ALLOW_DRAIN
-from gitops_ctl.scheduling.queues.workload import map_local_queues
-from gitops_ctl.scheduling.topologies.plan import profile_in_flavor_name
-from gitops_ctl.scheduling.validation.workloads import find_requirements, get_local_queue
 
 _COLUMNS = ("KIND", "NAME", "CHANGE", "DETAIL")
 _NO_PROFILE = "no profile"

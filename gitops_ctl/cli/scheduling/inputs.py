@@ -8,14 +8,14 @@ import click
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.scheduling.options import SchedulingOverrides
+from gitops_ctl.clusters.scheduling.explain.forecast import Key, LiveCluster
+from gitops_ctl.clusters.scheduling.names import WORKER_API_VERSION
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_API_VERSION
+from gitops_ctl.clusters.scheduling.sources.triggers import get_references
+from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
 from gitops_ctl.core.errors import BlockedError, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
-from gitops_ctl.scheduling.explain.forecast import Key, LiveCluster
-from gitops_ctl.scheduling.names import WORKER_API_VERSION
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.scheduling.sources.node_features import NODE_FEATURE_API_VERSION
-from gitops_ctl.scheduling.sources.triggers import get_references
-from gitops_ctl.scheduling.topologies.plan import KUEUE_API_VERSION
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

@@ -13,10 +13,10 @@ from typing import Any, Final, TypeVar
 import click
 
 from gitops_ctl.api.patterns import LABEL, MESSAGES
+from gitops_ctl.clusters.scheduling.deployments.names import JOINT_CHECK
+from gitops_ctl.clusters.scheduling.names import WORKER_NAMESPACE
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.scheduling.deployments.names import JOINT_CHECK
-from gitops_ctl.scheduling.names import WORKER_NAMESPACE
-from gitops_ctl.scheduling.options import SchedulingOptions
 
 R = TypeVar("R")
 

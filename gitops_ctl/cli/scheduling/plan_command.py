@@ -19,12 +19,12 @@ from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.cli.scheduling.forecast import forecast_result, format_summary, unmet_levels
 from gitops_ctl.cli.scheduling.inputs import by_name, read_live_cluster, read_manager_options
 from gitops_ctl.cli.scheduling.options import SchedulingOverrides, override_options
+from gitops_ctl.clusters.scheduling.explain.forecast import Key, LiveCluster, forecast
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.scheduling.explain.forecast import Key, LiveCluster, forecast
-from gitops_ctl.scheduling.options import SchedulingOptions
 
 _DIFFERS = 2
 _Read = Callable[..., CheckoutDocuments]

@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.cli.kinds import get_ready_condition
 from gitops_ctl.cli.listing import list_visible_objects
 from gitops_ctl.cli.scheduling.inputs import SOURCES, kueue_path
+from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, drain_age_s, is_draining
+from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, is_managed
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
-from gitops_ctl.scheduling.queues.migration import CONDITION, drain_age_s, is_draining
-from gitops_ctl.scheduling.queues.model import PHASE, ManagedQueue, is_managed
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

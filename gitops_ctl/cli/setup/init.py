@@ -17,7 +17,7 @@ from gitops_ctl.cli.policy_template import read_keys, render_initial_policy
 from gitops_ctl.cli.setup.signed_commit import commit_files, configure_signing
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.trust.policy.parser import load_policy
 
 

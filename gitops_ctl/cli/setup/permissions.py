@@ -9,20 +9,20 @@ import yaml
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, RBAC_GROUP
-from gitops_ctl.bootstrap.install import Tenant, build_sync
-from gitops_ctl.bootstrap.rbac import RbacOptions, Resources, ServiceAccountRef, build_rbac
+from gitops_ctl.app.bootstrap.install import Tenant, build_sync
+from gitops_ctl.app.bootstrap.rbac import RbacOptions, Resources, ServiceAccountRef, build_rbac
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.kube.resources import Resource
-from gitops_ctl.render.declared import list_declared_syncs
-from gitops_ctl.render.trees import GitTree
+from gitops_ctl.sync.render.declared import list_declared_syncs
+from gitops_ctl.sync.render.trees import GitTree
 
 _MAX_SYNCS: Final = 5000
 """A chart can render a Sync with new values each time."""

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from gitops_ctl.bootstrap.install import Tenant
+from gitops_ctl.app.bootstrap.install import Tenant
 from gitops_ctl.cli.commands.status import show_status, summarize_object
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, get_ready_condition
 from gitops_ctl.cli.manager_hint import fetch_manager_hint

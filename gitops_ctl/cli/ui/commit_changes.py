@@ -12,9 +12,9 @@ from gitops_ctl.cli.ui.commits import find_checkout
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.git.history import list_commits_between
-from gitops_ctl.iosxe.explain.device_diff import compare_specs
-from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
+from gitops_ctl.core.repository.history import list_commits_between
+from gitops_ctl.devices.config.explain.device_diff import compare_specs
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
 
 _CACHED_COMMITS: Final = 4
 

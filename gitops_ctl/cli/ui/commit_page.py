@@ -12,7 +12,7 @@ from gitops_ctl.cli.ui.paging import PAGE_SIZE, select_page
 from gitops_ctl.cli.ui.snapshot import Key
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.iosxe.explain.progress import Stage
+from gitops_ctl.devices.config.explain.progress import Stage
 from gitops_ctl.kube import resources
 
 _COMMIT_ID: Final = re.compile(r"[0-9a-f]{7,64}")

@@ -13,8 +13,8 @@ from gitops_ctl.cli.ui.commits import CommitRow
 from gitops_ctl.cli.ui.devices import split_numbers
 from gitops_ctl.cli.ui.snapshot import Key, Snapshot
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
-from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
-from gitops_ctl.iosxe.explain.progress import DeviceProgress, Stage, assess_progress, list_commits
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.progress import DeviceProgress, Stage, assess_progress, list_commits
 from gitops_ctl.kube import resources
 from gitops_ctl.trust.attribution.declared import parse_owner
 

@@ -19,10 +19,10 @@ from gitops_ctl.cli.ui.rejections import describe_rejection
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_first_parents
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.git.history import is_ancestor, list_commits_between, list_first_parents
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.source.restore import parse_evidence, parse_first_seen
+from gitops_ctl.git.source.restore import parse_evidence, parse_first_seen
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.history_report import CommitReport, report_history
 from gitops_ctl.trust.report import to_row

@@ -10,7 +10,7 @@ from gitops_ctl.core.conditions import format_list, get_condition
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.iosxe.worker.store import CHECK_TIME_REFRESH_S
+from gitops_ctl.devices.config.worker.store import CHECK_TIME_REFRESH_S
 
 PARTIAL: Final = "Partial"
 """A value of `ready`: what is compared is in sync, and nobody has to act on this object."""

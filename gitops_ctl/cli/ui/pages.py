@@ -22,11 +22,11 @@ from gitops_ctl.cli.ui.steps import Wait
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.upgrades.explain.inputs import UnmetCondition
+from gitops_ctl.devices.upgrades.explain.rollout import TargetExplanation, explain_rollout
+from gitops_ctl.devices.upgrades.explain.target import NEXT_RECONCILE
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.resources import Resource
-from gitops_ctl.rollout.explain.inputs import UnmetCondition
-from gitops_ctl.rollout.explain.rollout import TargetExplanation, explain_rollout
-from gitops_ctl.rollout.explain.target import NEXT_RECONCILE
 from gitops_ctl.sync.drift.diff import format_differences
 from gitops_ctl.sync.explain.model import DiffAction
 

@@ -22,7 +22,7 @@ from gitops_ctl.cli.ui.waits import list_waits
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.sync.explain.model import Comparison

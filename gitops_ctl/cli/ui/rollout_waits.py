@@ -6,13 +6,13 @@ from typing import Final
 from gitops_ctl.cli.ui.snapshot import Snapshot, get_key
 from gitops_ctl.cli.ui.steps import FILE, Step, Wait, build_checkout_step, build_cluster_step
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
-from gitops_ctl.fleet.device import decode_device
-from gitops_ctl.fleet.names import CAMPAIGN_UID
-from gitops_ctl.fleet.upgrade import decode_upgrade
+from gitops_ctl.devices.model.device import decode_device
+from gitops_ctl.devices.model.names import CAMPAIGN_UID
+from gitops_ctl.devices.model.upgrade import decode_upgrade
+from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, UnmetCondition
+from gitops_ctl.devices.upgrades.explain.rollout import explain_rollout
 from gitops_ctl.kube import resources
-from gitops_ctl.rollout.blockers import BlockReason
-from gitops_ctl.rollout.explain.inputs import ExplainInputs, UnmetCondition
-from gitops_ctl.rollout.explain.rollout import explain_rollout
 
 _SIGN: Final = "then sign and push the change"
 _CLEAR_UNATTENDED: Final = ("AdmissionBlocked", BlockReason.PREFLIGHT, BlockReason.WINDOW_NOT_OPEN)

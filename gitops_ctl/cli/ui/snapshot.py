@@ -18,13 +18,13 @@ from gitops_ctl.cli.ui.summaries import (
     summarize_source,
     summarize_sync,
 )
+from gitops_ctl.clusters.scheduling.queues.model import is_managed
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import Resource
-from gitops_ctl.rollout.explain.progress import rollout_summary
-from gitops_ctl.scheduling.queues.model import is_managed
 from gitops_ctl.trust.attribution.declared import parse_owner
 
 LISTED: Final = (

@@ -7,7 +7,7 @@ from gitops_ctl.cli.commands.status import summarize_object
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
-from gitops_ctl.fleet.names import REGION, ZONE
+from gitops_ctl.devices.model.names import REGION, ZONE
 from gitops_ctl.kube.resources import DEVICE
 
 DRIFTED: Final = "Drifted"

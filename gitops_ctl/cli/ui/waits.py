@@ -15,7 +15,7 @@ from gitops_ctl.cli.ui.summaries import DRIFTED
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.iosxe.model import GrantReason
+from gitops_ctl.devices.config.model import GrantReason
 from gitops_ctl.kube import resources
 
 _SHOWN_HOLDS: Final = 5

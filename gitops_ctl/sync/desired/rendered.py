@@ -13,7 +13,7 @@ from gitops_ctl.sync.model import DesiredState, HeldObject, InventoryEntry, Rend
 from gitops_ctl.trust.provenance import AcceptedRevision
 
 if TYPE_CHECKING:
-    from gitops_ctl.render.accepted import AuditedRender
+    from gitops_ctl.sync.render.accepted import AuditedRender
 
 RENDER_ERRORS: Final = frozenset(
     {ErrorCode.RENDER_FAILED, ErrorCode.RENDER_NOT_AUTHORIZED, ErrorCode.REMOTE_UNAVAILABLE}

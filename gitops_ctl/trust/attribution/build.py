@@ -10,8 +10,8 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.loader import Document, DocumentKey
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.attribution.file_history import FileHistory
 from gitops_ctl.trust.attribution.introducers import IntroducerFinder
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache, build_verifier

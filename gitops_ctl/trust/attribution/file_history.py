@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import diff_trees
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.trust.verify.merge_graph import MergeGraph
 
 

@@ -9,11 +9,11 @@ from functools import cached_property
 from typing import Final
 
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import PathChange, diff_trees
+from gitops_ctl.core.repository.tree_entries import SYMLINK, TreeEntry
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.git.history import is_ancestor
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import PathChange, diff_trees
-from gitops_ctl.git.tree_entries import SYMLINK, TreeEntry
 from gitops_ctl.trust.attribution.input_audit import (
     ENDORSE_TRAILER,
     Endorsement,

@@ -9,10 +9,10 @@ from dataclasses import dataclass
 
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import diff_trees, find_entry
+from gitops_ctl.core.repository.tree_entries import TreeEntry
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import diff_trees, find_entry
-from gitops_ctl.git.tree_entries import TreeEntry
 from gitops_ctl.trust.changes.classify import BlobDocuments
 from gitops_ctl.trust.changes.model import get_value
 from gitops_ctl.trust.changes.moves import Declarations, find_moves

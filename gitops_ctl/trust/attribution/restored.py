@@ -5,8 +5,8 @@ from functools import lru_cache
 from pathlib import Path
 
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.git.history import is_ancestor
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.provenance import AcceptedRevision
 
 

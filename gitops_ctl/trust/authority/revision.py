@@ -2,11 +2,11 @@
 
 from collections.abc import Callable, Sequence
 
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import find_entry
 from gitops_ctl.trust.attribution.input_history import InputHistoryReader
 from gitops_ctl.trust.authority.audit import AuthorityAudit
 from gitops_ctl.trust.authority.needs import WriteIndex

@@ -12,13 +12,13 @@ from typing import TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import PathChange
+from gitops_ctl.core.repository.tree_entries import TreeEntry
 from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import Document, Loaded, LoadLimits
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.single_upgrade import ROLLOUT, UPGRADE
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import PathChange
-from gitops_ctl.git.tree_entries import TreeEntry
 from gitops_ctl.trust.changes.model import WHOLE, VerbFields, get_ruled_kind
 from gitops_ctl.trust.changes.moves import find_moves
 from gitops_ctl.trust.changes.verbs import find_verbs, get_authorized_fields

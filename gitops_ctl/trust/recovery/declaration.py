@@ -7,7 +7,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.store import ObjectStore
 
 TRAILER: Final = "Gitops-Recovers"
 

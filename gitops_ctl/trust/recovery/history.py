@@ -9,8 +9,8 @@ from dataclasses import replace
 from typing import TypeAlias
 
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.git.objects import CommitLinks, RawCommit
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.objects import CommitLinks, RawCommit
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.recovery.declaration import Recovery, find_recovery
 

@@ -10,8 +10,8 @@ from pygit2.enums import MergeFlag
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import find_entry
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache, build_verifier
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy

@@ -6,8 +6,8 @@ from typing import TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.git.history import list_first_parents
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.history import list_first_parents
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.budget import CommitBudget
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.recovery.declaration import MAX_SKIPPED, Recovery, find_recovery, read_recovery

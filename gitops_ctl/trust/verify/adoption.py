@@ -9,7 +9,7 @@ from datetime import timedelta
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.verdict import CommitRefused, RejectionDetails
 from gitops_ctl.trust.verify.authorize import PolicyView

@@ -13,10 +13,10 @@ from itertools import product
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.repository.objects import RawCommit
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import PathChange, diff_trees, find_entry
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.git.objects import RawCommit
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import PathChange, diff_trees, find_entry
 from gitops_ctl.trust.attribution.introducers import IntroducerFinder
 from gitops_ctl.trust.changes.classify import BlobDocuments, ClassifiedChange, classify_changes
 from gitops_ctl.trust.changes.fast_path import FastPath

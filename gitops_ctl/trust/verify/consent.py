@@ -10,11 +10,11 @@ from datetime import datetime
 
 from gitops_ctl.api.gitops.trust_policy import ConsentDocument, parse_consent
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import TreeLimits, find_entry, walk_tree
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.git.history import is_ancestor, list_commits_between
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import TreeLimits, find_entry, walk_tree
 from gitops_ctl.trust.changes.classify import NO_BLOB, BlobDocuments, ClassifiedChange
 from gitops_ctl.trust.changes.verbs import CONSENT_KIND
 

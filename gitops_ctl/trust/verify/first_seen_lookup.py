@@ -6,7 +6,7 @@ from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.verify.first_seen import FirstSeen, SeenTip
 
 _MAX_WALK = 200

@@ -8,9 +8,9 @@ from collections.abc import Collection, Iterable, Sequence
 from posixpath import basename
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.git.objects import RawCommit
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import find_entry
+from gitops_ctl.core.repository.objects import RawCommit
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.trust.changes.classify import ClassifiedChange
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.verdict import CommitRefused, RejectionDetails

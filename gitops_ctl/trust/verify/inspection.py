@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.git.history import list_commits_between
-from gitops_ctl.git.objects import RawCommit
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.history import list_commits_between
+from gitops_ctl.core.repository.objects import RawCommit
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.changes.classify import BlobDocuments
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.policy.model import TrustPolicy

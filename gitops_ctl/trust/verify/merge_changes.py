@@ -3,9 +3,9 @@
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from gitops_ctl.git.merge import AutoMergedFile, replay_merge
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import PathChange, find_entry
+from gitops_ctl.core.repository.merge import AutoMergedFile, replay_merge
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import PathChange, find_entry
 from gitops_ctl.trust.changes.classify import BlobDocuments
 from gitops_ctl.trust.changes.document_merge import is_document_merge
 

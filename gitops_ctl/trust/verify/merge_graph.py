@@ -6,8 +6,8 @@ from functools import cached_property
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.git.history import is_ancestor, list_commits_between, list_first_parents
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_first_parents
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.lru import LruCache
 
 

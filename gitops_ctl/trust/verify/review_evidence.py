@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.git.history import is_ancestor
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.recovery.history import follow_recoveries

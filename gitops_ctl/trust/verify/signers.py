@@ -6,10 +6,10 @@ from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.objects import RawCommit, RawTag
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.git.history import is_ancestor
-from gitops_ctl.git.objects import RawCommit, RawTag
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.policy.model import Revocation, TrustPolicy
 from gitops_ctl.trust.signatures.base import SignatureRefused, Signer, verify_signature

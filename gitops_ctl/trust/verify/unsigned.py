@@ -2,7 +2,7 @@
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.trust.verify.merge_graph import MainlineStep
 

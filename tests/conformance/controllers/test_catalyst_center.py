@@ -7,9 +7,9 @@ from ipaddress import ip_network
 import pytest
 import yaml
 
-from gitops_ctl.network.adapters.catalyst_center.adapter import CatalystCenterAdapter
-from tests.support.network.catalyst_center import read_with_sdk, resolve_report_and_apply
-from tests.support.network.engine import start_engine
+from gitops_ctl.controllers.adapters.catalyst_center.adapter import CatalystCenterAdapter
+from tests.support.controllers.catalyst_center import read_with_sdk, resolve_report_and_apply
+from tests.support.controllers.engine import start_engine
 
 __all__ = ["start_engine"]
 

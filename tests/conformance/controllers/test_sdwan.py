@@ -6,9 +6,9 @@ from typing import Any
 import pytest
 import yaml
 
-from gitops_ctl.network.adapters.sdwan.adapter import SdwanAdapter
-from tests.support.network.engine import StartEngine, start_engine, summarize
-from tests.support.network.sdwan import read_with_catalystwan, resolve_project
+from gitops_ctl.controllers.adapters.sdwan.adapter import SdwanAdapter
+from tests.support.controllers.engine import StartEngine, start_engine, summarize
+from tests.support.controllers.sdwan import read_with_catalystwan, resolve_project
 
 __all__ = ["start_engine"]
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]

@@ -29,7 +29,7 @@ from tests.support.api.rollouts import a_full_rollout
 from tests.support.api.talos import full_talos_objects
 from tests.support.api.topology import a_full_topology_source
 from tests.support.api.upgrades import a_full_upgrade
-from tests.support.iosxe.configs import a_full_config
+from tests.support.devices.config.configs import a_full_config
 
 _WRONG_TYPE = {"string": 7, "integer": "7", "boolean": "true", "array": {}, "object": []}
 IGNORED = frozenset(

@@ -9,22 +9,22 @@ import pyrage
 import yaml
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.cli.demo.environment import DemoCluster, DemoEnvironment
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
-from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.local.managed_topology import enable_topology
-from gitops_ctl.local.manager import (
+from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment
+from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
+from gitops_ctl.server.managed_topology import enable_topology
+from gitops_ctl.server.manager import (
     RestartingProcess,
     build_manager_process,
     load_product_objects,
     wait_until_established,
 )
-from gitops_ctl.local.processes import ProcessSpec
-from gitops_ctl.local.system import take_down
-from gitops_ctl.local.workers.network import NetworkWorkerRunner
+from gitops_ctl.server.processes import ProcessSpec
+from gitops_ctl.server.system import take_down
+from gitops_ctl.server.workers.network import NetworkWorkerRunner
 from tests.support.cluster.controllers import ADMIN, PLATFORM, make_keys, policy_text
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.cli import CommandResult, run_cli
 from tests.support.sync.harness import until
 from tools.render_install import chart_objects

@@ -3,8 +3,8 @@
 from typing import Any
 from uuid import NAMESPACE_URL, uuid5
 
-from gitops_ctl.backup.model import FORMAT, RESOURCES, Backup
-from tests.support.iosxe.configs import MOMENT
+from gitops_ctl.app.backup.model import FORMAT, RESOURCES, Backup
+from tests.support.devices.config.configs import MOMENT
 
 
 def a_uid(name: str) -> str:

@@ -23,11 +23,11 @@ from typing import Any, Protocol
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions, build_client_context, issue_kubeconfig
-from gitops_ctl.local.programs.binaries import Binaries, build_binaries, find_binaries
-from gitops_ctl.local.progress import LineProgress
-from gitops_ctl.local.state import SystemDirectory, SystemState
-from gitops_ctl.local.supervisor import SupervisorJob, start_supervisor
+from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions, build_client_context, issue_kubeconfig
+from gitops_ctl.server.programs.binaries import Binaries, build_binaries, find_binaries
+from gitops_ctl.server.progress import LineProgress
+from gitops_ctl.server.state import SystemDirectory, SystemState
+from gitops_ctl.server.supervisor import SupervisorJob, start_supervisor
 
 _RUNNER = "GITOPS_CTL_TEST_RUNNER"
 OPTIONS = ControlPlaneOptions(audit=True, durable=False, event_ttl="10m")

@@ -25,10 +25,10 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import InformerTiming
-from gitops_ctl.local.programs.renderers import locate_renderer
-from tests.support.git.forks import forked_children
-from tests.support.git.keys import SshKey
-from tests.support.git.repositories import RepoBuilder
+from gitops_ctl.server.programs.renderers import locate_renderer
+from tests.support.core.repository.forks import forked_children
+from tests.support.core.repository.keys import SshKey
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.sync.harness import RIGHTS, install_crds, until
 
 AUTHOR, PLATFORM, ADMIN = "network-author", "platform-author", "policy-admin"

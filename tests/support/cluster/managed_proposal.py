@@ -6,7 +6,7 @@ from typing import Any
 from gitops_ctl.api.names import API_VERSION, SYSTEM_NAMESPACE
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.documents.edit.editor import YamlEdit
-from gitops_ctl.forge.proposal_request import DesiredProposal, build_proposal
+from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposal
 from tests.support.cluster.controllers import SOURCE
 from tests.support.cluster.manager_process import Managed
 from tests.support.sync.harness import until

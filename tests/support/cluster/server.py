@@ -17,9 +17,9 @@ from pathlib import Path
 from typing import Any
 
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
-from gitops_ctl.local.cluster.control_plane import build_client_context
-from gitops_ctl.local.processes import build_child_argv
-from gitops_ctl.local.state import SystemDirectory, SystemState
+from gitops_ctl.server.cluster.control_plane import build_client_context
+from gitops_ctl.server.processes import build_child_argv
+from gitops_ctl.server.state import SystemDirectory, SystemState
 from tests.support.runner.cli import CommandResult
 from tests.support.runner.processes import is_running, until
 

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl import __version__
-from gitops_ctl.local.processes import signal_group
+from gitops_ctl.server.processes import signal_group
 from tools.pods.commands import ROOT
 
 MANAGER_NAMESPACE = "gitops-ctl-system"

@@ -9,7 +9,7 @@ import threading
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from gitops_ctl.local.processes import signal_group
+from gitops_ctl.server.processes import signal_group
 
 FORKS = multiprocessing.get_context("forkserver")
 FORKS.set_forkserver_preload(["tests.support.runner.forks_preload"])

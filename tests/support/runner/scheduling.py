@@ -27,35 +27,35 @@ from xdist.scheduler import LoadFileScheduling
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.system.file_lock import lock_path
-from gitops_ctl.local.cluster.kueue import find_kueue
-from gitops_ctl.local.cluster.kwok import find_kwok
-from gitops_ctl.local.cluster.nfd import find_nfd
-from gitops_ctl.local.git.gitea import build_gitea, find_gitea
-from gitops_ctl.local.programs.binaries import build_binaries, find_binaries
-from gitops_ctl.local.programs.builder import ProgramBuilder
-from gitops_ctl.local.programs.recipes import KUBERNETES, KUEUE, KWOK, NFD
-from gitops_ctl.local.progress import LineProgress, stderr_progress
-from gitops_ctl.local.state import SystemDirectory
+from gitops_ctl.server.cluster.kueue import find_kueue
+from gitops_ctl.server.cluster.kwok import find_kwok
+from gitops_ctl.server.cluster.nfd import find_nfd
+from gitops_ctl.server.git.gitea import build_gitea, find_gitea
+from gitops_ctl.server.programs.binaries import build_binaries, find_binaries
+from gitops_ctl.server.programs.builder import ProgramBuilder
+from gitops_ctl.server.programs.recipes import KUBERNETES, KUEUE, KWOK, NFD
+from gitops_ctl.server.progress import LineProgress, stderr_progress
+from gitops_ctl.server.state import SystemDirectory
 from tests.support.runner.tiers import QUICK, prefers_newest, uses
 from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager
 
 NEEDS_COMPONENTS = ("cluster", "contract", "peers", "e2e")
 TURNS = {
-    "target_harness": "tests/cluster/test_cni_with_worker.py tests/cluster/test_cni_worker_requests.py "
-    "tests/cluster/test_cni_worker_observation.py",
-    "managed": "tests/cluster/test_guarantee_05_sockets.py tests/cluster/test_guarantee_09_secrets_stay_secret.py "
-    "tests/cluster/test_notifications.py "
-    "tests/cluster/test_rbac_manager.py tests/cluster/test_rbac_process.py tests/cluster/test_shards.py",
+    "target_harness": "tests/cluster/clusters/kube_proxy/test_cni_with_worker.py tests/cluster/clusters/kube_proxy/test_cni_worker_requests.py "
+    "tests/cluster/clusters/kube_proxy/test_cni_worker_observation.py",
+    "managed": "tests/cluster/guarantees/test_guarantee_05_sockets.py tests/cluster/guarantees/test_guarantee_09_secrets_stay_secret.py "
+    "tests/cluster/app/test_notifications.py "
+    "tests/cluster/app/test_rbac_manager.py tests/cluster/app/test_rbac_process.py tests/cluster/app/test_shards.py",
 }
 """Fixtures that one test at a time may have, whichever worker it runs on, and the files that ask for them."""
 PLANE_FOLDERS = {"target_harness": "target-plane", "managed": "manager-plane"}
 """The directories of their control planes."""
 NOT_BESIDE_EACH_OTHER = {
-    "nodes of devices": "tests/cluster/test_managed_topology.py tests/cluster/test_device_workers.py "
-    "tests/cluster/test_rollout_admission.py tests/cluster/test_rollout_controller.py "
-    "tests/cluster/test_crds.py tests/cluster/test_rollout_kinds.py "
-    "tests/cluster/test_network_nexus_dashboard.py tests/cluster/test_network_nexus_dashboard_adoption.py "
-    "tests/cluster/test_config_worker.py tests/cluster/test_config_grants.py tests/cluster/test_app_hosting.py",
+    "nodes of devices": "tests/cluster/devices/test_managed_topology.py tests/cluster/devices/test_device_workers.py "
+    "tests/cluster/devices/test_rollout_admission.py tests/cluster/devices/test_rollout_controller.py "
+    "tests/cluster/api/test_crds.py tests/cluster/devices/test_rollout_kinds.py "
+    "tests/cluster/controllers/test_network_nexus_dashboard.py tests/cluster/controllers/test_network_nexus_dashboard_adoption.py "
+    "tests/cluster/devices/test_config_worker.py tests/cluster/devices/test_config_grants.py tests/cluster/devices/test_app_hosting.py",
 }
 """Files that would disturb each other on the shared control plane.
 
@@ -63,31 +63,46 @@ Rules for Nodes know no namespace, and would apply to the others' Nodes. The dev
 namespace: they would rewrite the Roles of each other's workers, and put finalizers on the objects of the schema tests.
 """
 LONGEST = (
-    *("tests/cluster/test_cni_with_worker.py", "tests/cluster/test_cni_worker_requests.py"),
     *(
-        "tests/cluster/test_rbac_process.py",
-        "tests/cluster/test_rbac_manager.py",
-        "tests/peers/test_proposals_gitea.py",
+        "tests/cluster/clusters/kube_proxy/test_cni_with_worker.py",
+        "tests/cluster/clusters/kube_proxy/test_cni_worker_requests.py",
+    ),
+    *(
+        "tests/cluster/app/test_rbac_process.py",
+        "tests/cluster/app/test_rbac_manager.py",
+        "tests/peers/git/test_proposals_gitea.py",
     ),
     *("tests/e2e/test_rollout_demo.py", "tests/e2e/test_up_controllers.py"),
     *("tests/e2e/test_ui.py", "tests/e2e/test_ui_rollout.py", "tests/e2e/test_worker_identities.py"),
-    "tests/cluster/test_network_sdwan.py",
-    *("tests/cluster/test_local_up_down.py", "tests/e2e/test_cni_demo.py", "tests/e2e/test_topology_demo.py"),
-    *("tests/peers/test_topology_migration.py", "tests/peers/test_forge_merges_gitea.py"),
-    *("tests/peers/test_squash_merges_gitea.py", "tests/unit/forge/test_squash_merges.py"),
-    *("tests/peers/test_topology_webhooks.py", "tests/cluster/test_sync_thousands.py"),
-    *("tests/peers/test_gitea_adapter_reviews.py", "tests/cluster/test_cli_up.py", "tests/peers/test_checks_gitea.py"),
-    *("tests/cluster/test_cli_diff.py", "tests/peers/test_gitea_adapter.py", "tests/cluster/test_cli_commands.py"),
-    *("tests/cluster/test_guarantee_07_killed_at_every_write.py", "tests/simulation/test_one_fault.py"),
-    "tests/e2e/test_first_hour.py",
-    "tests/cluster/test_sync_render.py",
-    *("tests/e2e/test_readme.py", "tests/cluster/test_managed_topology.py", "tests/cluster/test_sync_basics.py"),
-    *("tests/peers/test_gitea_adapter_faults.py", "tests/cluster/test_authority_attacks.py"),
+    "tests/cluster/controllers/test_network_sdwan.py",
+    *("tests/cluster/server/test_local_up_down.py", "tests/e2e/test_cni_demo.py", "tests/e2e/test_topology_demo.py"),
+    *("tests/peers/clusters/scheduling/test_topology_migration.py", "tests/peers/git/test_forge_merges_gitea.py"),
+    *("tests/peers/git/test_squash_merges_gitea.py", "tests/unit/git/forge/test_squash_merges.py"),
+    *("tests/peers/clusters/scheduling/test_topology_webhooks.py", "tests/cluster/sync/test_sync_thousands.py"),
     *(
-        "tests/cluster/test_chart_helm.py",
-        "tests/cluster/test_cli_bootstrap.py",
-        "tests/cluster/test_source_faults.py",
-        "tests/peers/test_git_crash.py",
+        "tests/peers/git/test_gitea_adapter_reviews.py",
+        "tests/cluster/cli/test_cli_up.py",
+        "tests/peers/git/test_checks_gitea.py",
+    ),
+    *(
+        "tests/cluster/cli/test_cli_diff.py",
+        "tests/peers/git/test_gitea_adapter.py",
+        "tests/cluster/cli/test_cli_commands.py",
+    ),
+    *("tests/cluster/guarantees/test_guarantee_07_killed_at_every_write.py", "tests/simulation/test_one_fault.py"),
+    "tests/e2e/test_first_hour.py",
+    "tests/cluster/sync/test_sync_render.py",
+    *(
+        "tests/e2e/test_readme.py",
+        "tests/cluster/devices/test_managed_topology.py",
+        "tests/cluster/sync/test_sync_basics.py",
+    ),
+    *("tests/peers/git/test_gitea_adapter_faults.py", "tests/cluster/guarantees/test_authority_attacks.py"),
+    *(
+        "tests/cluster/app/test_chart_helm.py",
+        "tests/cluster/cli/test_cli_bootstrap.py",
+        "tests/cluster/git/test_source_faults.py",
+        "tests/peers/core/repository/test_git_crash.py",
         "tests/e2e/test_controllers_demo.py",
     ),
 )

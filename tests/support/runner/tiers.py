@@ -19,8 +19,8 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.local.programs.conda import is_supported_platform
-from gitops_ctl.local.progress import stderr_progress
+from gitops_ctl.server.programs.conda import is_supported_platform
+from gitops_ctl.server.progress import stderr_progress
 from tools.peers.signing_tools import install_signing_tools
 
 QUICK, SLOW, NEWEST = "quick", "slow", "newest"
@@ -102,7 +102,7 @@ def require_every_package(root: Path, tests: set[str]) -> None:
     Raises:
         pytest.UsageError: they do not.
     """
-    packages = {path.parent.name for path in root.glob("gitops_ctl/*/__init__.py")} - {"netpb"}  # generated
+    packages = {path.parent.name for path in root.glob("gitops_ctl/*/__init__.py")}
     required = (*(f"tests/unit/{name}/" for name in sorted(packages)), "tests/compatibility/", _MAIN_JOB)
     if missing := [place for place in required if not any(test.startswith(place) for test in tests)]:
         raise pytest.UsageError(f"make test has no test in {', '.join(missing)}: add one that is not slow")

@@ -7,12 +7,12 @@ from pathlib import Path
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.repository.clones.layout import lock_repository, prepare_repository
+from gitops_ctl.core.repository.remote.fetch import FetchRequest, FetchResult, RemoteTip
+from gitops_ctl.core.repository.remote.push import PushRequest, PushResult
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
-from gitops_ctl.git.clones.layout import lock_repository, prepare_repository
-from gitops_ctl.git.remote.fetch import FetchRequest, FetchResult, RemoteTip
-from gitops_ctl.git.remote.push import PushRequest, PushResult
-from gitops_ctl.git.store import ObjectStore
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 
 FOLDERS = ("site", "extra")
 

@@ -11,7 +11,7 @@ from gitops_ctl.core.canonical import digest_bytes
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.request import Request
 from tests.support.cluster.controllers import ADMIN, AUTHOR, PLATFORM, make_keys, policy_text
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.simulation.environment import NAMESPACE, SOURCE, SyncSimulation
 from tests.support.simulation.git import Book
 from tests.support.simulation.loop import BEGIN

@@ -22,10 +22,10 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import diff_trees
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig, load_cluster
 from gitops_ctl.kube.runtime.informer import InformerTiming
@@ -33,7 +33,7 @@ from gitops_ctl.sync.controller import SyncController, SyncOptions
 from gitops_ctl.sync.desired.loader import CheckedLoader
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, FieldOrigin, Provenance
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.kube.verbs import WRITE_VERBS
 from tests.support.runner.processes import pauses_s
 

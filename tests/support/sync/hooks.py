@@ -12,14 +12,14 @@ from gitops_ctl.core.errors import Conflict, NotFound
 from gitops_ctl.documents.document_set import DocumentSet, get_rendered_file
 from gitops_ctl.documents.loader import load
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.render.objects import build_document_set
 from gitops_ctl.sync.desired.loader import DocumentValidator
 from gitops_ctl.sync.desired.rendered import RenderedSet
 from gitops_ctl.sync.model import RenderGuard
+from gitops_ctl.sync.render.objects import build_document_set
 from gitops_ctl.trust.provenance import AcceptedRevision
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.render.inputs import manifest
 from tests.support.sync.harness import SyncHarness, fake_bench, until
+from tests.support.sync.render.inputs import manifest
 
 RUN: Any = {"kustomize": {}, "hooks": "Run", "randomValues": "CreateOnce"}
 

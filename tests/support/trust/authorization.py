@@ -9,11 +9,11 @@ from typing import Any
 from gitops_ctl.api.names import API_VERSION, POLICY_PATH
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.source.forge_reviews import ReviewReading
+from gitops_ctl.git.source.forge_reviews import ReviewReading
 from gitops_ctl.trust.verify.reviews import Review, ReviewEvidence
 from tests.support.cluster.controllers import ADMIN, AUTHOR, PLATFORM, RunningControllers, config_map, policy_text
-from tests.support.git.keys import SshKey
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.keys import SshKey
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.sync.harness import until
 from tests.support.trust.scenario import NOW, ssh_line
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pysequoia
 
-from tests.support.git.repositories import START, tree_bytes
+from tests.support.core.repository.repositories import START, tree_bytes
 from tests.support.trust.scenario import POLICY_PATH, TrustScenario, config_map, person, policy_text
 from tests.support.trust.software_keys import SoftKey
 

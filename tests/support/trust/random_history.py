@@ -8,7 +8,7 @@ import random
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
-from tests.support.git.repositories import START, RepoBuilder, tree_bytes
+from tests.support.core.repository.repositories import START, RepoBuilder, tree_bytes
 from tests.support.trust.scenario import POLICY_PATH, person, policy_text
 from tests.support.trust.software_keys import SoftKey
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from tests.support.git.repositories import RepoBuilder, Signer
+from tests.support.core.repository.repositories import RepoBuilder, Signer
 
 
 def recovery_message(base: str, parent: str) -> str:

@@ -12,16 +12,16 @@ from functools import cache
 from pathlib import Path
 
 from gitops_ctl.core.canonical import digest_bytes
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, RangeVerdict, Root, VerdictCache, judge_range
 from gitops_ctl.trust.policy.keys import KeyRing
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.signatures.base import SignatureRefused, Signer, verify_signature
 from gitops_ctl.trust.signatures.registry import VERIFIERS
 from gitops_ctl.trust.verify.first_seen import FirstSeen
-from tests.support.git.keys import SshKey
-from tests.support.git.repositories import RepoBuilder, make_lasting_directory
-from tests.support.git.repositories import Signer as GitSigner
+from tests.support.core.repository.keys import SshKey
+from tests.support.core.repository.repositories import RepoBuilder, make_lasting_directory
+from tests.support.core.repository.repositories import Signer as GitSigner
 
 POLICY_PATH = ".gitops-ctl/trust.yaml"
 NOW = datetime(2026, 12, 1, 12, 0, tzinfo=UTC)

@@ -14,12 +14,12 @@ from gitops_ctl.api.gitops.kinds import parse_sync
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.app.revision_reader import RevisionReader
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import TreeLimits
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import TreeLimits
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.source.verify import SourceCaches, verify_source
+from gitops_ctl.git.source.verify import SourceCaches, verify_source
 from gitops_ctl.sync.desired.build import SyncScope, build_desired_state
 from gitops_ctl.sync.desired.index import DesiredStateIndex
 from gitops_ctl.sync.desired.loader import CheckedLoader
@@ -27,7 +27,7 @@ from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.trust.attribution.declared import DeclarationReader
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
-from tests.support.iosxe.configs import a_config
+from tests.support.devices.config.configs import a_config
 from tests.support.trust.scenario import URL, TrustScenario, usual_team
 
 NAMESPACE = "campus"

@@ -1,6 +1,6 @@
 """The parse functions: accepted input, rejected input and error messages.
 
-tests/cluster/test_crds.py checks that the API server agrees.
+tests/cluster/api/test_crds.py checks that the API server agrees.
 """
 
 import pytest

@@ -1,6 +1,6 @@
 """The table of validation cases, run against the models and the JSON Schemas.
 
-tests/cluster/test_crds.py runs the same table against a real API server.
+tests/cluster/api/test_crds.py runs the same table against a real API server.
 """
 
 import jsonschema_rs
@@ -90,7 +90,7 @@ def test_every_cel_rule_has_a_case_that_breaks_it():
 
 
 def _rules(node):
-    # Transition rules need an API server: see tests/cluster/test_talos_kinds.py.
+    # Transition rules need an API server: see tests/cluster/clusters/talos/test_talos_kinds.py.
     yield from (rule for rule in node.get("x-kubernetes-validations", []) if "oldSelf" not in rule["rule"])
     for part in (*node.get("properties", {}).values(), *([node["items"]] if "items" in node else [])):
         yield from _rules(part)

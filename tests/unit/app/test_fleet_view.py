@@ -7,14 +7,14 @@ import pytest
 from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.nodes.cached import trim_device, trim_node
+from gitops_ctl.devices.nodes.caches import TopologyCaches
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.upgrades.plan.fleet_scan import DeviceVersions, VersionKey
 from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
-from gitops_ctl.managed_topology.cached import trim_device, trim_node
-from gitops_ctl.managed_topology.caches import TopologyCaches
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.rollout.plan.fleet_scan import DeviceVersions, VersionKey
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
-from tests.support.fleet.objects import build_device, build_node
+from tests.support.devices.model.objects import build_device, build_node
 
 
 def seen_of(device: Any, node: Any) -> DeviceVersions:

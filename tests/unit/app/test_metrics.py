@@ -7,9 +7,9 @@ import pytest
 from gitops_ctl.app.metrics import MeasuredGit
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TransientError
-from gitops_ctl.git.remote.transport import FetchLimits, FetchRequest, FetchResult, Ref, RemoteTip
-from gitops_ctl.git.url import parse_url
-from gitops_ctl.telemetry.metrics import Metrics
+from gitops_ctl.core.repository.remote.transport import FetchLimits, FetchRequest, FetchResult, Ref, RemoteTip
+from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.kube.telemetry.metrics import Metrics
 from tests.support.kube.clocks import JumpingClock
 
 REQUEST = FetchRequest(

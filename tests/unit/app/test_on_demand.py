@@ -13,13 +13,13 @@ from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.app.controllers import build_controllers
 from gitops_ctl.app.crds import REQUIRED_CRDS
 from gitops_ctl.app.on_demand import OnDemandDomain, wait_for_group
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.errors import NotFound, Unavailable
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.runtime.events import EventRecorder
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions
-from gitops_ctl.scheduling.options import SchedulingOptions
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.peer_crds import install
@@ -76,7 +76,14 @@ def test_an_idle_manager_has_every_rule_and_no_optional_controller(tmp_path):
         [sys.executable, "-c", IDLE_MANAGER, str(tmp_path)], capture_output=True, text=True, check=False, timeout=120
     )
     assert done.returncode == 0, done.stderr
-    domains = ("cni", "rollout", "managed_topology", "iosxe", "network", "scheduling")
+    domains = (
+        "clusters.kube_proxy",
+        "clusters.scheduling",
+        "controllers",
+        "devices.config",
+        "devices.nodes",
+        "devices.upgrades",
+    )
     unwanted = {
         "cel_expr_python",
         "rich",

@@ -15,11 +15,11 @@ from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.render.errors import build_fetch_error
 from gitops_ctl.sync.desired.rendered import RenderPending
 from gitops_ctl.sync.explain.dry_run import build_checkout_revision
+from gitops_ctl.sync.render.errors import build_fetch_error
 from tests.support.kube.clocks import JumpingClock
-from tests.support.render.inputs import make_sync
+from tests.support.sync.render.inputs import make_sync
 
 DEADLINE_S = 120
 

@@ -1,6 +1,6 @@
 """What the chart renders: valid objects, a confined pod, and the least rights.
 
-In scope: rendering without a cluster.  That the API server enforces the policies is in tests/cluster/test_admission_*.py.
+In scope: rendering without a cluster.  That the API server enforces the policies is in tests/cluster/app/test_admission_*.py.
 """
 
 import json

@@ -10,9 +10,9 @@ import pytest
 from gitops_ctl.cli.rollout.options import rollout_options
 from gitops_ctl.cli.run.device_options import device_options
 from gitops_ctl.cli.run.manager import manager
-from gitops_ctl.fleet.identity import mutation_lease_name
-from gitops_ctl.managed_topology.workers.plan import ROLE_PREFIX
-from tests.support.managed_topology.harness import (
+from gitops_ctl.devices.model.identity import mutation_lease_name
+from gitops_ctl.devices.nodes.workers.plan import ROLE_PREFIX
+from tests.support.devices.nodes.harness import (
     CONFIG_MAPS,
     DEPLOYMENTS,
     DEVICES,
@@ -22,7 +22,7 @@ from tests.support.managed_topology.harness import (
     DeviceHarness,
     with_device_harness,
 )
-from tests.support.managed_topology.objects import NAMESPACE, POLICY, REGION, ZONE
+from tests.support.devices.nodes.objects import NAMESPACE, POLICY, REGION, ZONE
 from tools.render_install import CHART, chart_objects
 
 ON: dict[str, Any] = {
@@ -111,11 +111,11 @@ def test_the_rights_are_those_that_the_room_uses_and_no_others() -> None:
 
     # Leaves are read only while somebody asks for maintenance; tests/simulation/test_managed_topology.py does.
     uses |= {("", "ops.cisco.vk", "iosxesoftwareupgrades", "get"), (NAMESPACE, "", "secrets", "get")}
-    # Passed on to the node worker; tests/cluster/test_app_hosting.py needs it.
+    # Passed on to the node worker; tests/cluster/devices/test_app_hosting.py needs it.
     uses |= {(NAMESPACE, "cisco.vk", "nodes", "host")}
     # Made by the node plane before, a heartbeat Lease is bound to its device.
     uses |= {("kube-node-lease", "coordination.k8s.io", "leases", "patch")}
-    # The room on the double has no policies and roles to compare; tests/unit/managed_topology/test_admission_check.py does.
+    # The room on the double has no policies and roles to compare; tests/unit/devices/nodes/test_admission_check.py does.
     uses |= {("", "rbac.authorization.k8s.io", "clusterroles", "get")} | {
         ("", "admissionregistration.k8s.io", f"validatingadmission{kind}", "get")
         for kind in ("policies", "policybindings")

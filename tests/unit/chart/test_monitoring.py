@@ -1,4 +1,4 @@
-"""The chart's objects for monitoring, notifications and proxies. See tests/peers/test_prometheus.py for the queries."""
+"""The chart's objects for monitoring, notifications and proxies. See tests/peers/app/test_prometheus.py for the queries."""
 
 import json
 

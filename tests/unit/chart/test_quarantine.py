@@ -1,4 +1,4 @@
-"""The manager's permissions and flag for quarantine come together. tests/cluster/test_chart_helm.py has the default."""
+"""The manager's permissions and flag for quarantine come together. tests/cluster/app/test_chart_helm.py has the default."""
 
 import pytest
 

@@ -1,6 +1,6 @@
 """The chart's roles for devices and rollouts, and the scope of its admission policies.
 
-tests/cluster/test_rollout_admission.py checks that the API server enforces them.
+tests/cluster/devices/test_rollout_admission.py checks that the API server enforces them.
 """
 
 import re
@@ -13,10 +13,10 @@ import yaml
 
 from gitops_ctl.api.cisco.device_status import WORKER_FIELDS
 from gitops_ctl.api.cisco.upgrade import MANAGER_FIELDS
-from gitops_ctl.fleet import names
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions, WorkerAccess
-from gitops_ctl.managed_topology.workers.plan import ROLE_PREFIX, Plane, WorkerNamespace, desired_objects
-from gitops_ctl.managed_topology.workers.rbac import WORKER_PERMISSIONS, check_role
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.devices.nodes.workers.plan import ROLE_PREFIX, Plane, WorkerNamespace, desired_objects
+from gitops_ctl.devices.nodes.workers.rbac import WORKER_PERMISSIONS, check_role
 from gitops_ctl.trust.changes.kind_verbs import find_device_verbs
 from tools.render_install import CHART, chart_objects
 

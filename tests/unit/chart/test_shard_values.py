@@ -1,8 +1,8 @@
 """What the chart value `shards` adds."""
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.sharding.leases import FLEET_LEASE, format_replica_lease, format_shard_lease
-from gitops_ctl.sharding.plan import MAX_SHARDS
+from gitops_ctl.app.sharding.leases import FLEET_LEASE, format_replica_lease, format_shard_lease
+from gitops_ctl.app.sharding.plan import MAX_SHARDS
 from tests.support.cluster.rbac import Permission, rights_of
 from tools.render_install import chart_objects
 

@@ -7,7 +7,7 @@ import pytest
 
 from gitops_ctl.api.schemas.manifests import find_manifest
 from gitops_ctl.cli.main import run
-from tests.support.scheduling.objects import SOURCE_DOCUMENT
+from tests.support.clusters.scheduling.objects import SOURCE_DOCUMENT
 
 SNAPSHOT = """\
 apiVersion: v1

@@ -8,7 +8,7 @@ from click.testing import CliRunner
 from gitops_ctl.cli.checkout_cluster import CheckoutCluster, record_checkout_cluster
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, load_cluster_config, run_async
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.core.repository.git_cli import run_git
 
 
 @click.command()

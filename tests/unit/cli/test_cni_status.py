@@ -9,7 +9,7 @@ from gitops_ctl.cli.cni_status import (
     summarize_operation,
     summarize_proposal,
 )
-from tests.support.cni.plan_harness import make_bench
+from tests.support.clusters.kube_proxy.plan_harness import make_bench
 
 
 def operation(name: str = "north-1", phase: str = "AwaitingCNIChange", created: str = "2026-03-01T08:00:00Z") -> Any:

@@ -13,8 +13,8 @@ from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.kube.request import translate_client_error
-from gitops_ctl.local import health, state
-from gitops_ctl.local.options import SystemOptions
+from gitops_ctl.server import health, state
+from gitops_ctl.server.options import SystemOptions
 
 OOM = {"lastState": {"terminated": {"reason": "OOMKilled"}}}
 

@@ -27,7 +27,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, NotFound
 from gitops_ctl.sync.health.kstatus import compute_health
 from gitops_ctl.sync.model import HealthStatus
-from tests.support.iosxe.configs import DIGEST, MOMENT, a_config, a_plan
+from tests.support.devices.config.configs import DIGEST, MOMENT, a_config, a_plan
 from tests.support.simulation.loop import LoopClock, run_virtually
 
 

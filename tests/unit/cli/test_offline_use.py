@@ -6,7 +6,7 @@ import pytest
 
 from gitops_ctl.api.schemas.manifests import find_manifest
 from gitops_ctl.cli.main import run
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 
 
 @pytest.fixture(autouse=True)

@@ -8,10 +8,20 @@ import yaml
 
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.devices.upgrades.plan.freeze import freeze
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.rollout.plan.freeze import freeze
-from tests.support.rollout.cluster import rollout_server, stored, talking_to
-from tests.support.rollout.planning import NOW, SITE, changed, fleet, given, node, policy_map, policy_record, rollout
+from tests.support.devices.upgrades.cluster import rollout_server, stored, talking_to
+from tests.support.devices.upgrades.planning import (
+    NOW,
+    SITE,
+    changed,
+    fleet,
+    given,
+    node,
+    policy_map,
+    policy_record,
+    rollout,
+)
 
 VECTORS = Path(__file__).parents[2] / "vectors" / "rollouts"
 RISK = [

@@ -21,7 +21,7 @@ def list_prose():
 def read_prose():
     paths = [path for name in DIRECTORIES for path in (ROOT / name).rglob("*")] + list(ROOT.glob("*.md"))
     for path in sorted(paths):
-        if "netpb" in path.parts or "fixtures" in path.parts or path == Path(__file__):
+        if "proto" in path.parts or "fixtures" in path.parts or path == Path(__file__):
             continue
         if path.suffix == ".py":
             yield path, "\n".join(PYTHON_PROSE.findall(path.read_text()))

@@ -35,7 +35,7 @@ def test_no_formatted_string_interpolates_a_collection():
     found = [
         f"{path.relative_to(ROOT)}:{node.lineno}"
         for path in ROOT.rglob("*.py")
-        if path.relative_to(ROOT).parts[0] not in ("api", "netpb") and "simulators" not in path.parts
+        if path.relative_to(ROOT).parts[0] != "api" and "simulators" not in path.parts
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.FormattedValue) and is_collection(node.value)
     ]

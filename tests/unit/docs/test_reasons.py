@@ -10,7 +10,7 @@ from tools.reason_search import find_reasons
 from tools.reason_tables import extract_rows
 
 ROOT = Path(__file__).parents[3]
-NOT_THE_PRODUCT = ("netpb/", "local/simulators/", "cli/demo/")
+NOT_THE_PRODUCT = ("api/proto/", "lab/simulators/", "lab/demo/", "server/cluster/kubelet.py")
 """Generated code, and the code that plays devices and other controllers."""
 PAGE = Path("docs/howto/a.md")
 

@@ -6,9 +6,9 @@ import pytest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import DEFAULT_LIMITS, TreeLimits
 from gitops_ctl.documents.revision_cache import DocumentCache, load_directory, load_set
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import DEFAULT_LIMITS, TreeLimits
 from tests.support.documents.builders import codes, config_map
 
 

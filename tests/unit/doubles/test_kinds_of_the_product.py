@@ -1,6 +1,6 @@
 """The double judges the product's own kinds as the real server does: the same table of rules, the same violations.
 
-The table is proven on a real server in tests/cluster/test_crds.py.
+The table is proven on a real server in tests/cluster/api/test_crds.py.
 """
 
 import json

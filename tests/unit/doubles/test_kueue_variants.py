@@ -10,7 +10,16 @@ from tests.doubles.apiserver.request import Request
 from tests.doubles.kueue import KueueStandIn, Variant, variant_crds
 from tests.doubles.kueue_objects import assigned_hosts, condition
 from tests.doubles.peer_crds import install
-from tests.support.scheduling.kueue import BASE, ZONE, cluster_queue, flavor, groups, local_queue, topology, workload
+from tests.support.clusters.scheduling.kueue import (
+    BASE,
+    ZONE,
+    cluster_queue,
+    flavor,
+    groups,
+    local_queue,
+    topology,
+    workload,
+)
 
 POOL = {"example.net/pool": "one"}
 WORKLOADS = f"{BASE}/namespaces/default/workloads"

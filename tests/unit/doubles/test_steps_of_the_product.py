@@ -1,6 +1,6 @@
 """What may follow a version of a device, a rollout or a leaf, on the in-memory server; the same table runs on a real one.
 
-The table is proven on a real server in tests/cluster/test_rollout_kinds.py.
+The table is proven on a real server in tests/cluster/devices/test_rollout_kinds.py.
 """
 
 import json

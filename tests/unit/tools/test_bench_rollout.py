@@ -10,7 +10,7 @@ import pytest
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.managed_topology.admission_check import verify_policies
+from gitops_ctl.devices.nodes.admission_check import verify_policies
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.apiserver.request import Request
 from tools.bench import planning

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.json_value import get_int
-from gitops_ctl.local.manager import load_product_objects
-from gitops_ctl.local.programs.renderers import PACKAGES, RECIPES, locate_renderer
+from gitops_ctl.server.manager import load_product_objects
+from gitops_ctl.server.programs.renderers import PACKAGES, RECIPES, locate_renderer
 from tools.image import check, shrink
 
 ROOT = Path(__file__).parents[3]

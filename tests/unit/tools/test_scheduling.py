@@ -11,7 +11,7 @@ ROOT = Path(__file__).parents[3]
 def test_every_file_that_runs_a_device_controller_on_the_shared_server_takes_turns():
     files = {
         path.relative_to(ROOT).as_posix()
-        for path in (ROOT / "tests/cluster").glob("test_*.py")
+        for path in (ROOT / "tests/cluster").rglob("test_*.py")
         if re.search(r"ManagedTopology(Options|Controller)\b|import .*Hall\b", path.read_text())
     }
     assert files

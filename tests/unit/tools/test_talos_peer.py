@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from gitops_ctl.local.simulators.talos.config import InvalidError, ParseError, SimulatedConfig
-from gitops_ctl.local.simulators.talos.objects import inventory_key, render_kube_proxy
-from gitops_ctl.local.simulators.talos.state import StateFile
-from tests.support.talos.configs import machine_config
+from gitops_ctl.lab.simulators.talos.config import InvalidError, ParseError, SimulatedConfig
+from gitops_ctl.lab.simulators.talos.objects import inventory_key, render_kube_proxy
+from gitops_ctl.lab.simulators.talos.state import StateFile
+from tests.support.clusters.talos.configs import machine_config
 
 LEGACY = b"version: v1alpha1\nmachine:\n  type: controlplane\n"
 DOCUMENT = b"---\napiVersion: v1alpha1\nkind: KubeProxyConfig\n"
@@ -109,7 +109,7 @@ def test_a_machine_keeps_what_it_saved(tmp_path) -> None:
 
 
 def test_the_product_never_imports_it() -> None:
-    from tests.support.talos.peer import ROOT
+    from tests.support.clusters.talos.peer import ROOT
 
     sources = [path.read_text() for path in (ROOT / "gitops_ctl").rglob("*.py")]
     assert not any(re.search(r"^\s*(?:from|import) tools\b", text, re.MULTILINE) for text in sources)

@@ -9,7 +9,7 @@ import pytest
 from tests.support.runner import scheduling
 
 ROOT = Path(__file__).parents[3]
-FAST, SHORT, LONG = "tests/unit/tools/test_whole_run.py", "tests/cluster/test_crds.py", scheduling.LONGEST[0]
+FAST, SHORT, LONG = "tests/unit/tools/test_whole_run.py", "tests/cluster/api/test_crds.py", scheduling.LONGEST[0]
 
 
 @dataclass(eq=False)
@@ -62,5 +62,5 @@ def test_a_file_that_the_order_names_is_there(file: str) -> None:
 
 
 def test_files_that_take_turns_are_as_long_as_the_longest_of_them() -> None:
-    first: Any = Item("tests/cluster/test_cni_worker_observation.py::test_a")
+    first: Any = Item("tests/cluster/clusters/kube_proxy/test_cni_worker_observation.py::test_a")
     assert scheduling._length(first) == 0

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.git.keys import GpgHome
+from tests.support.core.repository.keys import GpgHome
 from tests.support.trust.scenario import Team, TrustScenario, usual_team
 
 

@@ -7,8 +7,8 @@ import pytest
 
 from gitops_ctl.cli.main import run
 from gitops_ctl.trust.policy.parser import load_policy
-from tests.support.git.keys import GpgHome, GpgKey
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.keys import GpgHome, GpgKey
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, Team, TrustScenario, config_map, person, ssh_line
 
 A = "clusters/a.yaml"

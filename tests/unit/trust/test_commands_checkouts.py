@@ -11,7 +11,7 @@ import pytest
 from gitops_ctl.api.gitops.trust_policy import RuleVerb
 from gitops_ctl.cli.main import run
 from gitops_ctl.trust.policy.parser import load_policy
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.trust.scenario import POLICY_PATH, Team, TrustScenario, config_map
 
 A = "clusters/a.yaml"

@@ -10,8 +10,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.trust.policy.keys import KeyRing
 from gitops_ctl.trust.signatures import base
-from tests.support.git.keys import GpgHome, GpgKey, SshKey
-from tests.support.git.repositories import tree_bytes
+from tests.support.core.repository.keys import GpgHome, GpgKey, SshKey
+from tests.support.core.repository.repositories import tree_bytes
 from tests.support.trust.scenario import NOW, Team, TrustScenario, config_map
 from tests.support.trust.software_keys import SoftKey
 

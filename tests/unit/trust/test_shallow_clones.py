@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.git.remote.deepen import is_sufficient, is_truncated
-from gitops_ctl.git.remote.fetch import FetchRequest, Ref
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.url import parse_url
+from gitops_ctl.core.repository.remote.deepen import is_sufficient, is_truncated
+from gitops_ctl.core.repository.remote.fetch import FetchRequest, Ref
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.trust.chain import VerdictCache
 from tests.support.trust.scenario import POLICY_PATH, Team, TrustScenario, config_map
 

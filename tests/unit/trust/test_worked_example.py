@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.trust.verify.reviews import Review, ReviewEvidence
-from tests.support.git.keys import GpgHome, GpgKey
+from tests.support.core.repository.keys import GpgHome, GpgKey
 from tests.support.trust.rollouts import rollout
 from tests.support.trust.scenario import NOW, POLICY_PATH, Team, TrustScenario, person, policy_text, ssh_line
 

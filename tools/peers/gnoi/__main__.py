@@ -8,8 +8,8 @@ from pathlib import Path
 
 from aiohttp import web
 
-from gitops_ctl.local.simulators.gnoi.server import GnoiServer
-from gitops_ctl.local.simulators.gnoi.tls_proxy import TlsSettings
+from gitops_ctl.lab.simulators.gnoi.server import GnoiServer
+from gitops_ctl.lab.simulators.gnoi.tls_proxy import TlsSettings
 from tools.peers.gnoi.admin import Admin
 
 

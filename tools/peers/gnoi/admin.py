@@ -6,9 +6,9 @@ from typing import Any
 
 from aiohttp import web
 
-from gitops_ctl.local.simulators.gnoi import switch
-from gitops_ctl.local.simulators.gnoi.server import GnoiServer
-from gitops_ctl.local.simulators.gnoi.tls_proxy import TlsSettings
+from gitops_ctl.lab.simulators.gnoi import switch
+from gitops_ctl.lab.simulators.gnoi.server import GnoiServer
+from gitops_ctl.lab.simulators.gnoi.tls_proxy import TlsSettings
 
 
 class Admin:

@@ -9,9 +9,9 @@ from typing import Any
 
 import grpc
 
-from gitops_ctl.local.simulators.gnoi.faults import GnoiFaults
-from gitops_ctl.local.simulators.gnoi.guard import CallGuard
-from gitops_ctl.netpb.gnoi.system import system_pb2, system_pb2_grpc
+from gitops_ctl.api.proto.gnoi.system import system_pb2, system_pb2_grpc
+from gitops_ctl.lab.simulators.gnoi.faults import GnoiFaults
+from gitops_ctl.lab.simulators.gnoi.guard import CallGuard
 
 _METHODS = (system_pb2.UNKNOWN, system_pb2.COLD)
 

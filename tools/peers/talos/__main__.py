@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from aiohttp import web
 
-from gitops_ctl.local.simulators.talos.server import TalosServer, build_parser, split_address
+from gitops_ctl.lab.simulators.talos.server import TalosServer, build_parser, split_address
 from tools.peers.talos.admin import Admin
 from tools.peers.talos.forwarding import Forwarding
 

@@ -5,12 +5,12 @@ from typing import Any
 
 from aiohttp import web
 
-from gitops_ctl.local.simulators.talos.config import SimulatedConfig
-from gitops_ctl.local.simulators.talos.faults import Fault, TalosFaults
-from gitops_ctl.local.simulators.talos.machine import SimulatedMachine
-from gitops_ctl.local.simulators.talos.service import MachineService
-from gitops_ctl.local.simulators.talos.state import sha256
-from gitops_ctl.local.simulators.talos.tls_proxy import TalosTlsProxy
+from gitops_ctl.lab.simulators.talos.config import SimulatedConfig
+from gitops_ctl.lab.simulators.talos.faults import Fault, TalosFaults
+from gitops_ctl.lab.simulators.talos.machine import SimulatedMachine
+from gitops_ctl.lab.simulators.talos.service import MachineService
+from gitops_ctl.lab.simulators.talos.state import sha256
+from gitops_ctl.lab.simulators.talos.tls_proxy import TalosTlsProxy
 from tools.peers.talos.forwarding import Forwarding
 
 

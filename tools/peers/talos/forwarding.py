@@ -6,9 +6,9 @@ from typing import Any
 
 import grpc
 
+from gitops_ctl.clusters.talos.talosconfig import parse_talosconfig
+from gitops_ctl.clusters.talos.tunnel import Tunnel
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.talos.talosconfig import parse_talosconfig
-from gitops_ctl.talos.tunnel import Tunnel
 
 
 class Forwarding(grpc.aio.ServerInterceptor):

@@ -6,7 +6,7 @@ import yaml
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from tests.support.cluster.listed_cluster import listed_cluster
-from tests.support.iosxe.configs import DIGEST, a_config, a_plan
+from tests.support.devices.config.configs import DIGEST, a_config, a_plan
 from tests.support.trust.scenario import DEFAULT_RULES, TrustScenario, usual_team
 
 PATH = "/apis/config.cisco.vk/v1alpha1/namespaces/campus/iosxeconfigs/access-1"

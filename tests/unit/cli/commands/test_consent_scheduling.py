@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from gitops_ctl.cli.main import run
-from tests.support.scheduling.objects import REGION, ZONE, queue_document, source
+from tests.support.clusters.scheduling.objects import REGION, ZONE, queue_document, source
 
 DIGEST = "sha256:" + "0a" * 32
 

@@ -1,4 +1,4 @@
-"""The items and exit codes of `diff`. tests/cluster/test_cli_diff.py tests it against a server."""
+"""The items and exit codes of `diff`. tests/cluster/cli/test_cli_diff.py tests it against a server."""
 
 import io
 

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.cli.main import run
-from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.trust.policy.parser import load_policy
-from tests.support.git.keys import GpgHome, GpgKey
+from tests.support.core.repository.keys import GpgHome, GpgKey
 from tests.support.trust.scenario import POLICY_PATH, TrustScenario, ssh_line, usual_team
 
 POLICY = """\

@@ -20,7 +20,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.trust.attribution.declared import SyncOwner, find_declared_document, parse_owner
 from tests.support.cluster.controllers import config_map
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.sync.builders import documents
 
 READY: JsonObject = {

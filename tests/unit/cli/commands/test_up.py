@@ -8,8 +8,8 @@ from gitops_ctl.cli.checkout_cluster import CheckoutCluster, record_checkout_clu
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.manager_hint import build_worker_hint
-from gitops_ctl.git.git_cli import run_git
-from gitops_ctl.local.state import SystemDirectory, SystemState
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.server.state import SystemDirectory, SystemState
 
 
 def put(directory: Path, *files: str) -> None:

@@ -3,7 +3,7 @@ import pytest
 from gitops_ctl.cli.device_lists.files import read_device_file
 from gitops_ctl.cli.device_lists.nac_project import read_project_hosts
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.nac.files import DirectoryFiles
+from gitops_ctl.documents.nac.files import DirectoryFiles
 
 INI = """\
 web1

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.bootstrap.install import Tenant, build_git_source
+from gitops_ctl.app.bootstrap.install import Tenant, build_git_source
 from gitops_ctl.cli.device_lists.model import ListedDevice
 from gitops_ctl.cli.onboard.credential_secrets import decode_secret, plan_login_secrets, plan_value_secrets
 from gitops_ctl.cli.onboard.installation import build_manager_objects, require_usable
@@ -14,8 +14,8 @@ from gitops_ctl.cli.onboard.model import OnboardedDevice
 from gitops_ctl.cli.onboard.system import LiveState, TargetSystem
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.host_key import HostKey
-from gitops_ctl.device.credentials import Login, SshEndpoint
-from gitops_ctl.local.managed_topology import TOPOLOGY_VALUES
+from gitops_ctl.devices.access.credentials import Login, SshEndpoint
+from gitops_ctl.server.managed_topology import TOPOLOGY_VALUES
 from tools.render_install import chart_objects
 
 TENANT = Tenant("net", "main", "main", "https://git.example.net/net.git", "main", "site", "sync", "", "")

@@ -15,12 +15,12 @@ from gitops_ctl.cli.onboard.publishing import push_branch
 from gitops_ctl.cli.onboard.repository import DraftRepository, RepositoryContents
 from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.git.git_cli import run_git
-from gitops_ctl.local.simulators.iosxe import server as simulator
-from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from gitops_ctl.local.simulators.iosxe.switch import WRITABLE_RUNNING
-from tests.support.iosxe.nac_checkout import NacCheckout
-from tests.support.iosxe.onboarding import HASH, PASSWORD, ListedSwitches, become_new_user
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.lab.simulators.iosxe import server as simulator
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import WRITABLE_RUNNING
+from tests.support.devices.config.nac_checkout import NacCheckout
+from tests.support.devices.config.onboarding import HASH, PASSWORD, ListedSwitches, become_new_user
 
 pytestmark = pytest.mark.slow
 SCRIPT = ("onboard", "--yes", "--username", "automation")

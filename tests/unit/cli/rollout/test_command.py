@@ -11,8 +11,8 @@ from gitops_ctl.api.gitops.trust_policy import parse_consent
 from gitops_ctl.cli.main import run
 from tests.support.api.documents import DIGEST, MOMENT
 from tests.support.api.upgrades import a_claim, a_receipt, an_admission
-from tests.support.rollout.cluster import rollout_server, stored, talking_to
-from tests.support.rollout.progress import a_moving_rollout, build_upgrade, build_upgrades
+from tests.support.devices.upgrades.cluster import rollout_server, stored, talking_to
+from tests.support.devices.upgrades.progress import a_moving_rollout, build_upgrade, build_upgrades
 
 DOCUMENT = """\
 # asked for by the network team

@@ -10,10 +10,10 @@ import pytest
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.rollout.reader import RolloutReader
 from gitops_ctl.core.errors import Forbidden, NotFound
-from gitops_ctl.rollout.evaluate.authorization import GitBlock, RolloutAuthorization
-from gitops_ctl.rollout.explain.rollout import RolloutExplanation, explain_rollout
-from gitops_ctl.rollout.pipeline import RolloutPipeline
-from tests.support.rollout.admission_harness import (
+from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
+from gitops_ctl.devices.upgrades.explain.rollout import RolloutExplanation, explain_rollout
+from gitops_ctl.devices.upgrades.pipeline import RolloutPipeline
+from tests.support.devices.upgrades.admission_harness import (
     CONFIG_MAPS,
     DEVICES,
     LEAVES,
@@ -22,8 +22,8 @@ from tests.support.rollout.admission_harness import (
     AdmissionHarness,
     granted,
 )
-from tests.support.rollout.planning import NAMESPACE, REVISION, ago, rollout
-from tests.support.rollout.workloads import drain_plan, drain_policy
+from tests.support.devices.upgrades.planning import NAMESPACE, REVISION, ago, rollout
+from tests.support.devices.upgrades.workloads import drain_plan, drain_policy
 
 SOAKS = {"maxObservationAgeSeconds": 300, "canarySoakSeconds": 60, "waveSoakSeconds": 30}
 

@@ -8,14 +8,14 @@ import pytest
 import yaml
 
 from gitops_ctl.cli.main import run
-from gitops_ctl.device.operational.model import Connectivity, DeviceReading, Neighbor
-from gitops_ctl.device.operational.network_sample import SampleCollector, SampleRun, build_sample
-from gitops_ctl.fleet.handoff import RECORD, RECORDED_BY
-from gitops_ctl.rollout.graph.compare import is_same_interface
-from tests.support.rollout.admission_harness import ACCOUNTS
-from tests.support.rollout.cluster import rollout_server, talking_to
-from tests.support.rollout.planning import NAMESPACE, device, policy_map
-from tests.unit.rollout.validation.test_rules import said
+from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Neighbor
+from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
+from gitops_ctl.devices.model.handoff import RECORD, RECORDED_BY
+from gitops_ctl.devices.upgrades.graph.compare import is_same_interface
+from tests.support.devices.upgrades.admission_harness import ACCOUNTS
+from tests.support.devices.upgrades.cluster import rollout_server, talking_to
+from tests.support.devices.upgrades.planning import NAMESPACE, device, policy_map
+from tests.unit.devices.upgrades.validation.test_rules import said
 
 HOWTO = Path(__file__).parents[4] / "docs/howto/verify-cabling.md"
 GRAPH = HOWTO.read_text().split("```json\n")[1].split("```")[0]

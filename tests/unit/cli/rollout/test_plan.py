@@ -10,11 +10,11 @@ import yaml
 
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.rollout.plan_command import apply_defaults
-from gitops_ctl.fleet.encoding import compact_json
-from gitops_ctl.rollout.plan.field_order import order_plan
-from gitops_ctl.rollout.plan.freeze import freeze
-from tests.support.rollout.cluster import rollout_server, stored, talking_to
-from tests.support.rollout.planning import (
+from gitops_ctl.devices.model.encoding import compact_json
+from gitops_ctl.devices.upgrades.plan.field_order import order_plan
+from gitops_ctl.devices.upgrades.plan.freeze import freeze
+from tests.support.devices.upgrades.cluster import rollout_server, stored, talking_to
+from tests.support.devices.upgrades.planning import (
     NOW,
     SHA256,
     ZONE,

@@ -5,8 +5,8 @@ import re
 from gitops_ctl.cli.commands.report import render_report
 from gitops_ctl.cli.rollout.report import build_timelines
 from gitops_ctl.cli.templating import render_template
-from gitops_ctl.rollout.explain.progress import rollout_summary
-from tests.support.rollout.progress import a_moving_rollout, a_summary, build_upgrade, build_upgrades
+from gitops_ctl.devices.upgrades.explain.progress import rollout_summary
+from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary, build_upgrade, build_upgrades
 
 NOW = "2026-11-30T09:10:00Z"
 

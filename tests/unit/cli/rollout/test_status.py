@@ -6,10 +6,15 @@ from gitops_ctl.cli.cni_status import is_acceptable
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable
-from gitops_ctl.rollout.explain.progress import detail_lines, format_bytes, list_device_progress, rollout_summary
+from gitops_ctl.devices.upgrades.explain.progress import (
+    detail_lines,
+    format_bytes,
+    list_device_progress,
+    rollout_summary,
+)
 from tests.doubles.apiserver.direct import direct_client
-from tests.support.rollout.cluster import rollout_server
-from tests.support.rollout.progress import a_moving_rollout, build_upgrade, build_upgrades
+from tests.support.devices.upgrades.cluster import rollout_server
+from tests.support.devices.upgrades.progress import a_moving_rollout, build_upgrade, build_upgrades
 
 
 def test_the_message_counts_each_wave_and_says_what_is_waited_for():

@@ -8,8 +8,8 @@ from click.testing import CliRunner
 
 from gitops_ctl.cli.rollout.options import rollout_options
 from gitops_ctl.cli.run.device_options import device_options
-from gitops_ctl.managed_topology.options import ManagedTopologyOptions, WorkerAccess
-from gitops_ctl.rollout.intervals import RolloutIntervals
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 
 
 def given(*arguments: str) -> tuple[Any, str]:

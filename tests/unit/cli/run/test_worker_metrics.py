@@ -6,8 +6,8 @@ from pathlib import Path
 import aiohttp
 
 from gitops_ctl.cli.run.cluster_worker import ClusterWorkerSettings, _build_apps
-from gitops_ctl.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
-from gitops_ctl.telemetry.endpoints import Endpoints
+from gitops_ctl.kube.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
+from gitops_ctl.kube.telemetry.endpoints import Endpoints
 
 
 class FakeRunner:

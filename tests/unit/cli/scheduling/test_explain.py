@@ -1,6 +1,6 @@
 """`gitops-ctl explain node`, `explain queue` and `plan topology` against a cluster.
 
-The content of the explanations is tested in tests/unit/scheduling. This module covers invocation and error handling.
+The content of the explanations is tested in tests/unit/clusters/scheduling. This module covers invocation and error handling.
 """
 
 import json
@@ -11,7 +11,7 @@ import yaml
 
 from gitops_ctl.cli.main import run
 from tests.support.cluster.listed_cluster import listed_cluster
-from tests.support.scheduling.objects import (
+from tests.support.clusters.scheduling.objects import (
     RACK,
     REGION,
     ZONE,

@@ -7,7 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from gitops_ctl.cli.scheduling.options import check_options, override_options, topology_options
-from gitops_ctl.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 
 
 def taken(*flags, decorate=topology_options):

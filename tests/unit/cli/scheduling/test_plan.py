@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from gitops_ctl.cli.main import run
-from tests.support.scheduling.objects import (
+from tests.support.clusters.scheduling.objects import (
     RACK,
     RACKED,
     REGION,

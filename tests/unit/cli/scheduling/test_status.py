@@ -7,7 +7,7 @@ from gitops_ctl.cli.commands.report import render_report
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.scheduling.status import is_running, queue_summary, source_summary
 from tests.support.cluster.listed_cluster import listed_cluster
-from tests.support.scheduling.objects import REGION, ZONE, nodes, queue, source
+from tests.support.clusters.scheduling.objects import REGION, ZONE, nodes, queue, source
 
 NOW = datetime(2031, 4, 2, 6, tzinfo=UTC)
 DRAINING = {

@@ -7,8 +7,8 @@ import pytest
 from gitops_ctl.cli.ui import commits
 from gitops_ctl.cli.ui.commits import HistoryReader
 from tests.support.api.documents import a_condition, a_source, with_status
-from tests.support.git.repositories import RepoBuilder
-from tests.support.iosxe.configs import DIGEST, MOMENT
+from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.devices.config.configs import DIGEST, MOMENT
 from tests.support.trust.scenario import NOW, TrustScenario, config_map, usual_team
 
 ABSENT = "f" * 40

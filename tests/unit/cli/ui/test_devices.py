@@ -11,7 +11,7 @@ from gitops_ctl.cli.ui.waits import list_waits
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from tests.support.api.documents import a_condition, a_source, with_status
 from tests.support.api.rollouts import a_device
-from tests.support.iosxe.configs import MOMENT, a_checked_config, a_plan, an_outcome
+from tests.support.devices.config.configs import MOMENT, a_checked_config, a_plan, an_outcome
 
 NOW = from_rfc3339(MOMENT) + timedelta(minutes=65)
 LONG_AGO = to_rfc3339(NOW - timedelta(minutes=71))

@@ -29,7 +29,7 @@ from tests.doubles.apiserver.faults import Fault
 from tests.support.api.documents import a_condition, a_source, a_sync, an_entry, an_inventory, with_status
 from tests.support.api.network_controllers import a_full_controller_config
 from tests.support.api.proposals import a_full_proposal
-from tests.support.iosxe.configs import DIGEST, MOMENT, a_checked_config, a_config, a_full_config, an_outcome
+from tests.support.devices.config.configs import DIGEST, MOMENT, a_checked_config, a_config, a_full_config, an_outcome
 from tests.support.sync.harness import install_crds
 from tests.support.trust.scenario import TrustScenario, usual_team
 

@@ -10,17 +10,17 @@ from gitops_ctl.cli.main import cli
 from gitops_ctl.cli.ui.snapshot import Snapshot, get_key
 from gitops_ctl.cli.ui.steps import FILE, Step
 from gitops_ctl.cli.ui.waits import list_waits
-from gitops_ctl.scheduling.options import SchedulingOptions
-from gitops_ctl.scheduling.sources.drop_guard import NodeDrop, check_drop
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.sources.drop_guard import NodeDrop, check_drop
 from gitops_ctl.sync.prune.plan import format_consent_hint
 from tests.support.api.documents import a_condition, a_source, a_sync, with_status
 from tests.support.api.network_controllers import a_controller
 from tests.support.api.proposals import a_proposal
 from tests.support.api.rollouts import a_control, a_device, a_policy_snapshot
 from tests.support.api.topology import a_topology_source
-from tests.support.iosxe.configs import DIGEST, a_config, a_plan
-from tests.support.rollout.progress import a_moving_rollout, a_summary
-from tests.support.rollout.simulation.environment import RolloutSimulation
+from tests.support.devices.config.configs import DIGEST, a_config, a_plan
+from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary
+from tests.support.devices.upgrades.simulation.environment import RolloutSimulation
 
 COMMIT = "c" * 40
 UID = "0b1c2d3e-0000-4000-8000-123456789abc"

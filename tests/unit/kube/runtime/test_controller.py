@@ -12,7 +12,7 @@ from gitops_ctl.kube.errors import StatusRefused
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue, QueueClosed
 from gitops_ctl.kube.runtime.controller import Controller, RetryIntervals
 from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
-from gitops_ctl.telemetry.metrics import Metrics
+from gitops_ctl.kube.telemetry.metrics import Metrics
 from tests.support.kube.clocks import SteppedClock
 from tests.support.kube.informer import until
 

@@ -5,16 +5,16 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.core.errors import TransientError
-from gitops_ctl.core.ids import GroupKind
-from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.kube.errors import FieldConflict
-from gitops_ctl.scheduling.validation.queues import (
+from gitops_ctl.clusters.scheduling.validation.queues import (
     build_adoption_apply,
     build_initial_apply,
     build_release_apply,
     is_managed_queue,
 )
+from gitops_ctl.core.errors import TransientError
+from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.kube.errors import FieldConflict
 from gitops_ctl.sync.apply.create_hooks import (
     CreateHook,
     get_create_hook,

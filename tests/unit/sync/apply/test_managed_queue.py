@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.api.names import WORKER_GROUP
 from gitops_ctl.app.registry import register_domains
-from gitops_ctl.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from tests.doubles.apiserver import FakeApiServer, Request
 from tests.doubles.peer_crds import install, kueue_crds
 from tests.support.sync.harness import SyncHarness, document, fake_bench, until

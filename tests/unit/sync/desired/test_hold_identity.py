@@ -12,7 +12,7 @@ from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.sync.explain.model import DiffAction, DiffItem
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api.rollouts import an_approval
-from tests.support.rollout.git import APPROVER, AUTHOR, bare_plan, introduced, live, path_of, rollout
+from tests.support.devices.upgrades.git import APPROVER, AUTHOR, bare_plan, introduced, live, path_of, rollout
 from tests.support.sync.harness import SyncHarness, fake_bench, until
 
 pytestmark = pytest.mark.simulation

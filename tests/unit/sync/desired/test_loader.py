@@ -6,7 +6,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.sync.desired.loader import CheckedLoader
 from gitops_ctl.trust.provenance import AcceptedRevision
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.sync.builders import NOBODY, config_map
 from tests.support.sync.harness import Loader
 

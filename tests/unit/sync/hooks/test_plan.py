@@ -11,9 +11,9 @@ from gitops_ctl.sync.desired.loader import DocumentValidator
 from gitops_ctl.sync.hooks import plan
 from gitops_ctl.sync.hooks.results import compute_task_result
 from gitops_ctl.sync.model import DesiredState, HealthStatus
-from tests.support.render.inputs import config_map, make_sync, manifest, sync_document
 from tests.support.sync.builders import NOBODY, OWNER, documents, is_namespaced
 from tests.support.sync.hooks import RUN, argo, build_output, helm, job
+from tests.support.sync.render.inputs import config_map, make_sync, manifest, sync_document
 
 MARK = {"gitops-ctl.dev/hook": "Run"}
 

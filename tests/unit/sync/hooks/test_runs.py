@@ -11,9 +11,9 @@ from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
 from gitops_ctl.core.codes import ErrorCode
 from tests.doubles.apiserver import Fault
 from tests.support.kube.verbs import WRITE_VERBS
-from tests.support.render.inputs import config_map, manifest
 from tests.support.sync.harness import until
 from tests.support.sync.hooks import RUN, HookBench, argo, helm, job, open_hook_bench
+from tests.support.sync.render.inputs import config_map, manifest
 
 pytestmark = [pytest.mark.simulation, pytest.mark.slow]
 

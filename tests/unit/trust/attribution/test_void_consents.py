@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.loader import DocumentKey
 from gitops_ctl.documents.revision_cache import load_set
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.attribution.build import build_provenance
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.changes.kind_verbs import CONFIRM_SWITCH, TALOS_CLUSTER

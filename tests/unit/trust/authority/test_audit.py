@@ -6,7 +6,7 @@ import pytest
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.main import run
-from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.core.repository.git_cli import run_git
 from tests.support.api.network_controllers import a_controller, a_controller_config
 from tests.support.trust.scenario import usual_team
 from tests.support.trust.sites import (

@@ -14,12 +14,12 @@ from hypothesis import strategies as st
 
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.ids import GroupKind
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, Root, VerdictCache, judge_range
 from gitops_ctl.trust.changes.verbs import list_registered_kinds
 from gitops_ctl.trust.history_report import report_history
 from gitops_ctl.trust.verify.first_seen import FirstSeen
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.hypothesis_profiles import examples
 from tests.support.trust.random_history import History
 from tests.support.trust.scenario import NOW, URL, Team, TrustScenario, config_map

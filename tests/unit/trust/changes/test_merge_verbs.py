@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.git import merge as git_merge
+from gitops_ctl.core.repository import merge as git_merge
 from tests.support.trust.rollouts import rollout
 from tests.support.trust.scenario import DEFAULT_RULES, Team, TrustScenario
 

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import diff_trees
 from gitops_ctl.trust.changes.classify import BlobDocuments, classify_changes
 from gitops_ctl.trust.changes.verbs import find_verbs
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.trust.rollouts import ROLLOUT, rollout
 from tests.support.trust.scenario import POLICY_PATH, config_map
 

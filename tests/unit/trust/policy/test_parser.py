@@ -17,7 +17,7 @@ from gitops_ctl.trust.policy.keys import KeyOwner, OwnerKind, TrustedKey
 from gitops_ctl.trust.policy.model import POLICY_KIND, PolicyRule, RuleIndex
 from gitops_ctl.trust.policy.parser import load_policy, policy_digest
 from gitops_ctl.trust.signatures.openpgp import CertificateRefused, load_certificate
-from tests.support.git.keys import GpgHome, GpgKey, SshKey
+from tests.support.core.repository.keys import GpgHome, GpgKey, SshKey
 from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, Team, person, policy_text, ssh_line
 from tests.support.trust.software_keys import SoftKey
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revoked
 from tests.support.trust.recovery import ratify, revert

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.cli.main import run
-from gitops_ctl.source.checks.check import check_pull
-from gitops_ctl.source.checks.commit_status import build_commit_status
-from gitops_ctl.source.checks.messages import format_comment
-from tests.support.source.checks import CheckHarness
+from gitops_ctl.git.source.checks.check import check_pull
+from gitops_ctl.git.source.checks.commit_status import build_commit_status
+from gitops_ctl.git.source.checks.messages import format_comment
+from tests.support.git.source.checks import CheckHarness
 from tests.support.trust.recovery import ratify, revert
 from tests.support.trust.scenario import NOW, POLICY_PATH, Team, TrustScenario, config_map, person, ssh_line
 

@@ -6,10 +6,10 @@ from dataclasses import dataclass, field, replace
 import pytest
 
 from gitops_ctl.core.canonical import digest_bytes
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, Root, VerdictCache
 from gitops_ctl.trust.history_report import report_history
-from tests.support.git.repositories import START, RepoBuilder
+from tests.support.core.repository.repositories import START, RepoBuilder
 from tests.support.trust.random_history import History
 from tests.support.trust.recovery import recovery_message
 from tests.support.trust.scenario import NOW, URL, TrustScenario

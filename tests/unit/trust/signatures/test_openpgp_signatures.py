@@ -1,6 +1,6 @@
 """OpenPGP signatures: what is accepted, and the verdict on everything else (faults H16, X02, X04, X10).
 
-Keys and signatures are made by gpg.  The comparison with what gpg and git say is in tests/peers/test_signatures.py.
+Keys and signatures are made by gpg.  The comparison with what gpg and git say is in tests/peers/trust/test_signatures.py.
 """
 
 import base64
@@ -16,7 +16,7 @@ from pysequoia.packet import PacketPile, SignatureType, Tag
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.trust.policy.keys import KeyRing
 from gitops_ctl.trust.signatures.base import SignatureRefused
-from tests.support.git.keys import GpgHome, GpgKey
+from tests.support.core.repository.keys import GpgHome, GpgKey
 from tests.support.trust.scenario import TrustScenario, config_map, person, policy_text, ring_of, signer, verdict_on
 
 PAYLOAD = b"tree 4b825dc642cb6eb9a060e54bf8d69288fbee4904\n\nhello\n"

@@ -8,11 +8,11 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.git.commit_builder import GitIdentity, commit_files, create_alternate_repository
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.core.repository.commit_builder import GitIdentity, commit_files, create_alternate_repository
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.signatures.signing import CommitSigner, load_signer
-from tests.support.git.keys import GpgHome, GpgKey, SshKey
-from tests.support.git.repositories import RepoBuilder
+from tests.support.core.repository.keys import GpgHome, GpgKey, SshKey
+from tests.support.core.repository.repositories import RepoBuilder
 
 AT = datetime(2026, 11, 30, 8, tzinfo=UTC)
 ROBOT = GitIdentity("gitops-ctl", "gitops-ctl@example.net")

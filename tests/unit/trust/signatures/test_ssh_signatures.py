@@ -1,7 +1,7 @@
 """SSH signatures and certificates: what is accepted, and the verdict on everything else.
 
 In scope: blobs, algorithms, flags, certificates, limits of the policy.  The comparison with ssh-keygen and git is in
-tests/peers/test_signatures.py.
+tests/peers/trust/test_signatures.py.
 """
 
 import base64
@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.trust.policy.keys import KeyRing
 from gitops_ctl.trust.signatures.base import SignatureRefused
-from tests.support.git.keys import SshKey
+from tests.support.core.repository.keys import SshKey
 from tests.support.trust.scenario import NOW, Team, person, ring_of, signer, ssh_line, verdict_on
 from tests.support.trust.software_keys import PRESENT, VERIFIED, SoftKey, armor, ssh_string
 

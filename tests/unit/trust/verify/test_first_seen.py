@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.verify.first_seen import MAX_TIPS, FirstSeen, SeenTip
 from gitops_ctl.trust.verify.first_seen_lookup import compute_first_seen
 from tests.support.trust.scenario import NOW, Team, TrustScenario, config_map, person

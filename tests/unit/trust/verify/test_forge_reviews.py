@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.loader import DocumentKey
 from gitops_ctl.documents.revision_cache import load_set
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.attribution.build import build_provenance
 from gitops_ctl.trust.chain import RangeRequest, RefusedCommit
 from gitops_ctl.trust.provenance import Provenance

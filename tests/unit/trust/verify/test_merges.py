@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.trust.verify.reviews import ReviewEvidence
-from tests.support.git.repositories import tree_bytes
+from tests.support.core.repository.repositories import tree_bytes
 from tests.support.trust.scenario import POLICY_PATH, Team, TrustScenario, config_map, person, ssh_line
 
 A, B = "clusters/a.yaml", "clusters/b.yaml"

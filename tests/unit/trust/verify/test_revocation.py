@@ -8,8 +8,8 @@ import pytest
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revoked
 from tests.support.trust.scenario import NOW, Team, TrustScenario
 

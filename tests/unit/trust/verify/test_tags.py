@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeVerdict, VerdictCache
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.verdict import CommitRefused

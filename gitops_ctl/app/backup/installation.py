@@ -1,0 +1,51 @@
+"""Finds the parts of an installation that both a backup and a restore need."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.api.names import MANAGER_LEASE, SYSTEM_NAMESPACE
+from gitops_ctl.app.backup.model import ADMISSION
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.errors import KindNotServed
+from gitops_ctl.kube.resources import CONFIG_MAP, LEASE, Resource
+
+WORKER_ROLES: Final = {"CiscoDevice": "gitops-ctl-device-workers", "NetworkController": "gitops-ctl-controller-workers"}
+"""By kind, the Role that the chart puts into each namespace whose objects get workers."""
+
+_BINDING: Final = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings/gitops-ctl-status-writers"
+_ACCOUNT_LISTS: Final = ("syncAccounts", "tenantAccounts", "inheritedAccounts")
+
+
+@dataclass(frozen=True, slots=True)
+class Installation:
+    """The manager's namespace, its Lease, and the account lists of admission. An object that is missing is empty."""
+
+    namespace: str
+    lease: JsonObject
+    admission: JsonObject
+
+    @property
+    def lease_holder(self) -> str:
+        return get_str(self.lease, "spec", "holderIdentity")
+
+    @property
+    def sync_accounts(self) -> frozenset[str]:
+        return frozenset(line for key in _ACCOUNT_LISTS for line in get_str(self.admission, "data", key).split())
+
+
+async def fetch_installation(client: KubeClient) -> Installation:
+    """Read the installation of a cluster."""
+    namespace = get_str(await client.find(_BINDING) or EMPTY, "spec", "paramRef", "namespace") or SYSTEM_NAMESPACE
+    lease = await client.find(LEASE.path(namespace, MANAGER_LEASE))
+    return Installation(namespace, lease or EMPTY, await client.find(CONFIG_MAP.path(namespace, ADMISSION)) or EMPTY)
+
+
+async def list_objects(client: KubeClient, resource: Resource, namespace: str = "") -> Sequence[JsonObject] | None:
+    """Return the objects of a kind, or None if the cluster does not serve it."""
+    try:
+        # Small pages, because an object may have 1 MiB.
+        return (await client.collect(resource.path(namespace), keep=lambda obj: obj, page_size=25)).items
+    except KindNotServed:
+        return None

@@ -1,0 +1,59 @@
+"""Stops an installation for good, so that its last backup stays the newest state."""
+
+from collections.abc import Sequence
+from typing import Final
+
+from gitops_ctl.api.names import MOVED_HOLDER
+from gitops_ctl.app.backup.installation import fetch_installation, list_objects
+from gitops_ctl.app.backup.lease import stop_manager
+from gitops_ctl.app.backup.model import Backup, format_name
+from gitops_ctl.app.backup.plan import list_unfinished
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import DEPLOYMENT, POD, Resource
+
+_STOP_S: Final = 300.0
+_POLL_S: Final = 0.5
+
+
+def require_movable(backup: Backup) -> None:
+    """Raise Refused unless nothing would be lost or cut short."""
+    if backup.gaps:
+        message = f"a backup would lack {'; '.join(backup.gaps)}. Nothing was stopped"
+        raise Refused(message, code=ErrorCode.BACKUP_INCOMPLETE)
+    if running := list_unfinished(backup):
+        message = f"a restore does not continue {format_list(list(map(format_name, running)))}. Nothing was stopped"
+        raise Refused(message, code=ErrorCode.BACKUP_INCOMPLETE, hint="let it finish, or cancel it")
+
+
+async def stop_installation(client: KubeClient, backup: Backup) -> None:
+    """Stop the manager, and then the workers, which finish the write that they are in.
+
+    Raises:
+        BlockedError: BACKUP_INCOMPLETE, a worker does not stop.
+    """
+    await stop_manager(client, (await fetch_installation(client)).namespace, holder=MOVED_HOLDER)
+    namespaces = sorted({name for names in backup.workers.values() for name in names})
+    for deployment in await _list_workers(client, DEPLOYMENT, namespaces):
+        path = DEPLOYMENT.path(*NamespacedName.from_object(deployment))
+        await client.delete(path, uid=get_str(deployment, "metadata", "uid"), propagation="Background")
+    deadline_s = client.clock.boot_s() + _STOP_S
+    while pods := await _list_workers(client, POD, namespaces):
+        if client.clock.boot_s() > deadline_s:
+            message = f"{format_name(pods[0])} has not stopped, so no file was written"
+            raise BlockedError(message, code=ErrorCode.BACKUP_INCOMPLETE, hint="check its Node, and run this again")
+        await client.clock.sleep(_POLL_S)
+
+
+async def _list_workers(client: KubeClient, resource: Resource, namespaces: Sequence[str]) -> list[JsonObject]:
+    listed = [obj for namespace in namespaces for obj in await list_objects(client, resource, namespace) or ()]
+    return [
+        obj
+        for obj in listed
+        if get_str(obj, "metadata", "labels", "app.kubernetes.io/part-of") == "managed-topology"
+        or get_str(obj, "metadata", "labels", "app.kubernetes.io/component") == "network-controller-worker"
+    ]

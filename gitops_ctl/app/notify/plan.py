@@ -1,0 +1,111 @@
+"""Decide from an object's status what needs a person. Notifications and the attention metric both use this."""
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from datetime import datetime, timedelta
+from typing import Final
+
+from gitops_ctl.api.summary import ObjectSummary
+from gitops_ctl.app.notify.model import Problem, Topic
+from gitops_ctl.core.conditions import format_causes
+from gitops_ctl.core.timestamps import to_rfc3339
+
+CATCH_UP: Final = timedelta(minutes=10)
+"""Without a record of what was sent, the problems that an object already has are announced if they are this young."""
+FAILURE_CATCH_UP: Final = timedelta(days=1)
+"""The same for a failure, for which a repeat is better than a loss."""
+
+_DIGEST: Final = re.compile(r"[0-9a-f]{12,}")
+
+
+def list_problems(kind: str, summary: ObjectSummary) -> tuple[Problem, ...]:
+    """Return what needs a person now. A suspended object needs nobody."""
+    return () if summary.is_suspended else tuple(_RULES[kind](summary))
+
+
+def plan_notifications(kind: str, old: ObjectSummary | None, new: ObjectSummary, *, now: datetime) -> list[Problem]:
+    """Return the problems to announce after a change. `old` is None if nothing is known of the object's past."""
+    if old is None:
+        return [
+            problem
+            for problem in list_problems(kind, new)
+            if new.changed_at >= to_rfc3339(now - (FAILURE_CATCH_UP if problem.is_failure else CATCH_UP))
+        ]
+    known = {problem.identity for problem in list_problems(kind, old)}
+    problems = [problem for problem in list_problems(kind, new) if problem.identity not in known]
+    if new.repaired_at > old.repaired_at:
+        problems.append(Problem(Topic.DRIFT, "DriftRepaired", "the device differed from Git and was repaired"))
+    return problems
+
+
+def plan_for_event(kind: str, *, reason: str, note: str) -> Problem | None:
+    """Return the problem in an Event. Drift that a Sync repairs at once never shows in its status."""
+    return Problem(Topic.DRIFT, "DriftRepaired", note, note) if (kind, reason) == ("Sync", "Drifted") else None
+
+
+def _check_source(source: ObjectSummary) -> Iterator[Problem]:
+    verified = source.get_condition("Verified")
+    if verified.status == "False":
+        yield Problem(Topic.COMMIT_REFUSED, verified.reason, verified.message, source.refused_commit)
+
+
+def _check_sync(sync: ObjectSummary) -> Iterator[Problem]:
+    for kind, topic in (("PruneBlocked", Topic.APPROVAL_WAITING), ("Drifted", Topic.DRIFT)):
+        if (condition := sync.get_condition(kind)).status == "True":
+            # The message names the objects, and for a prune their digest.
+            yield Problem(topic, condition.reason, condition.message, condition.message)
+    if sync.consent_holds:
+        message = format_causes(sync.consent_holds)
+        yield Problem(Topic.APPROVAL_WAITING, "ConsentMissing", message, " ".join(dict(sync.consent_holds)))
+
+
+def _check_proposal(proposal: ObjectSummary) -> Iterator[Problem]:
+    if proposal.phase == "Open":
+        yield Problem(Topic.APPROVAL_WAITING, "ProposalOpen", proposal.ready.message, proposal.url, proposal.url)
+
+
+def _check_config(config: ObjectSummary) -> Iterator[Problem]:
+    ready = config.ready
+    if config.halt is not None:
+        digest, message = config.halt
+        yield Problem(Topic.ROLLOUT_FAILED, "CommitFailed", message, digest, is_shared=True)
+    if config.phase == "Drifted":
+        yield Problem(Topic.DRIFT, ready.reason, ready.message)
+    elif ready.reason in ("ConsentRequired", "Restored"):
+        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, _find_plan_digest(ready.message))
+    elif ready.reason in ("ApplyFailed", "TaskTimeout") or (
+        config.phase == "Failed" and config.get_condition("Stalled").status == "True"
+    ):
+        # A correction that fails for the same reason is another failure.
+        yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message, config.attempted)
+
+
+def _check_rollout(rollout: ObjectSummary) -> Iterator[Problem]:
+    ready, resume = rollout.ready, rollout.get_condition("CanaryResumeRequired")
+    if rollout.phase == "Failed" or _is_halted(rollout):
+        yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
+    if rollout.phase == "AwaitingApproval":
+        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, _find_plan_digest(ready.message))
+    elif rollout.phase == "Paused" and resume.status == "True":
+        yield Problem(Topic.APPROVAL_WAITING, resume.type, ready.message)
+
+
+def _is_halted(rollout: ObjectSummary) -> bool:
+    """Return True if a rollout has stopped although nobody paused it."""
+    is_fenced = any(rollout.get_condition(kind).status == "True" for kind in ("PolicyChanged", "SourceChanged"))
+    return rollout.ready.reason in ("RevisionRefused", "ApproverRevoked") or (is_fenced and rollout.phase == "Paused")
+
+
+def _find_plan_digest(message: str) -> str:
+    """Each plan needs its own signature, so a wait for another plan is another problem."""
+    return match[0] if (match := _DIGEST.search(message)) else ""
+
+
+_RULES: Final[Mapping[str, Callable[[ObjectSummary], Iterator[Problem]]]] = {
+    "GitSource": _check_source,
+    "Sync": _check_sync,
+    "Proposal": _check_proposal,
+    "IOSXEConfig": _check_config,
+    "NetworkControllerConfig": _check_config,
+    "IOSXESoftwareRollout": _check_rollout,
+}

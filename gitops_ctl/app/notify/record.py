@@ -1,0 +1,84 @@
+"""What the next manager needs in order to lose no notification and repeat none. It is stored in one ConfigMap."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+import msgspec
+
+from gitops_ctl.api.names import FIELD_MANAGER
+from gitops_ctl.app.notify.model import Notification
+from gitops_ctl.core.errors import Forbidden, NotFound
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import CONFIG_MAP
+from gitops_ctl.kube.telemetry.logs import get_logger
+
+RECORD_NAME: Final = "gitops-ctl-notifications"
+MAX_QUEUED_BYTES: Final = 280_000
+MAX_KNOWN: Final = 20_000
+"""At 35 bytes each, they and the queued notifications fit into the 1 MiB of a ConfigMap."""
+_KEY: Final = "record.json"
+
+log = get_logger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class DeliveryRecord:
+    """The state of the notifier.
+
+    Attributes:
+        known: by kind, the fingerprints of the current problems that are queued, were sent, or are older than the
+            record. A kind is missing until all its objects have been seen once.
+        queued: each notification that is not delivered yet, with the endpoints that wait for it.
+    """
+
+    known: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    queued: Sequence[tuple[Notification, Sequence[str]]] = ()
+
+
+def encode_record(record: DeliveryRecord) -> str:
+    """Return the record as JSON. A problem that does not fit is unknown to the next manager, which announces it."""
+    queued, left_out, free = [], set(), MAX_QUEUED_BYTES
+    for item in sorted(record.queued, key=lambda item: not item[0].problem.is_failure):
+        if free >= 0 and (free := free - len(msgspec.json.encode(item)) - 1) >= 0:
+            queued.append(item)
+        else:
+            left_out.add(item[0].fingerprint)
+    known, free = {}, MAX_KNOWN
+    for kind, fingerprints in sorted(record.known.items(), key=lambda item: len(item[1])):
+        known[kind] = sorted(set(fingerprints) - left_out)[:free]
+        free -= len(known[kind])
+    return msgspec.json.encode(DeliveryRecord(known, queued), order="deterministic").decode()
+
+
+class RecordStore:
+    """Reads and writes the ConfigMap, which the chart creates. Only one manager at a time may use it."""
+
+    def __init__(self, client: KubeClient, namespace: str) -> None:
+        self._client, self._path = client, CONFIG_MAP.path(namespace, RECORD_NAME)
+        self._stored = ""
+
+    async def load(self) -> DeliveryRecord:
+        """Return the record, or an empty one if it is missing or unusable, which must not stop notifications.
+
+        Raises:
+            GitopsError: the API server could not be asked.
+        """
+        try:
+            self._stored = get_str(await self._client.get(self._path), "data", _KEY)
+            return msgspec.json.decode(self._stored or "{}", type=DeliveryRecord)
+        except (Forbidden, NotFound, msgspec.MsgspecError) as error:
+            log.warning("notification record unusable, so it starts anew", path=self._path, error=str(error))
+            return DeliveryRecord()
+
+    async def save(self, record: DeliveryRecord) -> None:
+        """Write the record if it has changed.
+
+        Raises:
+            GitopsError: it may or may not be written.
+        """
+        if (text := encode_record(record)) != self._stored:
+            self._stored = ""
+            await self._client.patch_merge(self._path, {"data": {_KEY: text}}, manager=FIELD_MANAGER)
+            self._stored = text

@@ -1,0 +1,74 @@
+"""Send one message from a child process, which is killed at a deadline.
+
+Name lookups, TLS and the chat library thus never use the manager's event loop, threads or memory.
+"""
+
+import json
+import os
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.app.notify.messages import build_chat_text, build_payload, get_message_id, sign_payload
+from gitops_ctl.app.notify.model import Notification
+from gitops_ctl.app.notify.options import Endpoint
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import TransientError
+from gitops_ctl.core.json_value import JsonObject, get_int, get_str
+from gitops_ctl.core.sandbox.child import start_child
+
+SEND_MODULE: Final = "gitops_ctl.app.notify.send_child"
+_VARIABLES: Final = ("HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY", "SSL_CERT_FILE", "SSL_CERT_DIR")
+_MAX_RESPONSE_BYTES: Final = 4096
+
+
+@dataclass(frozen=True, slots=True)
+class ChildSender:
+    """The production sender."""
+
+    clock: Clock
+    timeout_s: float = 20.0
+
+    async def __call__(self, endpoint: Endpoint, notifications: Sequence[Notification], cluster: str) -> None:
+        """Send the notifications as one message.
+
+        Raises:
+            TransientError: NOTIFICATION_FAILED. It names the endpoint, never its URL.
+        """
+        response = await self._run_child(self._build_request(endpoint, notifications, cluster))
+        if problem := get_str(response, "problem"):
+            raise TransientError(
+                f"not delivered to the endpoint {endpoint.name}: {problem}",
+                code=ErrorCode.NOTIFICATION_FAILED,
+                retry_after_s=get_int(response, "retryAfter") or None,
+            )
+
+    def _build_request(self, endpoint: Endpoint, notifications: Sequence[Notification], cluster: str) -> JsonObject:
+        common: JsonObject = {
+            "ca": endpoint.ca,
+            "environment": {name: value for name, value in os.environ.items() if name.upper() in _VARIABLES},
+        }
+        if endpoint.chat:
+            return {**common, "chat": endpoint.chat, "body": build_chat_text(notifications, cluster=cluster)}
+        body = build_payload(notifications, cluster=cluster)
+        headers = sign_payload(body, message_id=get_message_id(notifications), key=endpoint.key, now=self.clock.wall())
+        return {**common, "webhook": endpoint.webhook, "body": body, "headers": headers}
+
+    async def _run_child(self, request: JsonObject) -> JsonObject:
+        try:
+            # A traceback could quote the URL.
+            child = await start_child(SEND_MODULE, name="notify", capture_stderr=False)
+        except OSError as error:
+            return {"problem": f"cannot start a process: {error.strerror}"}
+        try:
+            document = json.dumps(request).encode()
+            output = await child.run(document, timeout_s=self.timeout_s, max_bytes=_MAX_RESPONSE_BYTES)
+            response: JsonObject = json.loads(output.stdout)
+        except TimeoutError:
+            return {"problem": f"no response within {self.timeout_s:g} s"}
+        except ValueError:
+            return {"problem": f"the sending process ended with code {child.process.returncode}"}
+        finally:
+            await child.close()
+        return response

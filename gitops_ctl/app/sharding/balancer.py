@@ -1,0 +1,188 @@
+"""Acquire and release shard Leases until this replica holds its share, and pass on requests to poll a source.
+
+Every write is conditional on the version that was listed, so two replicas never both acquire a shard. A shard is given
+up here before its Lease is written, and is used only after a write of this process was confirmed. A write whose response
+is lost is therefore harmless.
+"""
+
+from collections.abc import Collection
+from contextlib import suppress
+from typing import Protocol
+
+import structlog
+
+from gitops_ctl.app.sharding.held import HeldShards
+from gitops_ctl.app.sharding.leases import (
+    LeaseListing,
+    build_shard_lease,
+    format_shard_lease,
+    get_holder,
+    parse_listing,
+    parse_polls,
+    set_polls,
+)
+from gitops_ctl.app.sharding.plan import Heartbeat, compute_quota, list_alive, list_available, observe_heartbeats
+from gitops_ctl.core.errors import Conflict
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import EMPTY, JsonObject
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import LEASE
+
+log = structlog.get_logger(__name__)
+
+
+class ShardListener(Protocol):
+    """The controllers that work on shards."""
+
+    def start_shard(self, shard: int) -> None:
+        """Called just before a shard becomes active."""
+
+    def drain_shard(self, shard: int) -> None:
+        """Called when no more reconciles start in a shard."""
+
+    async def forget_shard(self, shard: int) -> None:
+        """Called when a drained shard is no longer held, before another replica can acquire it."""
+
+    def request_poll(self, source: NamespacedName) -> None:
+        """Called for a source of an active shard."""
+
+
+class ShardBalancer:
+    """One replica's view of the Leases. Call `observe` first; the other methods act on what it read.
+
+    Attributes:
+        alive: the replicas that may still write.
+    """
+
+    def __init__(self, client: KubeClient, held: HeldShards, *, namespace: str, identity: str, duration_s: float):
+        self._client, self._held = client, held
+        self._namespace, self._identity, self._duration_s = namespace, identity, duration_s
+        self._listing = LeaseListing({}, {})
+        self._shards: dict[int, JsonObject] = {}
+        self._heartbeats: dict[str, Heartbeat] = {}
+        self._deleted_s: dict[int, float] = {}
+        self.alive: frozenset[str] = frozenset()
+
+    async def observe(self) -> None:
+        """List the Leases.
+
+        Raises:
+            GitopsError: they cannot be listed.
+        """
+        read_s = self._client.clock.boot_s()
+        page = await self._client.list_all(LEASE.path(self._namespace))
+        now_s = self._client.clock.boot_s()
+        self._listing = parse_listing(page.items, count=self._held.count)
+        # The holder of a deleted Lease needs time to notice.
+        deleted = {**dict.fromkeys(self._shards, now_s), **self._deleted_s}
+        self._shards = dict(self._listing.shards)
+        self._deleted_s = {
+            shard: at_s
+            for shard, at_s in deleted.items()
+            if shard not in self._shards and read_s - at_s < self._duration_s
+        }
+        self._heartbeats = observe_heartbeats(self._heartbeats, self._listing.collect_versions(), now_s=now_s)
+        self.alive = list_alive(self._heartbeats, duration_s=self._duration_s, read_s=read_s)
+
+    def list_replica_leases(self) -> list[int]:
+        """Return the numbers of the replica Leases that this replica could acquire, the best first."""
+        holders = {number: get_holder(lease) for number, lease in self._listing.replicas.items()}
+        return list_available(self._identity, holders=holders, alive=self.alive, count=self._held.count)
+
+    def list_lost(self) -> list[int]:
+        """Return the held shards whose Lease was deleted or names someone else."""
+        held = sorted(self._held.active | self._held.draining)
+        return [shard for shard in held if get_holder(self._shards.get(shard, EMPTY)) != self._identity]
+
+    async def balance(self, listener: ShardListener) -> None:
+        """Take one step towards this replica's share.
+
+        Raises:
+            GitopsError: a Lease cannot be written.
+        """
+        held = self._held
+        holders = {shard: get_holder(lease) for shard, lease in self._shards.items()}
+        members = self.alive & {get_holder(lease) for lease in self._listing.replicas.values()}
+        quota = compute_quota(self._identity, members=members, holders=holders, count=held.count)
+        for shard in sorted(held.active, key=lambda shard: (not held.is_idle(shard), -shard))[: -quota or None]:
+            held.active.remove(shard)
+            held.draining.add(shard)
+            listener.drain_shard(shard)
+        available = list_available(self._identity, holders=holders, alive=self.alive, count=held.count)
+        for shard in [shard for shard in available if shard not in held and shard not in self._deleted_s]:
+            if len(held.active) < quota:
+                await self._acquire(shard, listener)
+            elif holders.get(shard) == self._identity:
+                await self._release(shard)
+        for shard in [shard for shard in sorted(held.draining) if held.is_idle(shard)]:
+            held.draining.remove(shard)
+            await listener.forget_shard(shard)
+            await self._release(shard)
+
+    async def release_all(self) -> None:
+        """Release every shard. Call this only after the last reconcile has ended.
+
+        Raises:
+            GitopsError: a Lease cannot be written.
+        """
+        self._held.active.clear()
+        self._held.draining.clear()
+        for shard in [shard for shard, lease in self._shards.items() if get_holder(lease) == self._identity]:
+            await self._release(shard)
+
+    async def send_polls(self, sources: Collection[NamespacedName]) -> set[NamespacedName]:
+        """Ask the holders to poll these sources, and return those to try again.
+
+        The requests must be older than the last `observe`: one that a Lease already has is not written again.
+
+        Raises:
+            GitopsError: a Lease cannot be written.
+        """
+        unsent: set[NamespacedName] = set()
+        # A shard without a Lease has no holder, and the next one polls every source.
+        for shard in sorted(self._shards.keys() & map(self._held.get_shard, sources)):
+            lease, new = self._shards[shard], {item for item in sources if self._held.get_shard(item) == shard}
+            stored = parse_polls(lease)
+            if not new <= stored and not await self._write(shard, set_polls(lease, stored | new)):
+                unsent |= new
+        return unsent
+
+    async def receive_polls(self, listener: ShardListener) -> None:
+        """Poll the sources that other replicas asked for.
+
+        Raises:
+            GitopsError: a Lease cannot be written.
+        """
+        for shard in sorted(self._held.active):
+            if sources := parse_polls(self._shards[shard]):
+                # Clear first, or a request that arrives in between would look as if it were still pending.
+                try:
+                    await self._write(shard, set_polls(self._shards[shard], ()))
+                finally:
+                    for source in sorted(filter(self._held.is_active, sources)):
+                        listener.request_poll(source)
+
+    async def _acquire(self, shard: int, listener: ShardListener) -> None:
+        if await self._write_holder(shard, self._identity):
+            log.info("shard acquired", shard=shard)
+            listener.start_shard(shard)
+            self._held.active.add(shard)
+
+    async def _release(self, shard: int) -> None:
+        if await self._write_holder(shard, ""):
+            log.info("shard released", shard=shard)
+
+    async def _write_holder(self, shard: int, holder: str) -> bool:
+        stored, now = self._shards.get(shard, EMPTY), self._client.clock.wall()
+        return await self._write(shard, build_shard_lease(shard, stored, holder=holder, now=now))
+
+    async def _write(self, shard: int, lease: JsonObject) -> bool:
+        """Return False if another replica wrote the Lease first."""
+        with suppress(Conflict):
+            self._shards[shard] = await (
+                self._client.replace(LEASE.path(self._namespace, format_shard_lease(shard)), lease)
+                if shard in self._shards
+                else self._client.create(LEASE.path(self._namespace), lease)
+            )
+            return True
+        return False

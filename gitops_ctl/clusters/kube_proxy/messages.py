@@ -1,0 +1,210 @@
+"""Status messages of a TalosOperation.
+
+Messages of a running operation contain no counters; progress is in `status.observed`.
+"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.clusters.kube_proxy.model import Cluster, Lock, MachineProgress, Mode, Operation, StatusMessage, Timer
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedCilium, Problem, RollOutCounts
+from gitops_ctl.clusters.kube_proxy.plan.mode import (
+    Replacement,
+    format_live_value,
+    is_configured_for,
+    parse_replacement,
+)
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.timestamps import to_rfc3339
+
+DEFAULT_PORT: Final = 7445
+"""The KubePrism port if no machine reports another."""
+
+RULES_REMAIN: Final = "the old kube-proxy rules stay on each node until it reboots"
+NOTHING_TO_DO: Final = "nothing to do: the cluster already runs in this mode"
+
+
+@dataclass(frozen=True, slots=True)
+class ValuesStatus:
+    """Where the Cilium values must be changed, and the state of the proposal to change them.
+
+    Attributes:
+        location: repository, file and path, or a general description if the values were not found.
+        problem: why they were not found or cannot be changed; empty otherwise.
+        url: the URL of the pull request.
+    """
+
+    location: str
+    problem: str = ""
+    url: str = ""
+
+
+def describe_awaiting(observed: ClusterObservation, *, target: Mode, location: ValuesStatus) -> str:
+    """Describe which values the owner of the CNI must set, and where."""
+    parts = [
+        f"live kube-proxy-replacement is {format_live_value(observed.cilium)}",
+        f"set {describe_values(observed, target=target)}",
+    ]
+    if observed.cilium is not None and parse_replacement(observed.cilium.value) is Replacement.MIXED:
+        parts.append("the live value is neither mode")
+    parts.append(f"in {location.location}")
+    if location.problem:
+        parts.append(location.problem)
+    if location.url:
+        parts.append(f"proposed by {location.url}")
+    return "; ".join(parts)
+
+
+def describe_values(observed: ClusterObservation, *, target: Mode) -> str:
+    """Describe the values that the target mode needs.
+
+    A host and port that already work are kept, and they are never changed when kube-proxy comes back.
+    """
+    cilium = observed.cilium
+    if target is Mode.ENABLED:
+        text = "kubeProxyReplacement: false"
+    elif cilium is not None and cilium.service_host:
+        text = "kubeProxyReplacement: true"
+    else:
+        text = f"kubeProxyReplacement: true, with k8sServiceHost: localhost and k8sServicePort: {prism_port(observed)}"
+    if needs_roll_out(cilium):
+        text += ", and rollOutCiliumPods: true so that the agents restart"
+    return text
+
+
+def needs_roll_out(cilium: ObservedCilium | None) -> bool:
+    """Return True if the values must request an agent restart, because the live pod template has no checksum."""
+    return cilium is None or not cilium.checksum
+
+
+def prism_port(observed: ClusterObservation) -> int:
+    """Return the KubePrism port that the machines use."""
+    return next((machine.prism_port for machine in observed.machines.values() if machine.prism_port), DEFAULT_PORT)
+
+
+def describe_roll_out(name: str, roll_out: RollOutCounts | None, lagging: Iterable[str] = ()) -> str:
+    """Describe the progress of a rollout. It contains counters, so use it only for a paused operation."""
+    if roll_out is None:
+        return f"{name}: not found"
+    pods = format_list(tuple(lagging))
+    suffix = f", lagging: {pods}" if pods else ""
+    return f"{name}: {roll_out.updated} of {roll_out.desired} updated, {roll_out.ready} of {roll_out.desired} ready{suffix}"
+
+
+def describe_not_ready(observed: ClusterObservation, missing: Iterable[str]) -> str:
+    """Describe why Cilium is not ready, with counts and pod names."""
+    parts = list(missing)
+    if observed.cilium is not None:
+        parts.append(describe_roll_out("Cilium agents", observed.cilium.agents, observed.cilium.lagging))
+    return "; ".join(parts)
+
+
+def describe_both_dataplanes(observed: ClusterObservation, missing: Iterable[str]) -> str:
+    """Describe why kube-proxy is not ready, and whether Cilium still serves Services."""
+    proxy, cilium = observed.proxy, observed.cilium
+    parts = list(missing)
+    if proxy is not None:
+        parts.append(describe_roll_out("kube-proxy", proxy.roll_out, proxy.lagging))
+    if cilium is not None:
+        parts.append(describe_roll_out("Cilium agents", cilium.agents, cilium.lagging))
+        if is_configured_for(cilium, Mode.REPLACED):
+            parts.append("Cilium still serves Services")
+    return "; ".join(parts)
+
+
+def describe_problems(problems: Iterable[Problem]) -> str:
+    """Join problems into one message, each with its reason."""
+    return "; ".join(f"{problem.reason}: {problem.message}" for problem in problems)
+
+
+def describe_lock_wait(lock: Lock) -> str:
+    """Describe the holder of the cluster lock."""
+    return f"waiting for the cluster lock, held by {lock.kind} {lock.holder} since {lock.since}"
+
+
+def describe_orphan(lock: Lock) -> str:
+    """Describe a lock whose operation was deleted, and how to release it."""
+    return (
+        f"TalosOperation {lock.holder} was deleted and has held the lock since {lock.since}, so no migration can "
+        "start; check the machines, then set spec.cni.operation.breakLock: true in Git"
+    )
+
+
+def describe_timeout(clock: Timer, last: StatusMessage) -> str:
+    """Describe an operation that exceeded its overall deadline although no single wait timed out."""
+    return f"the migration has run since {to_rfc3339(clock.started)} without finishing; last state: {last.message}"
+
+
+def describe_leftover_control(name: str) -> str:
+    """Describe a control field that prevents a new operation from starting."""
+    return f"spec.cni.operation.{name} is still true; remove it from the TalosCluster in Git, or set it to false"
+
+
+def resume_hint(cluster: Cluster, handled: int) -> str:
+    """Describe how to resume a paused operation."""
+    value = max(cluster.controls.resume, handled) + 1
+    return f"to retry this step, set spec.cni.operation.resume: {value} in Git"
+
+
+def describe_changes(operation: Operation) -> str:
+    """Describe what an operation leaves behind if it ends before it has set the mode."""
+    if not operation.helm_claims:
+        return "nothing was changed"
+    return (
+        f"no machine was changed, but the Helm Job for Cilium is not undone; migrate to {operation.target.other} to "
+        "change Cilium back"
+    )
+
+
+def describe_cancel_ignored(target: Mode) -> str:
+    """Describe why `cancel` is ignored, and how to go back."""
+    return (
+        "spec.cni.operation.cancel is ignored because machines have already been migrated; migrate back to "
+        f"{target.other} instead"
+    )
+
+
+def describe_break_ignored() -> str:
+    """Describe why `breakLock` is ignored."""
+    return "spec.cni.operation.breakLock is ignored unless the operation is Paused"
+
+
+def describe_lock_broken(operation: Operation, progress: Iterable[MachineProgress], open_claims: Iterable[str]) -> str:
+    """Describe the state that remains after a user breaks the lock."""
+    migrated = [row.name for row in progress if row.hash_applied or row.applied_at]
+    text = (
+        f"the lock was broken by a signed commit; nothing was undone; migrated: {format_list(migrated) or 'no machine'}"
+    )
+    unsettled = list(open_claims)
+    return f"{text}; claimed without a receipt: {format_list(unsettled)}" if unsettled else text
+
+
+def describe_service_failure(operation: Operation, message: str) -> str:
+    """Describe a Service probe that fails after kube-proxy was removed."""
+    return (
+        f"the cluster worker cannot reach the Service kubernetes: {message or 'no response'}; "
+        f"{_describe_rollback(operation)}"
+    )
+
+
+def describe_no_dataplane(operation: Operation, observed: ClusterObservation, missing: Iterable[str]) -> str:
+    """Describe a Cilium that is not ready after kube-proxy was removed."""
+    return f"{describe_not_ready(observed, missing)}; {_describe_rollback(operation)}"
+
+
+def _describe_rollback(operation: Operation) -> str:
+    return (
+        f"the kube-proxy objects were deleted; {RULES_REMAIN}; to go back, set spec.cni.operation.breakLock: "
+        f"true, then migrate to {operation.target.other} with a new consent"
+    )
+
+
+def describe_success(target: Mode, *, note: str = "") -> str:
+    """Describe a finished migration, without claiming that the nodes are free of old rules."""
+    text = (
+        f"Cilium serves Services and kube-proxy is removed; {RULES_REMAIN}; UDP clients that were connected may have to be restarted"
+        if target is Mode.REPLACED
+        else "kube-proxy serves Services"
+    )
+    return f"{text}; {note}" if note else text

@@ -1,0 +1,377 @@
+"""Immutable values of a kube-proxy migration: cluster, machines and operation.
+
+`cni.decode` parses them from Kubernetes objects and `cni.status` encodes them again.
+"""
+
+import enum
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Final, Literal
+
+from gitops_ctl.clusters.kube_proxy.helm.spec import HelmSpec
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, PendingChange
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject
+
+KIND: Final = "cni"
+"""The `spec.kind` of the TalosOperations that this package handles."""
+
+AWAIT_CNI: Final = "await-cni"
+"""The name, without direction and number, of the step in which Cilium is changed."""
+
+
+class Mode(enum.StrEnum):
+    """The component that serves Services."""
+
+    ENABLED = "enabled"
+    """Services are served by kube-proxy."""
+    REPLACED = "replaced"
+    """Services are served by Cilium."""
+
+    @property
+    def other(self) -> "Mode":
+        return Mode.REPLACED if self is Mode.ENABLED else Mode.ENABLED
+
+    @property
+    def proxy_state(self) -> str:
+        """The kube-proxy state that a machine configuration has in this mode."""
+        return "enabled" if self is Mode.ENABLED else "disabled"
+
+
+class Phase(enum.StrEnum):
+    """The user-visible phase of an operation."""
+
+    PENDING = "Pending"
+    PREFLIGHT = "Preflight"
+    AWAITING = "AwaitingCNIChange"
+    VERIFYING = "VerifyingNewSide"
+    SWITCHING = "SwitchingMachines"
+    REMOVING = "RemovingKubeProxy"
+    PAUSED = "Paused"
+    SUCCEEDED = "Succeeded"
+    CANCELLED = "Cancelled"
+
+    @property
+    def is_finished(self) -> bool:
+        return self in (Phase.SUCCEEDED, Phase.CANCELLED)
+
+
+class Action(enum.StrEnum):
+    """An action that the reconciler requests from the cluster worker."""
+
+    OBSERVE = "observe"
+    APPLY = "apply-mode"
+    REMOVE = "remove-kube-proxy"
+    RESTORE = "restore-kube-proxy"
+    PROBE = "probe-service"
+    HELM = "run-helm-job"
+
+    @property
+    def is_effect(self) -> bool:
+        """True if the action changes something and therefore needs a claim."""
+        return self not in (Action.OBSERVE, Action.PROBE)
+
+
+class RequestResult(enum.StrEnum):
+    """The result of a request: done, refused with nothing changed, or unknown."""
+
+    DONE = "Done"
+    REFUSED = "Refused"
+    UNKNOWN = "Unknown"
+
+
+class MachinePhase(enum.StrEnum):
+    """The progress of one machine. `PREPARING` is a second attempt after the first one had no effect."""
+
+    PENDING = "Pending"
+    APPLYING = "Applying"
+    PREPARING = "Preparing"
+    VERIFYING = "Verifying"
+    DONE = "Done"
+    ON_HOLD = "OnHold"
+    FAILED = "Failed"
+
+
+Role = Literal["controlplane", "worker"]
+
+
+@dataclass(frozen=True, slots=True)
+class WorkerRequest:
+    """One attempt at an effect, or one observation. `id` has the form `<step>/<machine or cluster>#<n>`."""
+
+    id: str
+    action: Action
+    mode: Mode
+    machine: str = ""
+    hash_before: str = ""
+    hash_desired: str = ""
+
+    @property
+    def number(self) -> int:
+        return parse_request_number(self.id)
+
+    @property
+    def prefix(self) -> str:
+        """The id without its number."""
+        return self.id.rpartition("#")[0]
+
+
+@dataclass(frozen=True, slots=True)
+class Receipt:
+    """The worker's report on a request."""
+
+    id: str
+    result: RequestResult
+    at: str
+    message: str = ""
+    hash_applied: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Timer:
+    """The start and deadline of one wait. Timers are stored in the status and survive a restart."""
+
+    name: str
+    started: datetime
+    deadline: datetime
+
+
+@dataclass(frozen=True, slots=True)
+class Baseline:
+    """The agents' pod template before the CNI was changed."""
+
+    checksum: str
+    generation: int
+    at: datetime
+
+
+@dataclass(frozen=True, slots=True)
+class MachineProgress:
+    """The progress of one machine in an operation's status."""
+
+    name: str
+    role: Role
+    state: MachinePhase = MachinePhase.PENDING
+    hash_before: str = ""
+    hash_desired: str = ""
+    hash_applied: str = ""
+    applied_at: str = ""
+    message: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class OperationControls:
+    """The fields with which users control a running operation."""
+
+    resume: int = 0
+    cancel: bool = False
+    break_lock: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class StatusMessage:
+    """A machine-readable reason and a human-readable message."""
+
+    reason: str
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
+class OperationState:
+    """The reconciler's part of an operation's status.
+
+    Attributes:
+        step: empty while the operation is Pending.
+        status: what the phase is waiting for, why it is paused, or how it ended.
+        note: an additional remark, such as a control that is being ignored.
+        pull_request: `status.pullRequest` as stored.
+    """
+
+    phase: Phase = Phase.PENDING
+    step: str = ""
+    controls: OperationControls | None = None
+    timers: tuple[Timer, ...] = ()
+    requests: tuple[WorkerRequest, ...] = ()
+    baseline: Baseline | None = None
+    progress: tuple[MachineProgress, ...] = ()
+    status: StatusMessage = StatusMessage("", "")
+    note: str = ""
+    pull_request: JsonObject = field(default_factory=dict)
+
+    def request(self, action: Action) -> WorkerRequest | None:
+        """Return the pending request for that action, if any."""
+        return next((request for request in self.requests if request.action is action), None)
+
+    def timer(self, name: str) -> Timer | None:
+        return next((clock for clock in self.timers if clock.name == name), None)
+
+
+@dataclass(frozen=True, slots=True)
+class Operation:
+    """A TalosOperation of kind `cni`. `consent` is the commit of the consent it consumes, recorded at creation."""
+
+    key: NamespacedName
+    uid: str
+    created: str
+    cluster: str
+    target: Mode
+    commit: str
+    consent: str
+    state: OperationState
+    claims: frozenset[str] = frozenset()
+    receipts: Mapping[str, Receipt] = field(default_factory=dict)
+    observed: ClusterObservation | None = None
+
+    @property
+    def is_finished(self) -> bool:
+        return self.state.phase.is_finished
+
+    @property
+    def has_started(self) -> bool:
+        """True if the operation may have changed something, according to either the reconciler or the worker."""
+        return bool(self.state.progress or self.claims)
+
+    @property
+    def helm_claims(self) -> frozenset[str]:
+        """The claims of requests for a Helm Job."""
+        return frozenset(claim for claim in self.claims if f"-{AWAIT_CNI}/" in claim)
+
+
+@dataclass(frozen=True, slots=True)
+class DeniedVersions:
+    """A version range that blocks a migration."""
+
+    component: str
+    versions: str
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
+class Lock:
+    """The operation that is allowed to change the cluster."""
+
+    holder: str
+    uid: str
+    kind: str
+    since: str
+
+
+@dataclass(frozen=True, slots=True)
+class ConsumedConsent:
+    """The most recently consumed consent."""
+
+    commit: str
+    target: Mode
+    uid: str
+
+
+@dataclass(frozen=True, slots=True)
+class Drift:
+    """A deviation from the mode that the last migration reached."""
+
+    reason: str
+    message: str
+    since: str
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterRecord:
+    """The reconciler's part of a TalosCluster's status.
+
+    `lock` may belong to an operation of any kind. See `cni.plan.start` for `inherited`.
+    `authorized_helm` is the hash of the `spec.cni.helm` that the worker may deploy.
+    """
+
+    mode: Mode | None = None
+    consumed: ConsumedConsent | None = None
+    drift: Drift | None = None
+    lock: Lock | None = None
+    inherited: str | None = None
+    authorized_helm: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Cluster:
+    """A TalosCluster.
+
+    `consent` is the live annotation, which is valid only if provenance confirms it. `locator` is `spec.cni.values`.
+    `helm_report` is what the worker has reported about the current `helm`, if anything.
+    """
+
+    key: NamespacedName
+    uid: str
+    mode: Mode
+    consent: str
+    record: ClusterRecord
+    preset: str = "cilium"
+    handover: str = "disabled"
+    locator: JsonObject | None = None
+    contract: str = ""
+    denied: tuple[DeniedVersions, ...] = ()
+    ignored_features: tuple[str, ...] = ()
+    parallel: int = 1
+    cleanup: bool = True
+    controls: OperationControls = OperationControls()
+    deleted: bool = False
+    helm: HelmSpec | None = None
+    helm_report: StatusMessage | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Machine:
+    """A TalosMachine. `pending` lists what its supplied base would change; None until it has been observed."""
+
+    name: str
+    role: Role
+    held: bool = False
+    has_base: bool = False
+    renders_proxy: bool = False
+    pending: tuple[PendingChange, ...] | None = None
+
+    @property
+    def is_control_plane(self) -> bool:
+        return self.role == "controlplane"
+
+
+@dataclass(frozen=True, slots=True)
+class ConsentCommit:
+    """The commit and the person that introduced a consent."""
+
+    commit: str
+    person: str
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterAuthorization:
+    """What the accepted revision declares for a cluster. It is read from Git, never from the cluster.
+
+    Attributes:
+        revision: the accepted commit. If empty, no effect is allowed and `unavailable_reason` says why.
+        mode: the desired mode in Git.
+        consent: the value of the annotation in Git.
+        introduced: who introduced that value with the verb `consent`; None if it is void, see `void_reason`.
+        controls: only those that were introduced with the verb `control`.
+        source, file: the location of the object in Git; `file` is empty if it cannot be edited.
+        held: why the Sync holds the object; empty if it does not.
+        helm: the hash of `spec.cni.helm` if it was introduced with the verb `install`; else see `helm_void_reason`.
+    """
+
+    revision: str = ""
+    unavailable_reason: str = ""
+    mode: Mode | None = None
+    consent: str = ""
+    introduced: ConsentCommit | None = None
+    void_reason: str = ""
+    controls: OperationControls = OperationControls()
+    source: str = ""
+    file: str = ""
+    held: str = ""
+    helm: str = ""
+    helm_void_reason: str = ""
+
+
+def parse_request_number(request_id: str) -> int:
+    """Return the number at the end of a request id, or 0 if there is none."""
+    tail = request_id.rpartition("#")[2]
+    return int(tail) if tail.isdecimal() else 0

@@ -1,0 +1,47 @@
+"""The cluster lock, and which operation may take it.
+
+There is one lock per cluster. It never expires and is written with a compare-and-swap on the TalosCluster.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+
+from gitops_ctl.clusters.kube_proxy.model import KIND, Cluster, ClusterRecord, Lock, Operation
+from gitops_ctl.core.timestamps import to_rfc3339
+
+
+def acquire(record: ClusterRecord, operation: Operation, *, now: datetime) -> ClusterRecord:
+    """Return the record with the lock held by `operation`."""
+    return replace(record, lock=Lock(operation.key.name, operation.uid, KIND, to_rfc3339(now)))
+
+
+def is_held_by(record: ClusterRecord, operation: Operation) -> bool:
+    """Return True if this operation holds the lock, rather than an earlier one with the same name."""
+    return record.lock is not None and record.lock.uid == operation.uid
+
+
+def is_stale(cluster: Cluster, operations: Sequence[Operation], *, break_lock: bool) -> bool:
+    """Return True if the lock must be released: its holder has finished, or was deleted and `breakLock` is set."""
+    lock = cluster.record.lock
+    if lock is None or lock.kind != KIND:
+        return False
+    holder = next((operation for operation in operations if operation.uid == lock.uid), None)
+    return break_lock if holder is None else holder.is_finished
+
+
+def find_orphan(cluster: Cluster, operations: Sequence[Operation]) -> Lock | None:
+    """Return the lock if its operation was deleted. Only a user can release it then."""
+    lock = cluster.record.lock
+    is_orphan = lock is not None and lock.kind == KIND and all(operation.uid != lock.uid for operation in operations)
+    return lock if is_orphan else None
+
+
+def next_operation(cluster: Cluster, operations: Sequence[Operation]) -> Operation | None:
+    """Return the operation to run: the lock holder, or else the oldest unfinished one."""
+    waiting = sorted(
+        (operation for operation in operations if not operation.is_finished),
+        key=lambda item: (item.created, item.key.name),
+    )
+    holder = next((item for item in waiting if is_held_by(cluster.record, item)), None)
+    return holder or next(iter(waiting), None)

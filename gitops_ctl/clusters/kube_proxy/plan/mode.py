@@ -1,0 +1,142 @@
+"""Determine whether kube-proxy or Cilium serves Services, and whether it is ready.
+
+`check_cilium` guards the removal of kube-proxy: the reconciler calls it before each machine and before the removal, and
+the worker calls it once more before it deletes anything.
+"""
+
+import enum
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.clusters.kube_proxy.model import Baseline, Cluster, Mode
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedCilium, ObservedKubeProxy
+
+RESTART: Final = "kubectl -n kube-system rollout restart daemonset/cilium"
+
+_TRUE = frozenset({"true", "strict"})
+_FALSE = frozenset({"false", "disabled", ""})
+
+
+class Replacement(enum.Enum):
+    """The meaning of a `kube-proxy-replacement` value."""
+
+    TRUE = "true"
+    FALSE = "false"
+    MIXED = "mixed"
+
+
+def parse_replacement(value: str | None) -> Replacement:
+    """Parse a `kube-proxy-replacement` value. A missing key counts as false."""
+    normalized = (value or "").strip().lower()
+    if normalized in _TRUE:
+        return Replacement.TRUE
+    return Replacement.FALSE if normalized in _FALSE else Replacement.MIXED
+
+
+def current_mode(cluster: Cluster, observed: ClusterObservation | None) -> Mode:
+    """Return the mode in effect: the live Cilium value, else the mode set by a migration, else the spec."""
+    cilium = observed.cilium if observed is not None else None
+    if cilium is not None and cilium.present:
+        return Mode.REPLACED if parse_replacement(cilium.value) is Replacement.TRUE else Mode.ENABLED
+    return cluster.record.mode or cluster.mode
+
+
+def is_configured_for(cilium: ObservedCilium | None, target: Mode) -> bool:
+    """Return True if the live value matches the target: true for `replaced`, false for `enabled`."""
+    if cilium is None or not cilium.present:
+        return False
+    replacement = parse_replacement(cilium.value)
+    return replacement is (Replacement.TRUE if target is Mode.REPLACED else Replacement.FALSE)
+
+
+def check_cilium(observed: ClusterObservation | None, target: Mode, baseline: Baseline | None) -> tuple[str, ...]:
+    """Return the reasons why not every agent runs the target mode yet; empty if all do. None contains a counter."""
+    cilium = observed.cilium if observed is not None else None
+    if cilium is None:
+        return ("the state of Cilium cannot be read",)
+    return tuple(_find_cilium_problems(cilium, target, baseline))
+
+
+def _find_cilium_problems(cilium: ObservedCilium, target: Mode, baseline: Baseline | None) -> Iterator[str]:
+    if not is_configured_for(cilium, target):
+        yield f"live kube-proxy-replacement is {format_live_value(cilium)}"
+        return
+    if cilium.running_job:
+        yield f"the Helm Job {cilium.running_job} is running"
+    if cilium.agents is None:
+        yield "there is no DaemonSet kube-system/cilium"
+    elif not cilium.agents.is_complete:
+        yield "the Cilium agents are rolling out"
+    if not find_restart_proof(cilium, baseline):
+        yield (
+            f"the agents do not appear to have restarted since cilium-config changed: run `{RESTART}`, or set "
+            "rollOutCiliumPods: true"
+        )
+    if cilium.operator is None:
+        yield "there is no Deployment kube-system/cilium-operator"
+    elif not cilium.operator.is_complete:
+        yield "the Cilium operator is rolling out"
+    for override in cilium.overrides:
+        if parse_replacement(override.value) is not parse_replacement(cilium.value):
+            yield f"CiliumNodeConfig {override.object} sets {override.value} for {', '.join(override.nodes) or 'nodes'}"
+
+
+def find_restart_proof(cilium: ObservedCilium, baseline: Baseline | None) -> str:
+    """Return the evidence that the agents have read the current configuration, or an empty string.
+
+    The evidence is a changed template `checksum`, `containers` that started after the change, or a newer template
+    `generation`. A pod template counts only if it was written with or after the configuration: an earlier one was
+    rolled out for another reason, and its pods may have read the old values. The API server stores only whole seconds.
+    """
+    written, start = _truncate_to_second(cilium.written), _truncate_to_second(cilium.oldest_start)
+    rolled = _truncate_to_second(cilium.template_written)
+    follows = written is not None and rolled is not None and rolled >= written
+    if baseline is not None and cilium.checksum and follows and cilium.checksum != baseline.checksum:
+        return "checksum"
+    if start is not None and written is not None and start > written:
+        return "containers"
+    is_newer = baseline is not None and cilium.template_generation > baseline.generation
+    return "generation" if cilium.checksum and follows and is_newer else ""
+
+
+def _truncate_to_second(timestamp: datetime | None) -> datetime | None:
+    return timestamp.replace(microsecond=0) if timestamp is not None else None
+
+
+def next_baseline(
+    known: Baseline | None, cilium: ObservedCilium | None, target: Mode, *, now: datetime
+) -> Baseline | None:
+    """Return the pod template as last observed before the value matched the target.
+
+    If the value matched from the start, the first observation is the baseline.
+    """
+    if cilium is None or (known is not None and is_configured_for(cilium, target)):
+        return known
+    fresh = Baseline(cilium.checksum, cilium.template_generation, now)
+    return known if known is not None and replace(fresh, at=known.at) == known else fresh
+
+
+def check_kube_proxy(proxy: ObservedKubeProxy | None) -> tuple[str, ...]:
+    """Return the reasons why kube-proxy is not ready; empty if it is. Zero desired pods is not ready."""
+    if proxy is None:
+        return ("the kube-proxy objects cannot be read",)
+    if not proxy.present:
+        return ("the kube-proxy DaemonSet has not been created yet",)
+    problems = [f"{name} is missing" for name in proxy.missing]
+    if proxy.roll_out is None or not proxy.roll_out.is_complete:
+        problems.append("the kube-proxy pods are not all updated and ready")
+    return tuple(problems)
+
+
+def is_proxy_gone(proxy: ObservedKubeProxy | None) -> bool:
+    """Return True if no kube-proxy object and no kube-proxy pod is left in the cluster."""
+    return proxy is not None and not proxy.present and not proxy.objects and proxy.pods == 0
+
+
+def format_live_value(cilium: ObservedCilium | None) -> str:
+    """Format the live `kube-proxy-replacement` value for a message."""
+    if cilium is None or not cilium.present:
+        return "unknown (there is no ConfigMap cilium-config)"
+    return "unset" if cilium.value is None else cilium.value or '""'

@@ -1,0 +1,481 @@
+"""Plan the next write for a cluster from its objects, the accepted revision and the time.
+
+A decision contains at most one write that others depend on: first the cluster's record (lock, consent, mode), then the
+operation. The caller makes the write, reads again and plans again until nothing is left to write.
+"""
+
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.clusters.kube_proxy import messages
+from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus
+from gitops_ctl.clusters.kube_proxy.model import (
+    Action,
+    Cluster,
+    ClusterAuthorization,
+    ClusterRecord,
+    ConsentCommit,
+    ConsumedConsent,
+    Machine,
+    MachineProgress,
+    Operation,
+    OperationControls,
+    OperationState,
+    Phase,
+    StatusMessage,
+    Timer,
+    WorkerRequest,
+)
+from gitops_ctl.clusters.kube_proxy.observed import Problem
+from gitops_ctl.clusters.kube_proxy.plan import lock
+from gitops_ctl.clusters.kube_proxy.plan.drift import detect_drift
+from gitops_ctl.clusters.kube_proxy.plan.mode import next_baseline
+from gitops_ctl.clusters.kube_proxy.plan.sequence import (
+    STEPS,
+    Step,
+    current_step,
+    next_step,
+    previous_step,
+    steps_since_mode,
+)
+from gitops_ctl.clusters.kube_proxy.plan.start import (
+    check_consent_recorded,
+    detect_inherited_consent,
+    find_usable_consent,
+)
+from gitops_ctl.clusters.kube_proxy.plan.step import (
+    DEFAULT_LOCATION,
+    MACHINE_S,
+    OPERATION_S,
+    OPERATION_TIMER,
+    WORKER_TIMER,
+    StepInputs,
+    StepOutcome,
+    StepVerdict,
+    clamp_timers,
+    find_expired,
+    fresh_observation,
+    new_request,
+    start_timer,
+    sync_timers,
+    with_observe_request,
+    worker_timeout,
+)
+from gitops_ctl.clusters.kube_proxy.plan.steps_machines import reset_failed
+from gitops_ctl.core.conditions import truncate
+
+_MAX_DETAIL_LENGTH: Final = 1700
+"""Limit on the failure detail, so that the resume hint still fits into the condition message."""
+
+
+@dataclass(frozen=True, slots=True)
+class MigrationInputs:
+    """The inputs of the planner. `location` is where the Cilium values must be changed."""
+
+    cluster: Cluster
+    machines: tuple[Machine, ...]
+    operations: tuple[Operation, ...]
+    authorization: ClusterAuthorization
+    now: datetime
+    location: ValuesStatus = DEFAULT_LOCATION
+
+
+@dataclass(frozen=True, slots=True)
+class MigrationDecision:
+    """The next write, and when to requeue.
+
+    Attributes:
+        create: the consent that a new operation consumes.
+        record: the cluster's new record, if it changes; written with a compare-and-swap.
+        states: the operations whose status changes.
+        problem: a problem to report on the cluster, such as a value that does not come from Git.
+    """
+
+    create: ConsentCommit | None = None
+    record: ClusterRecord | None = None
+    states: tuple[tuple[Operation, OperationState], ...] = ()
+    requeue_at: datetime | None = None
+    problem: Problem | None = None
+
+
+def plan(inputs: MigrationInputs) -> MigrationDecision:
+    """Return the next decision for a cluster."""
+    cluster, operations = inputs.cluster, inputs.operations
+    if cluster.deleted:
+        return MigrationDecision()
+    if (inherited := detect_inherited_consent(cluster, inputs.authorization)) is not None:
+        return MigrationDecision(record=replace(cluster.record, inherited=inherited))
+    is_known = bool(inputs.authorization.revision or inputs.authorization.unavailable_reason)
+    if is_known and inputs.authorization.helm != cluster.record.authorized_helm:
+        return MigrationDecision(record=replace(cluster.record, authorized_helm=inputs.authorization.helm))
+    controls = inputs.authorization.controls
+    if lock.is_stale(cluster, operations, break_lock=controls.break_lock):
+        return MigrationDecision(record=replace(cluster.record, lock=None))
+    consent = find_usable_consent(cluster, operations, inputs.authorization)
+    if isinstance(consent, ConsentCommit):
+        return MigrationDecision(create=consent)
+    current = lock.next_operation(cluster, operations)
+    others = tuple(
+        _plan_queued(operation, cluster)
+        for operation in operations
+        if not operation.is_finished and operation is not current
+    )
+    decision = _plan_current(inputs, current) if current is not None else _plan_idle(inputs)
+    problem = consent if isinstance(consent, Problem) else None
+    if (orphan := lock.find_orphan(cluster, operations)) is not None:
+        problem = Problem("LockOrphaned", messages.describe_orphan(orphan))
+    return replace(decision, states=(*decision.states, *others), problem=problem)
+
+
+def _plan_idle(inputs: MigrationInputs) -> MigrationDecision:
+    drift = detect_drift(inputs.cluster, inputs.machines, inputs.operations, now=inputs.now)
+    if drift == inputs.cluster.record.drift:
+        return MigrationDecision()
+    return MigrationDecision(record=replace(inputs.cluster.record, drift=drift))
+
+
+def _plan_queued(operation: Operation, cluster: Cluster) -> tuple[Operation, OperationState]:
+    """Return the state of an operation that is waiting for another one."""
+    held = cluster.record.lock
+    message = (
+        messages.describe_lock_wait(held) if held is not None else "waiting for an earlier operation on the cluster"
+    )
+    return operation, replace(operation.state, status=StatusMessage("Locked", message))
+
+
+def _plan_current(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+    record, authorization = inputs.cluster.record, inputs.authorization
+    if not authorization.revision and not authorization.unavailable_reason:
+        return MigrationDecision()  # this process has not polled the sources yet
+    if operation.state.phase is Phase.PENDING:
+        return _plan_pending(inputs, operation)
+    if lock.is_held_by(record, operation):
+        return _plan_running(inputs, operation)
+    if record.lock is None:
+        return MigrationDecision(record=lock.acquire(record, operation, now=inputs.now))
+    status = StatusMessage("LockLost", messages.describe_lock_wait(record.lock))
+    return _decide(inputs, operation, _pause(inputs, operation, status))
+
+
+def _plan_pending(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+    """Move from Pending to the first step: record the consent, check the controls, then take the lock."""
+    record, state, controls = inputs.cluster.record, operation.state, inputs.authorization.controls
+    if not inputs.authorization.revision:
+        return _decide(
+            inputs, operation, replace(state, status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
+        )
+    if lock.is_held_by(record, operation):
+        started = replace(operation, state=replace(state, controls=controls))
+        return _decide(inputs, operation, _enter_step(inputs, started, STEPS[operation.target][0]))
+    consent, finished = (
+        check_consent_recorded(inputs.cluster, operation, inputs.authorization),
+        _check_target_changed(inputs, operation),
+    )
+    if isinstance(consent, Problem):
+        finished = replace(state, phase=Phase.CANCELLED, status=StatusMessage(consent.reason, consent.message))
+    if finished is not None:
+        return _decide(inputs, operation, finished)
+    if isinstance(consent, ConsumedConsent):
+        return MigrationDecision(record=replace(record, consumed=consent))
+    if (blocked := _queue_reason(record, controls, live=inputs.cluster.controls)) is not None:
+        return _decide(inputs, operation, replace(state, status=blocked))
+    return MigrationDecision(record=lock.acquire(replace(record, drift=None), operation, now=inputs.now))
+
+
+def _queue_reason(
+    record: ClusterRecord, controls: OperationControls, *, live: OperationControls
+) -> StatusMessage | None:
+    """Return why a new operation may not take the lock yet. Even an unauthorized control keeps it waiting."""
+    left = (("cancel", controls.cancel or live.cancel), ("breakLock", controls.break_lock or live.break_lock))
+    for name, value in left:
+        if value:
+            return StatusMessage("SteeringLeft", messages.describe_leftover_control(name))
+    return StatusMessage("Locked", messages.describe_lock_wait(record.lock)) if record.lock is not None else None
+
+
+def _plan_running(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+    state, controls = operation.state, inputs.authorization.controls
+    if not inputs.authorization.revision:
+        return _decide(inputs, operation, _suspend(inputs, operation))
+    if all(step.name != state.step for step in STEPS[operation.target]):
+        return _decide(inputs, operation, _recover_step(inputs, operation))
+    ended = _check_cancellation(inputs, operation)
+    if ended is not None:
+        return _decide(inputs, operation, ended)
+    handled = state.controls or OperationControls()
+    if state.phase is Phase.PAUSED and controls.resume <= handled.resume:
+        return _decide(inputs, operation, replace(state, note=_describe_ignored_controls(inputs, operation)))
+    mirror = replace(controls, resume=max(controls.resume, handled.resume))
+    if state.phase is Phase.PAUSED:
+        resumed = replace(state, controls=mirror, progress=reset_failed(state.progress))
+        return _decide(
+            inputs, operation, _enter_step(inputs, replace(operation, state=resumed), current_step(operation))
+        )
+    state = replace(
+        state,
+        controls=mirror,
+        note=_describe_ignored_controls(inputs, operation),
+        timers=clamp_timers(state, now=inputs.now),
+    )
+    return _step_within_deadline(inputs, replace(operation, state=state))
+
+
+def _step_within_deadline(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+    state = operation.state
+    overall = _operation_timer(inputs, state)
+    if inputs.now >= overall.deadline:
+        status = StatusMessage("OperationTimeout", messages.describe_timeout(overall, state.status))
+        return _decide(inputs, operation, _pause(inputs, operation, status))
+    if overall not in state.timers:
+        state = replace(state, timers=(*state.timers, overall))
+    return _run_step(inputs, replace(operation, state=state))
+
+
+def _operation_timer(inputs: MigrationInputs, state: OperationState) -> Timer:
+    """Return the timer that spans all steps, starting it if necessary.
+
+    The timer of a single wait restarts when its condition recurs, so alternating conditions would never time out.
+    """
+    seconds = OPERATION_S + MACHINE_S * len(inputs.machines)
+    return state.timer(OPERATION_TIMER) or start_timer(OPERATION_TIMER, seconds, now=inputs.now)
+
+
+def _recover_step(inputs: MigrationInputs, operation: Operation) -> OperationState:
+    """Recover from an unknown step name by restarting at the first step; every step begins with an observation.
+
+    If the mode is already set, this operation may have set it. Its machines are then listed so that it counts as
+    started.
+    """
+    first = STEPS[operation.target][0]
+    if inputs.cluster.record.mode is operation.target and not operation.state.progress:
+        progress = tuple(MachineProgress(machine.name, machine.role) for machine in inputs.machines)
+        operation = replace(operation, state=replace(operation.state, progress=progress))
+    if operation.state.phase is Phase.PAUSED:
+        return replace(operation.state, step=first.name)
+    return _enter_step(inputs, operation, first)
+
+
+def _check_cancellation(inputs: MigrationInputs, operation: Operation) -> OperationState | None:
+    """Return the final state if a user's `cancel`, `breakLock` or change of target applies."""
+    controls, state = inputs.authorization.controls, operation.state
+    if controls.break_lock and state.phase is Phase.PAUSED:
+        claims = sorted(operation.claims - frozenset(operation.receipts))
+        status = StatusMessage("LockBroken", messages.describe_lock_broken(operation, state.progress, claims))
+        return _finish(replace(state, controls=controls), Phase.CANCELLED, status)
+    if not _may_cancel(inputs, operation):
+        return None
+    if controls.cancel:
+        status = StatusMessage("Cancelled", f"cancelled by a signed commit; {messages.describe_changes(operation)}")
+        return _finish(replace(state, controls=controls), Phase.CANCELLED, status)
+    return _check_target_changed(inputs, operation)
+
+
+def _check_target_changed(inputs: MigrationInputs, operation: Operation) -> OperationState | None:
+    """Cancel an operation that has changed no machine once the cluster or the accepted revision has another mode.
+
+    The revision alone is enough, because a change back without a new consent is held and never reaches the cluster.
+    """
+    for mode, suffix in ((inputs.cluster.mode, ""), (inputs.authorization.mode, " in the accepted revision")):
+        if mode is not None and mode is not operation.target:
+            status = StatusMessage(
+                "TargetChanged", f"spec.cni.kubeProxy is now {mode}{suffix}; {messages.describe_changes(operation)}"
+            )
+            return _finish(operation.state, Phase.CANCELLED, status)
+    return None
+
+
+def _may_cancel(inputs: MigrationInputs, operation: Operation) -> bool:
+    """Return True if this operation has not set the cluster's mode yet.
+
+    A Helm Job before that point is like a merged pull request: Cilium and kube-proxy then run side by side.
+    """
+    if operation.state.progress or operation.claims - operation.helm_claims:
+        return False
+    since = steps_since_mode(operation)
+    return since < 0 or (since == 0 and inputs.cluster.record.mode is not operation.target)
+
+
+def _describe_ignored_controls(inputs: MigrationInputs, operation: Operation) -> str:
+    controls = inputs.authorization.controls
+    if controls.cancel:
+        return messages.describe_cancel_ignored(operation.target)
+    return messages.describe_break_ignored() if controls.break_lock else ""
+
+
+def _run_step(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+    """Evaluate the current step, and either advance or wait."""
+    step, step_inputs = current_step(operation), _step_inputs(inputs, operation)
+    if steps_since_mode(operation) >= 0 and inputs.cluster.record.mode is not operation.target:
+        # Also in later steps: if the cluster's status was lost, the worker would reject every request.
+        return MigrationDecision(record=replace(inputs.cluster.record, mode=operation.target))
+    if step.evaluate is None:
+        return _decide(inputs, operation, _advance(inputs, operation, note=""))
+    observed, now = fresh_observation(step_inputs), inputs.now
+    if observed is None:
+        return _decide(inputs, operation, _wait_for_worker(inputs, operation))
+    state = operation.state
+    baseline = next_baseline(state.baseline, observed.cilium, operation.target, now=now)
+    operation = replace(operation, state=replace(state, baseline=baseline))
+    outcome = step.evaluate(_step_inputs(inputs, operation), observed)
+    if outcome.set_mode and inputs.cluster.record.mode is not operation.target:
+        return MigrationDecision(record=replace(inputs.cluster.record, mode=operation.target))
+    return _decide(inputs, operation, _apply_outcome(inputs, operation, outcome))
+
+
+def _wait_for_worker(inputs: MigrationInputs, operation: Operation) -> OperationState:
+    """Return the state while the worker has not delivered the requested observation."""
+    state = operation.state
+    request = state.request(Action.OBSERVE)
+    if request is None or not request.id.startswith(f"{state.step}/"):
+        return _request_observation(inputs, operation, state)
+    limit = worker_timeout("the observation request is still pending", name=WORKER_TIMER)
+    if find_expired(state, [limit], now=inputs.now) is not None:
+        return _pause(inputs, operation, StatusMessage(limit.reason, limit.message))
+    return (
+        state
+        if state.status.message
+        else replace(state, status=StatusMessage("", "waiting for the cluster worker to observe the cluster"))
+    )
+
+
+def _apply_outcome(inputs: MigrationInputs, operation: Operation, outcome: StepOutcome) -> OperationState:
+    """Return the state that follows from a step's outcome."""
+    before, operation = operation, replace(operation, state=_merge_outcome(operation, outcome))
+    match outcome.verdict:
+        case StepVerdict.PASS:
+            return _advance(inputs, operation, note=outcome.note)
+        case StepVerdict.BACK:
+            return _enter_step(inputs, operation, previous_step(operation))
+        case StepVerdict.FINISH:
+            return _finish(operation.state, Phase.SUCCEEDED, outcome.status)
+        case StepVerdict.PAUSE:
+            return _pause(inputs, operation, outcome.status)
+        case StepVerdict.WAIT:
+            return _wait(inputs, operation, outcome, before=before)
+
+
+def _merge_outcome(operation: Operation, outcome: StepOutcome) -> OperationState:
+    """Merge an outcome's progress and requests into the state. Claimed requests without a receipt always stay."""
+    state = operation.state
+    requested = frozenset(request.id for request in outcome.requests)
+    kept = [request for request in state.requests if request.action is Action.OBSERVE or _is_open(operation, request)]
+    requests = (*(item for item in kept if item.id not in requested), *outcome.requests)
+    return replace(state, requests=requests, progress=state.progress if outcome.progress is None else outcome.progress)
+
+
+def _wait(inputs: MigrationInputs, operation: Operation, outcome: StepOutcome, *, before: Operation) -> OperationState:
+    state, now = operation.state, inputs.now
+    expired = find_expired(state, outcome.timeouts, now=now)
+    if expired is not None:
+        return _pause(inputs, operation, StatusMessage(expired.reason, expired.message))
+    waiting = replace(state, timers=sync_timers(state, outcome.timeouts, now=now), status=outcome.status)
+    is_silent = find_expired(state, [worker_timeout("", name=WORKER_TIMER)], now=now) is not None
+    # Dropping an unused request would free its number, so make a new observe request with a higher one.
+    dropped = any(_is_unused(before, request) and request not in waiting.requests for request in before.state.requests)
+    return _request_observation(inputs, before, waiting) if outcome.observe or is_silent or dropped else waiting
+
+
+def _advance(inputs: MigrationInputs, operation: Operation, *, note: str) -> OperationState:
+    following = next_step(operation)
+    if following is not None:
+        return _enter_step(inputs, operation, following)
+    reason = "ProbeNotPossible" if note.startswith("ProbeNotPossible") else "Succeeded"
+    status = StatusMessage(reason, messages.describe_success(operation.target, note=note))
+    return _finish(operation.state, Phase.SUCCEEDED, status)
+
+
+def _enter_step(inputs: MigrationInputs, operation: Operation, step: Step) -> OperationState:
+    """Return the initial state of a step, also on a retry: no step timers, and a new observe request.
+
+    Claimed requests stay until their receipt has been processed.
+    """
+    before = operation.state
+    kept = tuple(request for request in before.requests if request.action.is_effect and request.id in operation.claims)
+    message = (
+        "setting the mode of the cluster"
+        if step.evaluate is None
+        else "waiting for the cluster worker to observe the cluster"
+    )
+    timers = (_operation_timer(inputs, before),)
+    state = replace(
+        before,
+        phase=step.phase,
+        step=step.name,
+        timers=timers,
+        requests=kept,
+        status=StatusMessage("", message),
+        note="",
+    )
+    return _request_observation(inputs, operation, state) if step.evaluate is not None else state
+
+
+def _request_observation(inputs: MigrationInputs, operation: Operation, state: OperationState) -> OperationState:
+    """Return the state with a new observe request, numbered after all earlier requests."""
+    everything = replace(state, requests=(*operation.state.requests, *state.requests))
+    request = new_request(_step_inputs(inputs, replace(operation, state=everything)), Action.OBSERVE)
+    return with_observe_request(state, request, now=inputs.now)
+
+
+def _pause(inputs: MigrationInputs, operation: Operation, status: StatusMessage) -> OperationState:
+    """Pause the operation: stop its timers and withdraw unclaimed requests."""
+    state = operation.state
+    if state.phase is Phase.PAUSED:
+        return state
+    hint = messages.resume_hint(inputs.cluster, (state.controls or OperationControls()).resume)
+    message = f"step {state.step} failed: {truncate(status.message, limit=_MAX_DETAIL_LENGTH)}; {hint}"
+    kept = _withdraw_unclaimed(inputs, operation)
+    return replace(kept, phase=Phase.PAUSED, timers=(), status=StatusMessage(status.reason, message), note="")
+
+
+def _suspend(inputs: MigrationInputs, operation: Operation) -> OperationState:
+    """Suspend while no accepted revision allows effects: request nothing new and withdraw unclaimed requests."""
+    kept = _withdraw_unclaimed(inputs, operation)
+    if kept.phase is Phase.PAUSED:
+        return kept
+    return replace(kept, status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
+
+
+def _withdraw_unclaimed(inputs: MigrationInputs, operation: Operation) -> OperationState:
+    """Return the state without unclaimed effects. Their request numbers are never reused.
+
+    The step's timers are dropped too, so that a repeated request gets its full time.
+    """
+    state = operation.state
+    kept = tuple(
+        request for request in state.requests if not request.action.is_effect or request.id in operation.claims
+    )
+    if len(kept) == len(state.requests):
+        return state
+    return _request_observation(inputs, operation, replace(state, requests=kept, timers=()))
+
+
+def _is_open(operation: Operation, request: WorkerRequest) -> bool:
+    """Return True if the worker has claimed the request but not written a receipt."""
+    return request.action.is_effect and request.id in operation.claims and request.id not in operation.receipts
+
+
+def _is_unused(operation: Operation, request: WorkerRequest) -> bool:
+    """Return True if an effect was requested and has neither a claim nor a receipt."""
+    return request.action.is_effect and request.id not in operation.claims and request.id not in operation.receipts
+
+
+def _describe_suspension(inputs: MigrationInputs) -> str:
+    return (
+        f"no accepted revision currently allows changes ({inputs.authorization.unavailable_reason}); nothing is undone"
+    )
+
+
+def _finish(state: OperationState, phase: Phase, status: StatusMessage) -> OperationState:
+    return replace(state, phase=phase, timers=(), requests=(), status=status, note="")
+
+
+def _step_inputs(inputs: MigrationInputs, operation: Operation) -> StepInputs:
+    return StepInputs(inputs.cluster, inputs.machines, operation, inputs.authorization, inputs.now, inputs.location)
+
+
+def _decide(inputs: MigrationInputs, operation: Operation, state: OperationState) -> MigrationDecision:
+    """Return a decision for one operation that requeues when its next timer expires."""
+    stored = next(item for item in inputs.operations if item.uid == operation.uid)
+    deadlines = [timer.deadline for timer in state.timers if timer.deadline > inputs.now]
+    return MigrationDecision(states=((stored, state),), requeue_at=min(deadlines, default=None))

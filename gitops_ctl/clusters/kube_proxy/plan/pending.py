@@ -1,0 +1,69 @@
+"""Compute the status of a machine whose supplied base configuration has not been applied yet.
+
+A change that the migration will apply must not look like a reason to reboot: a node that is rebooted into the new mode
+bypasses every check of the migration.
+"""
+
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.clusters.kube_proxy.model import Cluster, Machine
+from gitops_ctl.clusters.kube_proxy.observed import PendingChange
+from gitops_ctl.clusters.kube_proxy.plan.start import is_pending
+from gitops_ctl.core.conditions import Condition, format_list
+
+REBOOT: Final = frozenset({"reboot", "kube-proxy"})
+"""Classes of changes that take effect only at a reboot, unless the migration applies them."""
+
+_API_SERVER: Final = "api-server"
+"""The class of changes that restart the API server. While one is pending, the migration does not proceed."""
+
+_MIXED_CHANGE_HINT: Final = (
+    "keep the kube-proxy settings of the base at the current mode until the other paths have converged, then migrate"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class MachineReport:
+    """The Ready condition and reboot paths of one machine."""
+
+    ready: Condition
+    reboot_paths: tuple[str, ...] = ()
+
+
+def build_machine_report(cluster: Cluster, machine: Machine) -> MachineReport:
+    """Return the status of a machine. Reboot paths are listed only if a reboot is the way to apply them."""
+    if machine.pending is None:
+        return MachineReport(Condition("Ready", "Unknown", "NotObserved", "no cluster worker has observed it yet"))
+    waiting = [item for item in machine.pending if item.cls in REBOOT] if machine.has_base else []
+    if not waiting:
+        return MachineReport(Condition("Ready", "True", "Observed"))
+    others = [item for item in waiting if not is_kube_proxy(item)]
+    restarts = _api_server_paths(machine)
+    if is_pending(cluster) and not others and not restarts:
+        return MachineReport(
+            Condition(
+                "Ready",
+                "False",
+                "KubeProxySwitchPending",
+                f"the kube-proxy migration to {cluster.mode} applies this change without a reboot; do not reboot "
+                "the machine for it",
+            )
+        )
+    paths = tuple(item.path for item in waiting)
+    message = f"a reboot applies {format_list(paths)}"
+    if is_pending(cluster) and len(others) < len(waiting):
+        also = f"; {format_list(restarts)} restarts the API server" if restarts else ""
+        message = f"{message}{also}; {_MIXED_CHANGE_HINT}"
+    return MachineReport(Condition("Ready", "False", "RebootRequired", message), paths)
+
+
+def _api_server_paths(machine: Machine) -> tuple[str, ...]:
+    """Return the pending paths that restart the API server and therefore block a control plane's migration."""
+    pending = (machine.pending or ()) if machine.is_control_plane else ()
+    return tuple(item.path for item in pending if item.cls == _API_SERVER)
+
+
+def is_kube_proxy(item: PendingChange) -> bool:
+    """Return True if the migration applies this change itself."""
+    return item.cls == "kube-proxy"

@@ -1,0 +1,73 @@
+"""The ordered steps of a migration in each direction."""
+
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.clusters.kube_proxy.model import Mode, Operation, Phase
+from gitops_ctl.clusters.kube_proxy.plan.step import StepFunction
+from gitops_ctl.clusters.kube_proxy.plan.steps_cni import preflight, verify_cni
+from gitops_ctl.clusters.kube_proxy.plan.steps_helm import change_cni
+from gitops_ctl.clusters.kube_proxy.plan.steps_machines import migrate_machines
+from gitops_ctl.clusters.kube_proxy.plan.steps_objects import (
+    probe_service,
+    remove_kube_proxy,
+    require_kube_proxy,
+    restore_kube_proxy,
+    verify_both,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """One step of a migration. `evaluate` is None for the step that sets the cluster's mode."""
+
+    name: str
+    phase: Phase
+    evaluate: StepFunction | None
+
+
+STEPS: Final[dict[Mode, tuple[Step, ...]]] = {
+    Mode.REPLACED: (
+        Step("replaced/1-preflight", Phase.PREFLIGHT, preflight),
+        Step("replaced/2-await-cni", Phase.AWAITING, change_cni),
+        Step("replaced/3-verify-cni", Phase.VERIFYING, verify_cni),
+        Step("replaced/4-set-mode", Phase.SWITCHING, None),
+        Step("replaced/5-switch-machines", Phase.SWITCHING, migrate_machines),
+        Step("replaced/6-remove-kube-proxy", Phase.REMOVING, remove_kube_proxy),
+        Step("replaced/7-probe-service", Phase.VERIFYING, probe_service),
+    ),
+    Mode.ENABLED: (
+        Step("enabled/1-preflight", Phase.PREFLIGHT, preflight),
+        Step("enabled/2-set-mode", Phase.SWITCHING, None),
+        Step("enabled/3-switch-machines", Phase.SWITCHING, migrate_machines),
+        Step("enabled/4-verify-kube-proxy", Phase.VERIFYING, restore_kube_proxy),
+        Step("enabled/5-await-cni", Phase.AWAITING, require_kube_proxy(change_cni)),
+        Step("enabled/6-verify-cni", Phase.VERIFYING, require_kube_proxy(verify_both)),
+    ),
+}
+
+
+def current_step(operation: Operation) -> Step:
+    """Return the step that the operation is in."""
+    return next(step for step in STEPS[operation.target] if step.name == operation.state.step)
+
+
+def next_step(operation: Operation) -> Step | None:
+    """Return the step after the current one, or None after the last."""
+    steps = STEPS[operation.target]
+    number = steps.index(current_step(operation)) + 1
+    return steps[number] if number < len(steps) else None
+
+
+def previous_step(operation: Operation) -> Step:
+    """Return the step before the current one."""
+    steps = STEPS[operation.target]
+    return steps[steps.index(current_step(operation)) - 1]
+
+
+def steps_since_mode(operation: Operation) -> int:
+    """Return how many steps the operation is past the one that sets the mode; negative before it."""
+    steps = STEPS[operation.target]
+    return steps.index(current_step(operation)) - next(
+        number for number, step in enumerate(steps) if step.evaluate is None
+    )

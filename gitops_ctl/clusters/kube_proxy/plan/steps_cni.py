@@ -1,0 +1,109 @@
+"""Read-only steps: the preflight, and waiting for the CNI's owner to reconfigure Cilium."""
+
+from gitops_ctl.clusters.kube_proxy import messages
+from gitops_ctl.clusters.kube_proxy.helm.job import DEADLINE_S
+from gitops_ctl.clusters.kube_proxy.helm.reasons import NOT_AUTHORIZED, RUNNING
+from gitops_ctl.clusters.kube_proxy.model import Mode, StatusMessage
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation
+from gitops_ctl.clusters.kube_proxy.plan.mode import check_cilium, check_kube_proxy, is_configured_for
+from gitops_ctl.clusters.kube_proxy.plan.preflight import check_features, is_done_already, run_preflight_checks
+from gitops_ctl.clusters.kube_proxy.plan.start import check_helm_authorized
+from gitops_ctl.clusters.kube_proxy.plan.step import (
+    AWAIT_S,
+    VERIFY_S,
+    WORKER_S,
+    StepInputs,
+    StepOutcome,
+    StepVerdict,
+    Timeout,
+    pass_step,
+    pause_step,
+    wait_step,
+)
+
+NOT_READY = "NewSideNotReady"
+
+TRANSIENT_REASONS = frozenset({"MachineUnreachable", "RateLimited", "ReplyLost", "Unavailable"})
+"""Reasons for a failed observation that may succeed on a retry."""
+
+REACHABLE_S = 120.0
+
+HELM_S = DEADLINE_S + 300.0
+"""How long a Helm Job may be observed as running. Kubernetes fails it earlier."""
+
+
+def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Pause with all failed checks, or wait if all are transient. Finish early if there is nothing to do."""
+    if (waiting := wait_for_helm(inputs, observed)) is not None:
+        return waiting
+    problems = run_preflight_checks(inputs.cluster, inputs.machines, observed, target=inputs.target)
+    if problems:
+        reason, message = problems[0].reason, messages.describe_problems(problems)
+        if all(problem.reason in TRANSIENT_REASONS for problem in problems):
+            return wait_step(message, Timeout("reachable", REACHABLE_S, reason, message), reason=reason)
+        return pause_step(reason, message)
+    if not inputs.operation.has_started and is_done_already(
+        inputs.cluster, inputs.machines, observed, target=inputs.target
+    ):
+        return StepOutcome(StepVerdict.FINISH, StatusMessage("NothingToDo", messages.NOTHING_TO_DO), set_mode=True)
+    return pass_step()
+
+
+def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Wait until the live value matches the target, no matter who changed it or what happened to the pull request."""
+    if is_configured_for(observed.cilium, inputs.target):
+        return pass_step()
+    if inputs.target is Mode.ENABLED and (blocked := check_features(inputs.cluster, observed)) is not None:
+        return pause_step(blocked.reason, blocked.message)  # turned on since the preflight
+    message = messages.describe_awaiting(observed, target=inputs.target, location=inputs.location)
+    impact = "no node was changed" if inputs.target is Mode.REPLACED else "kube-proxy and Cilium both serve Services"
+    if inputs.target is Mode.ENABLED and (missing := check_kube_proxy(observed.proxy)):
+        # kube-proxy was verified before this step, but the step may last a day.
+        impact, message = (
+            "Cilium still serves Services",
+            f"do not change the CNI now: {'; '.join(missing)}; afterwards: {message}",
+        )
+    expired = f"the CNI was not changed in time, {impact}; {message}"
+    return wait_step(message, Timeout("await-cni", AWAIT_S, "CNIChangeTimeout", expired))
+
+
+def wait_for_helm(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
+    """Return a wait while a Helm Job is running or no new one would be allowed, or None."""
+    if observed.cilium is not None and observed.cilium.running_job:
+        message = f"the Helm Job kube-system/{observed.cilium.running_job} is running"
+        return wait_step(
+            message,
+            Timeout("helm-job", HELM_S, "HelmJobTimeout", f"{message}; check its Pod, or delete it"),
+            reason=RUNNING,
+        )
+    if (problem := check_helm_authorized(inputs.cluster, inputs.authorization)) is not None:
+        # The live object also differs from Git for a moment after every commit.
+        timeout = Timeout("helm-authorization", WORKER_S, NOT_AUTHORIZED, problem.message)
+        return wait_step(problem.message, timeout, reason=NOT_AUTHORIZED)
+    return None
+
+
+def verify_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+    """Wait until every agent runs the target mode."""
+    return wait_for_agents(inputs, observed) or pass_step()
+
+
+def wait_if_unreadable(observed: ClusterObservation) -> StepOutcome | None:
+    """Return a wait if the target cluster's objects cannot be read, since nothing can be concluded then."""
+    if observed.proxy is not None:
+        return None
+    reason = observed.problems[0].reason if observed.problems else "ClusterNotReadable"
+    message = messages.describe_problems(observed.problems) or "the kube-proxy objects were not read"
+    return wait_step(message, Timeout("target", WORKER_S, reason, message))
+
+
+def wait_for_agents(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
+    """Return a wait while an agent may still run the other mode, or None if none does."""
+    missing = check_cilium(observed, inputs.target, inputs.state.baseline)
+    if not missing:
+        return None
+    return wait_step(
+        "; ".join(missing),
+        Timeout("verify-cni", VERIFY_S, NOT_READY, messages.describe_not_ready(observed, missing)),
+        reason=NOT_READY,
+    )

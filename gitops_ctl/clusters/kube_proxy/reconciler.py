@@ -1,0 +1,355 @@
+"""Reconciler for TalosClusters: reads a cluster's objects, runs the planner, and makes one write at a time.
+
+It never connects to a machine or a target cluster (guarantee 5), and the only specs it writes are those of the
+TalosOperations and Proposals that it creates. Anything that decides about an effect is read from the API server in
+every iteration, so no plan is based on a cache that has missed the last write. Statuses that carry state are written
+with a compare-and-swap (H13).
+"""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Final, Literal, Protocol
+
+import structlog
+
+from gitops_ctl.api.names import FIELD_MANAGER_CNI
+from gitops_ctl.clusters.kube_proxy.decode import parse_cluster, parse_machine, parse_operation
+from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus
+from gitops_ctl.clusters.kube_proxy.model import (
+    KIND,
+    Cluster,
+    ClusterAuthorization,
+    ClusterRecord,
+    Machine,
+    Operation,
+    OperationState,
+    Phase,
+)
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, Problem
+from gitops_ctl.clusters.kube_proxy.plan.operation import MigrationDecision, MigrationInputs, plan
+from gitops_ctl.clusters.kube_proxy.plan.pending import build_machine_report
+from gitops_ctl.clusters.kube_proxy.proposals import (
+    build_pull_request_status,
+    cleanup_name,
+    values_name,
+    with_link,
+)
+from gitops_ctl.clusters.kube_proxy.status import (
+    build_cluster_status,
+    build_operation,
+    build_operation_status,
+    build_ready_condition,
+    operation_name,
+    strip_worker_fields,
+)
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.conditions import merge_conditions
+from gitops_ctl.core.errors import GitopsError, InternalError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
+from gitops_ctl.git.forge.proposal_request import build_withdrawn, extract_desired, is_watched
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.errors import AlreadyExists
+from gitops_ctl.kube.resources import PROPOSAL, TALOS_CLUSTER, TALOS_MACHINE, TALOS_OPERATION
+from gitops_ctl.kube.runtime.events import Emit
+from gitops_ctl.kube.runtime.status import swap_status, write_status
+
+CACHE_RETRY_S: Final = 2.0
+"""Requeue delay while the machine or operation cache is incomplete."""
+
+MAX_WRITES: Final = 16
+"""Limit on writes per reconcile; more than any path through the planner needs before it has to wait."""
+
+UNKNOWN_LOCATION: Final = ValuesStatus("the Application's or release's Helm values in Git")
+
+log = structlog.get_logger(__name__)
+
+
+class AuthorizationSource(Protocol):
+    """Provides what Git declares for a cluster; implemented by `AuthorizationReader`."""
+
+    async def read(self, obj: JsonObject) -> ClusterAuthorization: ...
+
+
+class ProposalSource(Protocol):
+    """Provides the location of the Cilium values and the desired proposals; implemented by `ValuesLookup`."""
+
+    async def locate_values(
+        self, cluster: Cluster, operation: Operation, observed: ClusterObservation
+    ) -> ValuesStatus: ...
+
+    async def desired_proposal(
+        self, cluster: Cluster, operation: Operation, authorization: ClusterAuthorization
+    ) -> JsonObject | None: ...
+
+
+@dataclass(frozen=True, slots=True)
+class CniCaches:
+    """Views of the informer caches. Only while `usable` is true does a missing machine or operation not exist."""
+
+    usable: Callable[[], bool]
+    machines: Callable[[NamespacedName], tuple[JsonObject, ...]]
+    operations: Callable[[NamespacedName], tuple[JsonObject, ...]]
+    proposal: Callable[[NamespacedName], JsonObject | None]
+
+
+@dataclass(frozen=True, slots=True)
+class CniDependencies:
+    """The clients and callbacks of the reconciler."""
+
+    client: KubeClient
+    caches: CniCaches
+    authorization: AuthorizationSource
+    proposals: ProposalSource
+    clock: Clock
+    emit: Emit
+    require_leader: Callable[[], None]
+
+
+@dataclass(frozen=True, slots=True)
+class _Snapshot:
+    """The objects read in one iteration."""
+
+    obj: JsonObject
+    operations: dict[str, JsonObject]
+    machines: tuple[JsonObject, ...]
+    inputs: MigrationInputs
+
+    @property
+    def now(self) -> datetime:
+        return self.inputs.now
+
+
+class TalosClusterReconciler:
+    """Reconciles TalosClusters."""
+
+    def __init__(self, deps: CniDependencies) -> None:
+        self._deps = deps
+        self._created: dict[NamespacedName, set[str]] = {}
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Read, plan and write until nothing is left to write, then return the requeue delay in seconds.
+
+        Raises:
+            GitopsError: a read or write failed. Earlier writes remain, and the next reconcile continues from them.
+            LeadershipLost: this process is no longer the leader.
+        """
+        if not self._deps.caches.usable():
+            return CACHE_RETRY_S
+        for _ in range(MAX_WRITES):
+            obj = await self._deps.client.find(TALOS_CLUSTER.path(key.namespace, key.name))
+            if obj is None or get_str(obj, "metadata", "deletionTimestamp"):
+                self._created.pop(key, None)
+                return None
+            snapshot = await self._read(key, obj)
+            decision = plan(snapshot.inputs)
+            if not await self._write(snapshot, decision):
+                await self._update_dependents(snapshot, decision)
+                return _requeue_after_s(snapshot, decision)
+        raise InternalError(f"the reconcile did not converge after {MAX_WRITES} writes", subject=f"TalosCluster {key}")
+
+    async def _read(self, key: NamespacedName, obj: JsonObject) -> _Snapshot:
+        machines = self._deps.caches.machines(key)
+        operations = await self._read_operations(key, obj)
+        parsed = tuple(operation for item in operations.values() if (operation := parse_operation(item)) is not None)
+        cluster = parse_cluster(obj)
+        inputs = MigrationInputs(
+            cluster=cluster,
+            machines=_sort_machines(parse_machine(item) for item in machines),
+            operations=parsed,
+            authorization=await self._deps.authorization.read(obj),
+            now=self._deps.clock.wall(),
+            location=await self._locate_values(cluster, parsed),
+        )
+        return _Snapshot(obj, operations, machines, inputs)
+
+    async def _read_operations(self, key: NamespacedName, obj: JsonObject) -> dict[str, JsonObject]:
+        """Return the operations by UID: finished ones from the cache, all others (even uncached) from the server."""
+        cached = {get_str(item, "metadata", "name"): item for item in self._deps.caches.operations(key)}
+        lock = get_object(obj, "status", "lock")
+        names = set(cached) | self._created.setdefault(key, set())
+        if get_str(lock, "kind") == KIND:
+            names.add(get_str(lock, "holder"))
+        operations: dict[str, JsonObject] = {}
+        for name in sorted(names):
+            known = cached.get(name)
+            parsed = parse_operation(known) if known is not None else None
+            if known is None or parsed is None or not parsed.is_finished:
+                known = await self._deps.client.find(TALOS_OPERATION.path(key.namespace, name))
+            if known is not None and get_str(known, "spec", "clusterRef", "name") == key.name:
+                operations[get_str(known, "metadata", "uid")] = known
+        self._created[key] -= set(cached)
+        return operations
+
+    async def _locate_values(self, cluster: Cluster, operations: tuple[Operation, ...]) -> ValuesStatus:
+        """Locate the Cilium values, but only while an operation is waiting for them to change."""
+        if cluster.helm is not None:
+            return UNKNOWN_LOCATION  # nobody is asked to change them
+        for operation in operations:
+            if operation.state.phase is Phase.AWAITING and operation.observed is not None:
+                location = await self._deps.proposals.locate_values(cluster, operation, operation.observed)
+                stored = self._deps.caches.proposal(NamespacedName(cluster.key.namespace, values_name(operation)))
+                return with_link(location, stored) if stored is not None else location
+        return UNKNOWN_LOCATION
+
+    async def _write(self, snapshot: _Snapshot, decision: MigrationDecision) -> bool:
+        """Make the first write of a decision. Return False if there was nothing to write."""
+        self._deps.require_leader()
+        if decision.create is not None:
+            await self._create(snapshot, decision)
+            return True
+        if decision.record is not None:
+            await self._write_record(snapshot, decision.record, problem=decision.problem)
+            return True
+        written = [await self._write_state(snapshot, operation, state) for operation, state in decision.states]
+        return any(written)
+
+    async def _create(self, snapshot: _Snapshot, decision: MigrationDecision) -> None:
+        introduced, cluster = decision.create, snapshot.inputs.cluster
+        assert introduced is not None
+        body = build_operation(cluster, introduced=introduced, commit=snapshot.inputs.authorization.revision)
+        try:
+            created = await self._deps.client.create(
+                TALOS_OPERATION.path(cluster.key.namespace), body, manager=FIELD_MANAGER_CNI
+            )
+        except AlreadyExists:
+            log.info("operation already exists", cluster=str(cluster.key))
+        else:
+            note = f"{introduced.person} consented to {cluster.mode} in {introduced.commit[:12]}"
+            self._deps.emit(created, "Normal", "SwitchRequested", note)
+        self._created.setdefault(cluster.key, set()).add(operation_name(cluster, introduced))
+
+    async def _write_record(self, snapshot: _Snapshot, record: ClusterRecord, *, problem: Problem | None) -> None:
+        status = self._cluster_status(snapshot, record, problem=problem)
+        await self._apply_record(snapshot.obj, status)
+
+    def _cluster_status(self, snapshot: _Snapshot, record: ClusterRecord, *, problem: Problem | None) -> JsonObject:
+        cluster = replace(snapshot.inputs.cluster, record=record)
+        lock = record.lock
+        running = next(
+            (operation for operation in snapshot.inputs.operations if lock is not None and operation.uid == lock.uid),
+            None,
+        )
+        generation = get_int(snapshot.obj, "metadata", "generation")
+        ready = build_ready_condition(
+            cluster, problem=problem, running=running, authorization=snapshot.inputs.authorization
+        )
+        conditions = merge_conditions(
+            get_object(snapshot.obj, "status"), desired=[ready], generation=generation, now=snapshot.now
+        )
+        return {**build_cluster_status(record), "observedGeneration": generation, "conditions": conditions}
+
+    async def _apply_record(self, obj: JsonObject, status: JsonObject) -> None:
+        """Compare-and-swap the reconciler's status fields, leaving those of the worker in place."""
+        metadata: dict[str, JsonValue] = {
+            name: get_str(obj, "metadata", name) for name in ("name", "namespace", "uid", "resourceVersion")
+        }
+        body: JsonObject = {
+            "apiVersion": TALOS_CLUSTER.gvk.api_version,
+            "kind": TALOS_CLUSTER.gvk.kind,
+            "metadata": metadata,
+            "status": status,
+        }
+        path = TALOS_CLUSTER.path(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
+        await self._deps.client.apply(path, body, manager=FIELD_MANAGER_CNI, subresource="status")
+
+    async def _write_state(self, snapshot: _Snapshot, operation: Operation, state: OperationState) -> bool:
+        obj = snapshot.operations[operation.uid]
+        state = replace(state, pull_request=self._pull_request(operation) or state.pull_request)
+        status = build_operation_status(state, obj=obj, now=snapshot.now)
+        owned = {**obj, "status": strip_worker_fields(get_object(obj, "status"))}
+        if await swap_status(self._deps.client, TALOS_OPERATION, owned, status, manager=FIELD_MANAGER_CNI) is None:
+            return False
+        if state.phase is not operation.state.phase:
+            kind: Literal["Normal", "Warning"] = "Warning" if state.phase is Phase.PAUSED else "Normal"
+            note = state.status.message or f"step {state.step}"
+            reason = state.status.reason if state.phase in (Phase.PAUSED, Phase.CANCELLED) else state.phase.value
+            self._deps.emit(obj, kind, reason or state.phase.value, note)
+        return True
+
+    def _pull_request(self, operation: Operation) -> JsonObject | None:
+        key = NamespacedName(operation.key.namespace, values_name(operation))
+        stored = self._deps.caches.proposal(key)
+        return build_pull_request_status(stored) if stored is not None else None
+
+    async def _update_dependents(self, snapshot: _Snapshot, decision: MigrationDecision) -> None:
+        """Write what no decision depends on: the cluster's condition, the machine statuses and the proposals."""
+        status = self._cluster_status(snapshot, snapshot.inputs.cluster.record, problem=decision.problem)
+        stored = get_object(snapshot.obj, "status")
+        if any(stored.get(name) != status.get(name) for name in ("conditions", "observedGeneration")):
+            await self._apply_record(snapshot.obj, status)
+            if decision.problem is not None:
+                self._deps.emit(snapshot.obj, "Warning", decision.problem.reason, decision.problem.message)
+        for obj in snapshot.machines:
+            await self._write_machine_status(snapshot, obj)
+        for operation in snapshot.inputs.operations:
+            await self._mirror_pull_request(snapshot, operation)
+            await self._sync_proposals(snapshot.inputs, operation)
+
+    async def _mirror_pull_request(self, snapshot: _Snapshot, operation: Operation) -> None:
+        """Copy the pull request state to the operation, even if nothing else in it changes."""
+        pull_request = self._pull_request(operation)
+        if pull_request is None or pull_request == operation.state.pull_request:
+            return
+        obj = snapshot.operations[operation.uid]
+        owned = strip_worker_fields(get_object(obj, "status"))
+        desired = {**owned, "pullRequest": pull_request}
+        await swap_status(
+            self._deps.client, TALOS_OPERATION, {**obj, "status": owned}, desired, manager=FIELD_MANAGER_CNI
+        )
+
+    async def _write_machine_status(self, snapshot: _Snapshot, obj: JsonObject) -> None:
+        """Write the Ready condition and reboot paths of one machine."""
+        report = build_machine_report(snapshot.inputs.cluster, parse_machine(obj))
+        generation = get_int(obj, "metadata", "generation")
+        status: dict[str, JsonValue] = {
+            "observedGeneration": generation,
+            "conditions": merge_conditions(
+                get_object(obj, "status"), desired=[report.ready], generation=generation, now=snapshot.now
+            ),
+        }
+        if report.reboot_paths:
+            status["rebootPaths"] = list(report.reboot_paths)
+        await write_status(
+            self._deps.client, TALOS_MACHINE, obj, status, manager=FIELD_MANAGER_CNI, foreign=("observed",)
+        )
+
+    async def _sync_proposals(self, inputs: MigrationInputs, operation: Operation) -> None:
+        """Apply the Proposal that an operation needs, and withdraw those that are obsolete."""
+        if not inputs.authorization.revision:
+            return  # even if the values are in another source that has an accepted revision
+        try:
+            desired = await self._deps.proposals.desired_proposal(inputs.cluster, operation, inputs.authorization)
+        except GitopsError as error:
+            log.info("proposal not created", operation=str(operation.key), code=error.code.label, error=error.message)
+            return
+        if desired is not None:
+            key = NamespacedName.from_object(desired)
+            stored = self._deps.caches.proposal(key)
+            if stored is None or extract_desired(stored) != desired:
+                await self._deps.client.apply(
+                    PROPOSAL.path(key.namespace, key.name), desired, manager=FIELD_MANAGER_CNI
+                )
+        for name in _obsolete_proposals(operation, desired):
+            stored = self._deps.caches.proposal(NamespacedName(operation.key.namespace, name))
+            if stored is not None and is_watched(stored):
+                path = PROPOSAL.path(operation.key.namespace, name)
+                await self._deps.client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER_CNI)
+
+
+def _requeue_after_s(snapshot: _Snapshot, decision: MigrationDecision) -> float | None:
+    """Return the seconds until the first timer expires, or None if only an event triggers the next reconcile."""
+    return max(0.0, (decision.requeue_at - snapshot.now).total_seconds()) if decision.requeue_at is not None else None
+
+
+def _sort_machines(machines: Iterable[Machine]) -> tuple[Machine, ...]:
+    """Sort control planes before workers, each by name."""
+    return tuple(sorted(machines, key=lambda machine: (not machine.is_control_plane, machine.name)))
+
+
+def _obsolete_proposals(operation: Operation, desired: JsonObject | None) -> list[str]:
+    """Return the names of the proposals that an operation may have created but no longer needs."""
+    desired_name = get_str(desired, "metadata", "name") if desired is not None else ""
+    names = [values_name(operation)] if operation.is_finished else []
+    return [name for name in (*names, cleanup_name(operation)) if name != desired_name]

@@ -1,0 +1,83 @@
+"""Helpers for value layers that are shared by all deployment tools."""
+
+import re
+from dataclasses import replace
+
+from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles
+from gitops_ctl.clusters.kube_proxy.values.model import ValuesLayer
+from gitops_ctl.core.redact import redact_text
+from gitops_ctl.documents.edit.editor import EmbeddedLocation
+from gitops_ctl.documents.pointer import format_pointer, parse_pointer
+
+TEMPLATE_SUFFIXES = (".gotmpl", ".j2", ".jinja", ".jinja2", ".tpl", ".tftpl", ".tmpl")
+CHART = "cilium"
+_PINNED = re.compile(r"[0-9a-f]{40}|[0-9a-f]{64}|v?[0-9]+(\.[0-9]+)+.*|refs/tags/.*")
+_URL = re.compile(r"[a-z+]+://(?:[^@/]*@)?([^/]*?)(?::[0-9]+)?/(.*)|(?:[^@/]*@)?([^:/]*):(.*)")
+
+
+def is_cilium(chart: str) -> bool:
+    """Return True if the last segment of a chart name or URL is `cilium`."""
+    return chart.rstrip("/").rpartition("/")[2] == CHART
+
+
+def file_layer(
+    repository: RepositoryFiles, file: str, *, shape: str, description: str, prefix: str = ""
+) -> ValuesLayer:
+    """Return the layer for a whole values file. `prefix` is the dependency key above the values.
+
+    The layer is blocked if the file is missing, unreadable, a template or encrypted.
+    """
+    layer = ValuesLayer(shape, file, description, pointer=format_pointer((prefix,)) if prefix else "")
+    if file.endswith(TEMPLATE_SUFFIXES):
+        return replace(layer, blocked_reason="Templated", blocked_message=f"{file} is a template")
+    if file not in repository:
+        return replace(
+            layer, blocked_reason="FileMissing", blocked_message=f"{file or description} is not in this repository"
+        )
+    encrypted = repository.is_encrypted(file)
+    error = repository.unreadable.get(file)
+    if error is not None:
+        return replace(layer, blocked_reason=error.reason, blocked_message=f"{file}, {error.message}")
+    if encrypted:
+        return replace(layer, blocked_reason="Encrypted", blocked_message=f"{file} is encrypted with SOPS")
+    return layer
+
+
+def check_layer_source(repository: RepositoryFiles, layer: ValuesLayer, *, url: str, revision: str) -> ValuesLayer:
+    """Check a file that a deployer fetches from `url`; the local file at the same path may be a different one.
+
+    The layer is blocked if a pull request to this repository's branch would not change what is deployed.
+    """
+    origin, branch = repository.origin, revision.removeprefix("refs/heads/")
+    if origin is not None and _normalize_url(url) != _normalize_url(origin.url):
+        message = f"{layer.description} is in another repository, {redact_text(url)}"
+        return replace(layer, blocked_reason="OtherRepository", blocked_message=message)
+    is_followed = origin is not None and branch == origin.branch != ""
+    if url.startswith("oci://") or (_PINNED.fullmatch(revision) and not is_followed):
+        message = f"{layer.description} is pinned to {revision}, which a pull request to a branch does not change"
+        return layer if layer.blocked_reason else replace(layer, blocked_reason="PinnedSource", blocked_message=message)
+    if origin is None:
+        source = f"{layer.description} is taken from {redact_text(url)} at {revision or 'HEAD'}"
+        return replace(layer, note=f"{source}; make sure that this checkout is that repository and branch")
+    if origin.branch and branch not in ("", "HEAD", origin.branch):
+        message = f"{layer.description} is taken from the branch {branch}, but the source tracks {origin.branch}"
+        return replace(layer, blocked_reason="OtherBranch", blocked_message=message)
+    return layer
+
+
+def _normalize_url(url: str) -> str:
+    """Return host and path, ignoring the URL style (https, ssh, `user@host:path`) and a `.git` suffix."""
+    match = _URL.fullmatch(url.lower())
+    parts = [part.strip("/") for part in match.groups() if part] if match else [url]
+    return "/".join(parts).removesuffix(".git")
+
+
+def nest_layer(layer: ValuesLayer, prefix: str) -> ValuesLayer:
+    """Return the layer nested one key deeper, where an umbrella chart keeps the values of its dependency."""
+    if not prefix:
+        return layer
+    if layer.inner:
+        last = layer.inner[-1]
+        deeper = EmbeddedLocation(last.document, format_pointer((*parse_pointer(last.pointer), prefix)))
+        return replace(layer, shape="I", inner=(*layer.inner[:-1], deeper))
+    return replace(layer, shape="I", pointer=layer.pointer + format_pointer((prefix,)))

@@ -1,0 +1,215 @@
+"""Compute the desired configuration of each machine, and the status that describes a machine.
+
+The reconciler approves the hashes and paths in an observation. When it requests an apply with those hashes, the same
+functions compute the configuration again.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from typing import Final, Literal
+
+from gitops_ctl.api.talos.cluster import DEFAULT_PROXY_IMAGE
+from gitops_ctl.api.talos.fields import PendingConfigPath
+from gitops_ctl.api.talos.machine import MachineObservation
+from gitops_ctl.api.talos.observed import Gate, KubePrismObservation, OperationMachine
+from gitops_ctl.clusters.kube_proxy.plan.versions import parse_version
+from gitops_ctl.clusters.kube_proxy.worker.observe.machine import (
+    MachineConfigs,
+    MachineSnapshot,
+    MachineSpec,
+    error_to_problem,
+)
+from gitops_ctl.clusters.talos.config_diff import PendingPath, diff_paths
+from gitops_ctl.clusters.talos.machine_config import (
+    KubeProxySettings,
+    config_hash,
+    detect_contract,
+    set_kube_proxy_mode,
+)
+from gitops_ctl.clusters.talos.model import Contract, Mode
+from gitops_ctl.clusters.talos.static_pods import check_static_pods
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_objects, get_str
+
+MAX_VERSION_LENGTH: Final = 128
+MAX_NAME_LENGTH: Final = 253
+"""Length limits for strings that a machine reports about itself."""
+
+_FORMS: Mapping[str, Contract] = {"document": "v1.14", "legacy": "v1.13"}
+
+
+@dataclass(frozen=True, slots=True)
+class DesiredMode:
+    """The settings that an operation requires on its machines.
+
+    Attributes:
+        contract: the configuration form in the cluster's spec; None to use the form that the machines have.
+        image: the kube-proxy image if a configuration has none; empty if the Kubernetes version is unknown.
+    """
+
+    mode: Mode
+    contract: Contract | None
+    image: str
+
+
+def build_desired_mode(cluster: JsonObject, *, mode: Mode, kubernetes: str) -> DesiredMode:
+    """Return the desired settings of an operation. `kubernetes` is the running version, or empty if unknown."""
+    template = get_str(cluster, "spec", "cni", "proxyImage", default=DEFAULT_PROXY_IMAGE)
+    version = kubernetes.removeprefix("v")
+    image = template.replace("{version}", version) if version or "{version}" not in template else ""
+    named = get_str(cluster, "spec", "contract")
+    contract: Contract | None = "v1.13" if named == "v1.13" else "v1.14" if named == "v1.14" else None
+    return DesiredMode(mode, contract, image)
+
+
+def resolve_contract(desired_mode: DesiredMode, snapshots: Iterable[MachineSnapshot]) -> Contract:
+    """Return the configuration form for all machines of a cluster.
+
+    Raises:
+        ConfigRefused: it cannot be determined.
+    """
+    if desired_mode.contract is not None:
+        return desired_mode.contract
+    known = [snapshot for snapshot in snapshots if snapshot.configuration is not None]
+    versions = [snapshot.identity.version for snapshot in known if snapshot.identity is not None]
+    # Every machine must support the form, so the oldest version decides. An unparsable one counts as oldest.
+    oldest = min(versions, key=lambda version: parse_version(version) or (-1, 0, 0), default="")
+    return detect_contract(
+        [snapshot.configuration.base for snapshot in known if snapshot.configuration], version=oldest
+    )
+
+
+def build_desired_config(
+    configuration: MachineConfigs, spec: MachineSpec, *, desired_mode: DesiredMode, contract: Contract
+) -> bytes:
+    """Return the machine's desired configuration. It contains the same secrets as the current one.
+
+    Raises:
+        ConfigRefused, ProxyImageUnknown: it cannot be built.
+    """
+    return set_kube_proxy_mode(
+        configuration.base, mode=desired_mode.mode, contract=contract, role=spec.role, image=desired_mode.image
+    )
+
+
+def build_machine_observation(snapshot: MachineSnapshot, *, at: str) -> MachineObservation | None:
+    """Return `TalosMachine.status.observed`, or None if the machine's configuration is unknown."""
+    configuration = snapshot.configuration
+    if configuration is None or snapshot.identity is None:
+        return None
+    pending: tuple[PendingPath, ...] = ()
+    if configuration.supplied:
+        with suppress(GitopsError):
+            pending = diff_paths(configuration.active, configuration.base, version=snapshot.identity.version)
+    return MachineObservation(
+        at=at,
+        version=truncate(snapshot.identity.version, limit=MAX_VERSION_LENGTH),
+        type=snapshot.identity.machine_type,
+        hash=configuration.hash_active,
+        kube_proxy=_proxy_state(configuration.kube_proxy),
+        renders_kube_proxy=snapshot.proxy_enabled,
+        pending=_to_pending(pending),
+    )
+
+
+def with_contract(desired_mode: DesiredMode, snapshots: Iterable[MachineSnapshot]) -> DesiredMode:
+    """Resolve the configuration form once for all machines. Return the input unchanged if that fails."""
+    try:
+        return replace(desired_mode, contract=resolve_contract(desired_mode, snapshots))
+    except GitopsError:
+        return desired_mode
+
+
+def build_operation_machine(
+    snapshot: MachineSnapshot,
+    *,
+    desired_mode: DesiredMode,
+    snapshots: Iterable[MachineSnapshot],
+    nodes: Mapping[str, JsonObject],
+    mirrors: Sequence[JsonObject],
+) -> OperationMachine:
+    """Return one entry of `TalosOperation.status.observed.machines`."""
+    configuration, identity, problem = snapshot.configuration, snapshot.identity, snapshot.problem
+    hash_desired: str | None = None
+    pending: tuple[PendingConfigPath, ...] = ()
+    if configuration is not None and identity is not None:
+        try:
+            contract = resolve_contract(desired_mode, snapshots)
+            desired = build_desired_config(configuration, snapshot.spec, desired_mode=desired_mode, contract=contract)
+            hash_desired = config_hash(desired)
+            if configuration.supplied:
+                pending = _to_pending(diff_paths(configuration.active, desired, version=identity.version))
+        except GitopsError as error:
+            problem = problem or error_to_problem(error)
+    return OperationMachine(
+        name=snapshot.spec.name,
+        reachable=snapshot.reachable,
+        problem=problem,
+        version=truncate(identity.version, limit=MAX_VERSION_LENGTH) if identity is not None else "",
+        type=snapshot.type,
+        node_name=truncate(identity.nodename, limit=MAX_NAME_LENGTH) if identity is not None else "",
+        contract=_FORMS.get(configuration.kube_proxy.form) if configuration is not None else None,
+        kube_proxy=_proxy_state(configuration.kube_proxy) if configuration is not None else None,
+        hash_active=configuration.hash_active if configuration is not None else None,
+        hash_persistent=configuration.hash_persistent if configuration is not None else None,
+        hash_wanted=hash_desired,
+        pending=pending,
+        kube_prism=KubePrismObservation(healthy=snapshot.prism.healthy, port=snapshot.prism.port or None)
+        if snapshot.prism
+        else None,
+        gates=_evaluate_gates(
+            snapshot, mode=desired_mode.mode, node=nodes.get(snapshot.spec.node, EMPTY), mirrors=mirrors
+        ),
+    )
+
+
+def _evaluate_gates(
+    snapshot: MachineSnapshot, *, mode: Mode, node: JsonObject, mirrors: Sequence[JsonObject]
+) -> tuple[Gate, ...]:
+    """Evaluate the health gates. For a machine that could not be observed, only `api` and `node` are reported."""
+    if not snapshot.reachable or snapshot.problem is not None:
+        return (_gate("api", "" if snapshot.reachable else "the Talos API does not respond"), _node_gate(node))
+    gates = [_gate("api", ""), _gate("services", _format_names("not running and healthy", snapshot.failing))]
+    if snapshot.spec.is_control_plane:
+        enabled = mode == "enabled"
+        rendered = bool(snapshot.rendered)
+        static = check_static_pods(
+            snapshot.static_pods, versions=snapshot.static_versions, node=snapshot.spec.node, mirrors=mirrors
+        )
+        gates += [
+            _gate(
+                "proxy",
+                ""
+                if snapshot.proxy_enabled is enabled
+                else "the bootstrap kube-proxy setting does not match the mode yet",
+            ),
+            _gate("manifest", "" if rendered is enabled else "the kube-proxy manifest does not match the mode yet"),
+            _gate("static-pods", static),
+        ]
+    return (*gates, _node_gate(node))
+
+
+def _gate(name: str, problem: str) -> Gate:
+    return Gate.model_validate({"name": name, "passed": not problem, "message": truncate(problem, limit=MESSAGE_LIMIT)})
+
+
+def _node_gate(node: JsonObject) -> Gate:
+    conditions = get_objects(node, "status", "conditions")
+    ready = any(get_str(item, "type") == "Ready" and get_str(item, "status") == "True" for item in conditions)
+    return _gate(
+        "node", "" if ready else "the Node is not Ready" if node else "the Node does not exist or cannot be read"
+    )
+
+
+def _format_names(description: str, names: tuple[str, ...]) -> str:
+    return f"{description}: {', '.join(names)}" if names else ""
+
+
+def _proxy_state(settings: KubeProxySettings) -> Literal["enabled", "disabled"]:
+    return "enabled" if settings.enabled else "disabled"
+
+
+def _to_pending(paths: Iterable[PendingPath]) -> tuple[PendingConfigPath, ...]:
+    return tuple(PendingConfigPath(path=item.path, cls=item.cls) for item in paths)

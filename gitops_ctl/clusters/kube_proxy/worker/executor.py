@@ -1,0 +1,340 @@
+"""Execute one request: check, claim, act once, read back and write the receipt.
+
+All possible checks run before the claim; if one fails, nothing has changed and the receipt says `Refused`. After the
+claim, the mutating call is made once. A claim without a receipt, left by a worker that was killed, is settled by
+observing, never by acting again.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Protocol
+
+from gitops_ctl.clusters.kube_proxy.decode import parse_observation
+from gitops_ctl.clusters.kube_proxy.model import Action, Mode, Operation, RequestResult, WorkerRequest
+from gitops_ctl.clusters.kube_proxy.plan.mode import check_cilium
+from gitops_ctl.clusters.kube_proxy.plan.step import VERIFY_S
+from gitops_ctl.clusters.kube_proxy.worker.apply_config import ApplyAttempt, MachineUnavailable, apply_mode, read_back
+from gitops_ctl.clusters.kube_proxy.worker.desired import DesiredMode
+from gitops_ctl.clusters.kube_proxy.worker.helm_plan import uses_helm
+from gitops_ctl.clusters.kube_proxy.worker.helm_release import HelmRelease
+from gitops_ctl.clusters.kube_proxy.worker.observe.cilium import observe_cilium
+from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy import (
+    KubeProxyState,
+    read_kube_proxy,
+    remove_objects,
+    restore_objects,
+)
+from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy_objects import ProxyObject, index_manifests
+from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineSnapshot
+from gitops_ctl.clusters.kube_proxy.worker.observe.machine_watch import MachineWatch
+from gitops_ctl.clusters.kube_proxy.worker.observe.target_cluster import TargetCluster, observe_target
+from gitops_ctl.clusters.kube_proxy.worker.operation_store import (
+    CLAIM_S,
+    OperationStore,
+    PreconditionFailed,
+    RequestOutcome,
+    RequestWithdrawn,
+    read_cluster,
+    refused_outcome,
+    require_lock,
+)
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.kube.client import KubeClient
+
+
+@dataclass(frozen=True, slots=True)
+class ExecutorTimeouts:
+    """Timeouts and polling intervals of the executor, in seconds.
+
+    Attributes:
+        settle_s: how long an apply without a reply may still be running, which is its own deadline.
+        foreign_s: how much later another worker's apply may start, given a fresh claim and an identity check.
+        removal_s: how long pods may take to terminate after the removal.
+        unreachable_s: how long to retry a machine that is unreachable when it is due to be migrated.
+        render_s: how long a restore waits for a control plane to render kube-proxy and for the target to respond.
+        retry_s: the interval between retries for unrendered manifests or an unreachable machine.
+        poll_s: the interval between checks for terminating pods.
+    """
+
+    settle_s: float = 60.0
+    foreign_s: float = CLAIM_S + 30.0
+    removal_s: float = 120.0
+    unreachable_s: float = 120.0
+    render_s: float = VERIFY_S
+    retry_s: float = 10.0
+    poll_s: float = 1.0
+
+
+class ClusterAccess(Protocol):
+    """Access to the machines and the target of one cluster."""
+
+    target: TargetCluster
+    helm: HelmRelease
+
+    @property
+    def is_stopping(self) -> bool: ...
+    def machine(self, name: str) -> MachineWatch | None: ...
+    def control_planes(self) -> Sequence[MachineWatch]: ...
+    def snapshots(self) -> Sequence[MachineSnapshot]: ...
+    def desired_mode(self, mode: Mode) -> DesiredMode: ...
+    def nodes(self) -> Sequence[str]: ...
+
+
+class RequestExecutor:
+    """Executes the requests of one operation on one cluster."""
+
+    def __init__(
+        self,
+        store: OperationStore,
+        *,
+        own: KubeClient,
+        cluster: NamespacedName,
+        access: ClusterAccess,
+        timeouts: ExecutorTimeouts,
+    ) -> None:
+        """Create the executor. `own` is the client for the cluster that holds the TalosOperation."""
+        self._store = store
+        self._own = own
+        self._cluster = cluster
+        self._access = access
+        self._timeouts = timeouts
+
+    async def execute(self, request: WorkerRequest) -> RequestOutcome:
+        """Execute a request, or settle an earlier claim on it, and write the receipt.
+
+        Raises:
+            RequestWithdrawn: the request is no longer pending; nothing was done.
+            GitopsError: the worker's own cluster does not respond; the request is retried from the start.
+        """
+        outcome = await self._execute_with_retry(request)
+        await self._store.settle(request.id, outcome)
+        return outcome
+
+    async def _execute_with_retry(self, request: WorkerRequest) -> RequestOutcome:
+        """Retry for a while if the machine is unreachable before the claim, repeating all checks each time."""
+        clock = self._own.clock
+        end_s = clock.boot_s() + self._timeouts.unreachable_s
+        while True:
+            operation = await self._store.get_pending(request.id)
+            if request.id in operation.claims:
+                return await self._recover_claim(request)
+            try:
+                return await self._dispatch(request, operation)
+            except MachineUnavailable as unavailable:
+                if clock.boot_s() >= end_s:
+                    return refused_outcome(unavailable.error)
+            if self._access.is_stopping:
+                raise RequestWithdrawn("the worker is stopping; the next one will continue")
+            await clock.sleep(self._timeouts.retry_s)
+
+    async def _dispatch(self, request: WorkerRequest, operation: Operation) -> RequestOutcome:
+        if request.action is Action.HELM:  # it may precede the step that sets the mode, and has its own checks
+            return await self._access.helm.switch(request, operation, store=self._store)
+        try:
+            await self._require_allowed(request, operation)
+        except PreconditionFailed as error:
+            return refused_outcome(error)
+        match request.action:
+            case Action.APPLY:
+                return await self._apply(request)
+            case Action.REMOVE:
+                return await self._remove(request, operation)
+            case Action.RESTORE:
+                return await self._restore(request)
+            case _:
+                raise AssertionError(f"{request.action} is not an effect")
+
+    async def _require_allowed(self, request: WorkerRequest, operation: Operation) -> None:
+        """Require that this operation holds the cluster lock and has set the request's mode."""
+        cluster = await read_cluster(self._own, self._cluster)
+        require_lock(cluster, operation)
+        _require_mode(cluster, request)
+
+    async def _recover_claim(self, request: WorkerRequest) -> RequestOutcome:
+        """Determine the result of a request that an earlier worker process claimed."""
+        match request.action:
+            case Action.APPLY:
+                watch = self._access.machine(request.machine)
+                if watch is None:
+                    return RequestOutcome(RequestResult.UNKNOWN, f"TalosMachine {request.machine} no longer exists")
+                async with watch.lock:
+                    return await self._read_back(
+                        request, watch, attempt=ApplyAttempt(), extra_s=self._timeouts.foreign_s
+                    )
+            case Action.REMOVE:
+                return await self._wait_until_gone(RequestOutcome(RequestResult.UNKNOWN, ""))
+            case Action.HELM:
+                return await self._access.helm.find_started(request)
+            case _:
+                return await self._check_restored()
+
+    async def _apply(self, request: WorkerRequest) -> RequestOutcome:
+        watch = self._access.machine(request.machine)
+        if watch is None:
+            return refused_outcome(
+                PreconditionFailed("MachineUnknown", f"there is no TalosMachine {request.machine} in this cluster")
+            )
+        async with watch.lock:
+            checked_s = self._own.clock.boot_s()
+            return await apply_mode(
+                request,
+                watch,
+                desired_mode=self._access.desired_mode(request.mode),
+                snapshots=self._access.snapshots(),
+                claim=lambda: self._store.claim(request.id, checked_s=checked_s),
+                settle=lambda attempt: self._read_back(request, watch, attempt=attempt),
+            )
+
+    async def _read_back(
+        self, request: WorkerRequest, watch: MachineWatch, *, attempt: ApplyAttempt, extra_s: float = 0.0
+    ) -> RequestOutcome:
+        settle_s = self._timeouts.settle_s + extra_s
+        return await read_back(request, watch, attempt=attempt, clock=self._own.clock, settle_s=settle_s)
+
+    async def _remove(self, request: WorkerRequest, operation: Operation) -> RequestOutcome:
+        try:
+            client = await self._access.target.client()
+            checked_s = self._own.clock.boot_s()
+            await self._require_cilium_ready(client, operation)
+            self._require_not_rendered()
+            objects = (await read_kube_proxy(client)).objects
+        except GitopsError as error:
+            return refused_outcome(error)
+        claim = await self._store.claim(request.id, checked_s=checked_s, removing=objects)
+        changed = await remove_objects(client, objects, require_allowed=claim.require_fresh)
+        if changed.stopped_at:
+            result = RequestResult.UNKNOWN if changed.objects else RequestResult.REFUSED
+            _, remaining = await self._read_remaining()
+            if remaining is None:
+                remaining = tuple(item for item in objects if item not in changed.objects)
+            message = f"RemovalStopped: {changed.stopped_at}"
+            return RequestOutcome(result, message, removed=changed.objects, remaining=remaining)
+        return await self._wait_until_gone(RequestOutcome(RequestResult.UNKNOWN, "", removed=changed.objects))
+
+    async def _require_cilium_ready(self, client: KubeClient, operation: Operation) -> None:
+        helm = uses_helm(await read_cluster(self._own, self._cluster))
+        snapshot = await observe_target(client, nodes=self._access.nodes(), helm=helm)
+        cilium = observe_cilium(snapshot.cilium).to_dict() if snapshot.cilium is not None else {}
+        observed = parse_observation({"at": to_rfc3339(self._own.clock.wall()), "cilium": cilium})
+        if missing := check_cilium(observed, Mode.REPLACED, operation.state.baseline):
+            raise PreconditionFailed("NewSideNotReady", "; ".join(missing))
+
+    def _require_not_rendered(self) -> None:
+        renderers = sorted(snapshot.spec.name for snapshot in self._access.snapshots() if snapshot.proxy_enabled)
+        if renderers:
+            raise PreconditionFailed(
+                "StillRendered", f"kube-proxy is still rendered by {', '.join(renderers)}, which would recreate it"
+            )
+
+    async def _wait_until_gone(self, partial: RequestOutcome) -> RequestOutcome:
+        """Wait until kube-proxy is gone and return Done, or return Unknown on timeout."""
+        clock = self._own.clock
+        end_s = clock.boot_s() + self._timeouts.removal_s
+        while True:
+            summary, remaining = await self._read_remaining()
+            if summary == "":
+                note = "the kube-proxy objects and pods are deleted; the old rules stay on each node until it reboots"
+                return RequestOutcome(RequestResult.DONE, note, removed=partial.removed)
+            if clock.boot_s() >= end_s:
+                message = f"RemovalNotFinished: remaining: {summary}"
+                return RequestOutcome(RequestResult.UNKNOWN, message, removed=partial.removed, remaining=remaining)
+            await clock.sleep(self._timeouts.poll_s)
+
+    async def _read_remaining(self) -> tuple[str, tuple[ProxyObject, ...] | None]:
+        """Return a summary of what remains of kube-proxy, and its objects or None if they cannot be read."""
+        try:
+            kube_proxy = await read_kube_proxy(await self._access.target.client())
+        except GitopsError as error:
+            return f"unknown ({error.message})", None
+        return kube_proxy.summary, kube_proxy.objects
+
+    async def _restore(self, request: WorkerRequest) -> RequestOutcome:
+        end_s = self._own.clock.boot_s() + self._timeouts.render_s
+        while True:
+            cause: GitopsError = PreconditionFailed("NotRendered", "no control plane renders kube-proxy")
+            try:
+                client = await self._access.target.client()
+                rendered, present = await self._read_rendered(), await read_kube_proxy(client)
+            except GitopsError as error:
+                rendered, present, cause = {}, None, error
+            if rendered and present is not None:
+                return await self._restore_missing(request, client, present, rendered)
+            if self._own.clock.boot_s() >= end_s:
+                return refused_outcome(cause)
+            await self._own.clock.sleep(self._timeouts.retry_s)
+            try:
+                await self._require_allowed(request, await self._store.get_pending(request.id))
+            except PreconditionFailed as error:
+                return refused_outcome(error)
+            if self._access.is_stopping:
+                raise RequestWithdrawn("the worker is stopping; the next one will continue")
+
+    async def _restore_missing(
+        self,
+        request: WorkerRequest,
+        client: KubeClient,
+        present: KubeProxyState,
+        rendered: Mapping[ObjectId, JsonObject],
+    ) -> RequestOutcome:
+        missing = present.missing(rendered)
+        if not missing:
+            return RequestOutcome(RequestResult.DONE, "nothing is missing")
+        claim = await self._store.claim(request.id, checked_s=self._own.clock.boot_s())
+        changed = await restore_objects(client, missing, rendered=rendered, require_allowed=claim.require_fresh)
+        if changed.stopped_at:
+            result = RequestResult.UNKNOWN if changed.objects else RequestResult.REFUSED
+            return RequestOutcome(result, f"RestoreStopped: {changed.stopped_at}", restored=changed.objects)
+        return RequestOutcome(
+            RequestResult.DONE, "all missing kube-proxy objects were restored", restored=changed.objects
+        )
+
+    async def _check_restored(self) -> RequestOutcome:
+        try:
+            rendered = await self._read_rendered()
+            present = await read_kube_proxy(await self._access.target.client())
+        except GitopsError as error:
+            return RequestOutcome(RequestResult.UNKNOWN, f"the result of the restore is unknown: {error.message}")
+        missing = present.missing(rendered)
+        if rendered and not missing:
+            return RequestOutcome(RequestResult.DONE, "all kube-proxy objects exist")
+        names = ", ".join(f"{id.kind} {id.name}" for id in missing) or "the manifests cannot be read"
+        return RequestOutcome(RequestResult.UNKNOWN, f"RestoreNotFinished: {names}")
+
+    async def _read_rendered(self) -> Mapping[ObjectId, JsonObject]:
+        """Return the manifests of the first control plane that renders kube-proxy; empty if none does.
+
+        Raises:
+            GitopsError: no control plane responds.
+        """
+        failure: GitopsError | None = None
+        for watch in self._access.control_planes():
+            try:
+                async with watch.lock, watch.connect() as machine:
+                    await machine.require_identity()
+                    rendered = index_manifests(await machine.kube_proxy_manifests() or ())
+            except GitopsError as error:
+                failure = error
+                continue
+            if rendered:
+                return rendered
+            failure = None
+        if failure is not None:
+            raise failure
+        return {}
+
+
+def _require_mode(cluster: JsonObject, request: WorkerRequest) -> None:
+    """Require that the request matches the mode that the operation has set, and the action matches that mode."""
+    mode = get_str(cluster, "status", "cni", "kubeProxy")
+    if mode != request.mode.value:
+        raise PreconditionFailed(
+            "ModeNotSet", f"status.cni.kubeProxy is {mode or 'not set'}, but the request is for {request.mode.value}"
+        )
+    needed = {Action.REMOVE: Mode.REPLACED, Action.RESTORE: Mode.ENABLED}.get(request.action, request.mode)
+    if needed is not request.mode:
+        raise PreconditionFailed(
+            "ModeNotSet", f"{request.action.value} requires the mode {needed.value}, but the request is for {mode}"
+        )

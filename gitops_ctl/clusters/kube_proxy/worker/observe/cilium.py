@@ -1,0 +1,214 @@
+"""Summarize the Cilium objects of the target cluster, without evaluating them.
+
+The configuration and a complete rollout prove nothing on their own: agents read the configuration at startup, so all of
+them may still run the old mode. The summary therefore includes when the key was written and when the oldest agent
+started. Both times come from the API server and the kubelets, never from the worker's clock.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.api.talos.fields import LiveMode
+from gitops_ctl.api.talos.observed import CiliumObservation, NodeOverride
+from gitops_ctl.clusters.kube_proxy.cilium_features import find_in_config
+from gitops_ctl.clusters.kube_proxy.helm.job import observe_jobs
+from gitops_ctl.clusters.kube_proxy.plan.versions import parse_version
+from gitops_ctl.clusters.kube_proxy.worker.observe.rollout_status import (
+    MAX_NAMES,
+    daemonset_counts,
+    deployment_counts,
+    is_ready,
+    matches_template,
+    template_generation,
+)
+from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.label_selector import matches_selector
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+
+KEY: Final = "kube-proxy-replacement"
+CHECKSUM: Final = "cilium.io/cilium-configmap-checksum"
+AGENT: Final = "cilium-agent"
+MAX_VALUE_LENGTH: Final = 253
+
+_HOST: Final = "KUBERNETES_SERVICE_HOST"
+_TEMPLATE: Final = ("f:spec", "f:template")
+
+_MODES: Final[Mapping[str, LiveMode]] = {
+    "": "enabled",
+    "false": "enabled",
+    "disabled": "enabled",
+    "true": "replaced",
+    "strict": "replaced",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class CiliumObjects:
+    """The stored Cilium objects; None for an object that does not exist.
+
+    Attributes:
+        pods: the agent pods.
+        node_configs: the CiliumNodeConfigs of all namespaces.
+        nodes: the Nodes of the machines, by name.
+        host_config: the ConfigMap that `k8sServiceHostRef` names.
+        helm_jobs: the Helm Jobs, if they were asked for.
+    """
+
+    config: JsonObject | None
+    daemonset: JsonObject | None = None
+    operator: JsonObject | None = None
+    pods: Sequence[JsonObject] = ()
+    node_configs: Sequence[JsonObject] = ()
+    nodes: Mapping[str, JsonObject] = field(default_factory=dict)
+    host_config: JsonObject | None = None
+    helm_jobs: Sequence[JsonObject] = ()
+
+
+def parse_live_mode(value: str) -> LiveMode:
+    """Parse a value of the key. An unrecognized value is `mixed`: neither on nor off."""
+    return _MODES.get(value.strip().lower(), "mixed")
+
+
+def live_mode(config: JsonObject | None) -> LiveMode:
+    """Return the mode in `cilium-config`, or `unknown` if the ConfigMap does not exist."""
+    return "unknown" if config is None else parse_live_mode(get_str(config, "data", KEY))
+
+
+def observe_cilium(objects: CiliumObjects) -> CiliumObservation:
+    """Return the `cilium` field of an observation."""
+    config, daemonset = objects.config, objects.daemonset
+    container = _container(daemonset or EMPTY)
+    version = _version(get_str(container, "image"))
+    return CiliumObservation(
+        present=config is not None,
+        value=_value(config),
+        mode=live_mode(config),
+        agents=daemonset_counts(daemonset) if daemonset is not None else None,
+        operator=deployment_counts(objects.operator) if objects.operator is not None else None,
+        checksum=_optional(get_str(daemonset or EMPTY, "spec", "template", "metadata", "annotations", CHECKSUM)),
+        template_generation=template_generation(daemonset or EMPTY),
+        template_written_at=_format_time(
+            _latest_write(get_objects(daemonset or EMPTY, "metadata", "managedFields"), _TEMPLATE)
+        ),
+        config_written_at=_format_time(_config_write_time(config or EMPTY)),
+        oldest_agent_start=_format_time(_oldest_start(objects)),
+        lagging=_lagging_pods(objects),
+        overrides=tuple(_find_overrides(objects))[:MAX_NAMES],
+        version=version,
+        service_host=_optional(_service_host(objects)),
+        service_port=_optional(get_str(_variable(container, "KUBERNETES_SERVICE_PORT"), "value")),
+        dependent_features=find_in_config(get_object(config or EMPTY, "data"), version=parse_version(version)),
+        helm_jobs=tuple(observe_jobs(objects.helm_jobs))[:MAX_NAMES] or None,
+    )
+
+
+def find_host_reference(daemonset: JsonObject | None) -> JsonObject:
+    """Return the ConfigMap name and key from which the agents read the API server's address; empty if they use none."""
+    return get_object(_variable(_container(daemonset or EMPTY), _HOST), "valueFrom", "configMapKeyRef")
+
+
+def _service_host(objects: CiliumObjects) -> str:
+    variable = _variable(_container(objects.daemonset or EMPTY), _HOST)
+    if "valueFrom" not in variable:
+        return get_str(variable, "value")
+    # An address that cannot be read is still set, so no other address may be proposed.
+    key = get_str(find_host_reference(objects.daemonset), "key")
+    return get_str(objects.host_config or EMPTY, "data", key) or "(set by valueFrom)"
+
+
+def _value(config: JsonObject | None) -> str | None:
+    data = get_object(config or EMPTY, "data")
+    return truncate(get_str(data, KEY), limit=MAX_VALUE_LENGTH) if KEY in data else None
+
+
+def _optional(text: str) -> str | None:
+    return truncate(text, limit=MAX_VALUE_LENGTH) or None
+
+
+def _oldest_start(objects: CiliumObjects) -> datetime | None:
+    """Return when the oldest agent started, or None while any desired agent is not running.
+
+    The container's start counts, not the pod's: a container that restarts in place also rereads the configuration.
+    """
+    desired = daemonset_counts(objects.daemonset or EMPTY).desired
+    starts = [_agent_start(pod) for pod in objects.pods]
+    known = [start for start in starts if start is not None]
+    return min(known) if known and len(known) == len(starts) >= desired else None
+
+
+def _agent_start(pod: JsonObject) -> datetime | None:
+    for status in get_objects(pod, "status", "containerStatuses"):
+        if get_str(status, "name") == AGENT:
+            return _parse_time(get_str(status, "state", "running", "startedAt"))
+    return None
+
+
+def _config_write_time(config: JsonObject) -> datetime | None:
+    """Return the last write by a manager that owns the key, or by any manager if the key was removed."""
+    entries = get_objects(config, "metadata", "managedFields")
+    return _latest_write(entries, ("f:data", f"f:{KEY}")) or _latest_write(entries, ())
+
+
+def _latest_write(managed: Sequence[JsonObject], path: tuple[str, ...]) -> datetime | None:
+    """Return the last write by a field manager that owns something at `path`."""
+    times = (_parse_time(get_str(entry, "time")) for entry in managed if _owns(entry, path))
+    return max((time for time in times if time is not None), default=None)
+
+
+def _owns(entry: JsonObject, path: tuple[str, ...]) -> bool:
+    return not path or path[-1] in get_object(entry, "fieldsV1", *path[:-1])
+
+
+def _format_time(time: datetime | None) -> str | None:
+    return to_rfc3339(time) if time is not None else None
+
+
+def _parse_time(text: str) -> datetime | None:
+    try:
+        return from_rfc3339(text).replace(microsecond=0)
+    except ValueError:
+        return None
+
+
+def _lagging_pods(objects: CiliumObjects) -> tuple[str, ...]:
+    generation = template_generation(objects.daemonset or EMPTY)
+    late = [pod for pod in objects.pods if not is_ready(pod) or not matches_template(pod, generation)]
+    return tuple(sorted(get_str(pod, "metadata", "name") for pod in late))[:MAX_NAMES]
+
+
+def _find_overrides(objects: CiliumObjects) -> Iterator[NodeOverride]:
+    for obj in sorted(objects.node_configs, key=lambda item: get_str(item, "metadata", "name")):
+        defaults = get_object(obj, "spec", "defaults")
+        if KEY not in defaults:
+            continue
+        raw = defaults[KEY]
+        selector = get_object(obj, "spec", "nodeSelector")
+        nodes = sorted(
+            name
+            for name, node in objects.nodes.items()
+            if matches_selector(selector, get_object(node, "metadata", "labels"))
+        )
+        yield NodeOverride(
+            object=f"{get_str(obj, 'metadata', 'namespace')}/{get_str(obj, 'metadata', 'name')}",
+            value=truncate(raw if isinstance(raw, str) else str(raw).lower(), limit=MAX_VALUE_LENGTH),
+            nodes=tuple(nodes)[:MAX_NAMES],
+        )
+
+
+def _container(daemonset: JsonObject) -> JsonObject:
+    containers = get_objects(daemonset, "spec", "template", "spec", "containers")
+    return next((item for item in containers if get_str(item, "name") == AGENT), EMPTY)
+
+
+def _variable(container: JsonObject, name: str) -> JsonObject:
+    """Return an environment variable of a container. The last entry with that name wins."""
+    return next((item for item in reversed(get_objects(container, "env")) if get_str(item, "name") == name), EMPTY)
+
+
+def _version(image: str) -> str:
+    """Return the version in an image reference `host:port/name:vX.Y.Z@digest`; empty if it has no tag."""
+    _, colon, tag = image.partition("@")[0].rpartition(":")
+    return tag.removeprefix("v")[:128] if colon and "/" not in tag else ""

@@ -1,0 +1,154 @@
+"""Read, remove and restore the kube-proxy objects in the target cluster.
+
+Each delete has the UID that was just read as a precondition, so an object that was recreated in between is never
+deleted. The removal stops at the first object that cannot be deleted, because a kube-proxy that is still running needs
+its ServiceAccount.
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.api.talos.observed import ProxyObservation
+from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy_objects import (
+    NAME,
+    NAMED,
+    POD_LABELS,
+    ProxyObject,
+    object_path,
+)
+from gitops_ctl.clusters.kube_proxy.worker.observe.rollout_status import (
+    MAX_NAMES,
+    daemonset_counts,
+    is_ready,
+    matches_template,
+    template_generation,
+)
+from gitops_ctl.clusters.talos.manifests import FIELD_MANAGER, NAMESPACE, is_kube_proxy_object
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_list, get_str
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import CONFIG_MAP, DAEMON_SET
+
+PODS: Final = f"/api/v1/namespaces/{NAMESPACE}/pods"
+
+_MAX_OBJECTS: Final = 50
+
+
+@dataclass(frozen=True, slots=True)
+class KubeProxyState:
+    """The live kube-proxy objects and pods.
+
+    Attributes:
+        daemonset: the stored DaemonSet, or None.
+        objects: all kube-proxy objects, in removal order.
+        pods: the names of the existing pods, including terminating ones.
+        lagging: the pods that the rollout is waiting for.
+    """
+
+    daemonset: JsonObject | None
+    objects: tuple[ProxyObject, ...]
+    pods: tuple[str, ...]
+    lagging: tuple[str, ...]
+
+    @property
+    def is_gone(self) -> bool:
+        """True if no object and no pod is left."""
+        return not self.objects and not self.pods
+
+    @property
+    def summary(self) -> str:
+        """A human-readable list of what exists."""
+        pods = [f"{len(self.pods)} pods"] if self.pods else []
+        return ", ".join([*map(str, self.objects), *pods])
+
+    def missing(self, rendered: Mapping[ObjectId, JsonObject]) -> tuple[ObjectId, ...]:
+        """Return the objects that Talos renders but that do not exist, in apply order."""
+        present = {item.id for item in self.objects}
+        return tuple(id for id in rendered if id not in present)
+
+    def to_observation(self, rendered: Mapping[ObjectId, JsonObject] | None) -> ProxyObservation:
+        """Return the `kubeProxy` field of an observation. `rendered` is None if no control plane responded."""
+        missing = self.missing(rendered) if rendered is not None else ()
+        return ProxyObservation(
+            present=self.daemonset is not None,
+            roll_out=daemonset_counts(self.daemonset) if self.daemonset is not None else None,
+            pods=len(self.pods),
+            objects=tuple(item.to_observed() for item in self.objects)[:_MAX_OBJECTS],
+            missing=tuple(ProxyObject(id).to_observed() for id in missing)[:_MAX_OBJECTS],
+            rendered=bool(rendered),
+            lagging=self.lagging,
+        )
+
+
+async def read_kube_proxy(client: KubeClient) -> KubeProxyState:
+    """Read all kube-proxy objects and pods from the API server.
+
+    Raises:
+        GitopsError: a read failed, so nothing is known.
+    """
+    named = [await client.find(resource.path(NAMESPACE, NAME)) for resource in NAMED]
+    objects = [ProxyObject.from_json(obj) for obj in named if obj is not None]
+    config_maps = await client.collect(CONFIG_MAP.path(NAMESPACE), keep=_config_map)
+    objects.extend(sorted(item for item in config_maps.items if item is not None))
+    pods = (await client.list_all(PODS, label_selector=POD_LABELS)).items
+    daemonset = named[NAMED.index(DAEMON_SET)]
+    generation = template_generation(daemonset) if daemonset is not None else 0
+    lagging = [pod for pod in pods if not is_ready(pod) or not matches_template(pod, generation)]
+    return KubeProxyState(daemonset, tuple(objects), _names(pods), _names(lagging)[:MAX_NAMES])
+
+
+@dataclass(frozen=True, slots=True)
+class ChangeResult:
+    """The objects that a removal or restore changed, and where and why it stopped; empty if it completed."""
+
+    objects: tuple[ProxyObject, ...]
+    stopped_at: str = ""
+
+
+async def remove_objects(
+    client: KubeClient, objects: Sequence[ProxyObject], *, require_allowed: Callable[[], None]
+) -> ChangeResult:
+    """Delete each object once, in order, with background propagation. An absent object counts as removed.
+
+    `require_allowed` is called before each delete and raises a GitopsError to stop the removal.
+    """
+    removed: list[ProxyObject] = []
+    for item in objects:
+        try:
+            require_allowed()
+            remaining = await client.delete(item.path, uid=item.uid, propagation="Background")
+        except GitopsError as error:
+            return ChangeResult(tuple(removed), f"{item}: {error.message}")
+        if remaining is not None and (finalizers := get_list(remaining, "metadata", "finalizers")):
+            return ChangeResult(tuple(removed), f"{item} is held by the finalizers {', '.join(map(str, finalizers))}")
+        removed.append(item)
+    return ChangeResult(tuple(removed))
+
+
+async def restore_objects(
+    client: KubeClient,
+    missing: Sequence[ObjectId],
+    *,
+    rendered: Mapping[ObjectId, JsonObject],
+    require_allowed: Callable[[], None],
+) -> ChangeResult:
+    """Apply each missing object once, in order, as Talos would. See `remove_objects` for `require_allowed`."""
+    restored: list[ProxyObject] = []
+    for id in missing:
+        try:
+            require_allowed()
+            created = await client.apply(object_path(id), rendered[id], manager=FIELD_MANAGER)
+        except GitopsError as error:
+            return ChangeResult(tuple(restored), f"{id.kind} {id.name}: {error.message}")
+        restored.append(ProxyObject(id, get_str(created, "metadata", "uid")))
+    return ChangeResult(tuple(restored))
+
+
+def _config_map(obj: JsonObject) -> ProxyObject | None:
+    return ProxyObject.from_json(obj) if is_kube_proxy_object(obj) else None
+
+
+def _names(pods: Sequence[JsonObject]) -> tuple[str, ...]:
+    return tuple(sorted(get_str(pod, "metadata", "name") for pod in pods))

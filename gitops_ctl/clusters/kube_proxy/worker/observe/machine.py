@@ -1,0 +1,211 @@
+"""Observe the identity, configuration and health of one Talos machine.
+
+The identity is verified first, so that another machine's data is never attributed to this one. Configurations stay in
+memory and never appear in a message.
+"""
+
+import asyncio
+from collections.abc import Callable, Mapping
+from contextlib import AbstractAsyncContextManager
+from dataclasses import dataclass, field, replace
+from typing import Final, Literal, Protocol
+
+from gitops_ctl.api.talos.fields import WorkerProblem
+from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy_objects import index_manifests
+from gitops_ctl.clusters.talos.errors import MachineUnreachable, WrongMachine
+from gitops_ctl.clusters.talos.machine_config import KubeProxySettings, config_hash, parse_kube_proxy_settings
+from gitops_ctl.clusters.talos.model import (
+    ApplyResult,
+    ExpectedMachine,
+    KubePrism,
+    MachineIdentity,
+    MachineType,
+    Role,
+    ServiceState,
+    StaticPod,
+)
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.redact import redact_text
+
+OBSERVE_TIMEOUT_S: Final = 45.0
+"""An observation that takes longer is abandoned. Other machines do not wait for it."""
+
+WORKER_SERVICES: Final = ("kubelet",)
+CONTROL_PLANE_SERVICES: Final = ("kubelet", "etcd", "apid", "machined")
+
+
+class MachineConnection(Protocol):
+    """A connection to one machine; implemented by `talos.client.TalosClient`."""
+
+    async def require_identity(self) -> MachineIdentity: ...
+    async def machine_config(self, resource_id: Literal["v1alpha1", "persistent"]) -> bytes: ...
+    async def apply_configuration(self, data: bytes, *, dry_run: bool) -> ApplyResult: ...
+    async def services(self) -> Mapping[str, ServiceState]: ...
+    async def kube_prism(self) -> KubePrism | None: ...
+    async def bootstrap_proxy_enabled(self) -> bool | None: ...
+    async def kube_proxy_manifests(self) -> tuple[JsonObject, ...] | None: ...
+    async def static_pods(self) -> tuple[StaticPod, ...]: ...
+    async def static_pod_versions(self) -> Mapping[str, str]: ...
+    async def kubeconfig(self) -> bytes: ...
+
+
+Connect = Callable[["MachineSpec", bytes], AbstractAsyncContextManager[MachineConnection]]
+"""Opens a connection to a machine, given the content of the talosconfig."""
+
+
+@dataclass(frozen=True, slots=True)
+class MachineSpec:
+    """The spec of a TalosMachine."""
+
+    name: str
+    address: str
+    node: str
+    role: Role
+    endpoint: str = ""
+
+    @staticmethod
+    def from_json(obj: JsonObject) -> "MachineSpec":
+        """Parse a TalosMachine. The Node name defaults to the machine's name."""
+        name = get_str(obj, "metadata", "name")
+        role: Role = "controlplane" if get_str(obj, "spec", "role") == "controlplane" else "worker"
+        address, node, endpoint = (
+            get_str(obj, "spec", field_name) for field_name in ("address", "nodeName", "endpoint")
+        )
+        return MachineSpec(name, address, node or name, role, endpoint)
+
+    @property
+    def is_control_plane(self) -> bool:
+        return self.role == "controlplane"
+
+    @property
+    def expected(self) -> ExpectedMachine:
+        """The identity that the machine must report."""
+        return ExpectedMachine(self.node, self.role)
+
+
+@dataclass(frozen=True, slots=True)
+class MachineConfigs:
+    """The configurations of a machine. `active` and `base` are secret; `base` is what an edit starts from.
+
+    Attributes:
+        supplied: whether the base was rendered externally rather than read from the machine.
+    """
+
+    active: bytes = field(repr=False)
+    base: bytes = field(repr=False)
+    supplied: bool
+    hash_active: str
+    hash_persistent: str
+    kube_proxy: KubeProxySettings
+
+    @property
+    def is_settled(self) -> bool:
+        """False while another client has a staged or tried change pending."""
+        return self.hash_active == self.hash_persistent
+
+
+@dataclass(frozen=True, slots=True)
+class MachineSnapshot:
+    """The state of one machine at one point in time.
+
+    Attributes:
+        started_s: when the observation began, on the boot clock.
+        reachable: the Talos API responded.
+        problem: why the remaining fields are unknown.
+        proxy_enabled: whether this control plane renders kube-proxy; None if undecided, and on workers.
+        rendered: the kube-proxy manifests that this control plane renders, by object; None on workers.
+        failing: the services that are not running and healthy.
+        static_pods, static_versions: the kubelet's static pods, and the config versions that Talos defines.
+    """
+
+    spec: MachineSpec
+    started_s: float
+    reachable: bool = False
+    problem: WorkerProblem | None = None
+    identity: MachineIdentity | None = None
+    configuration: MachineConfigs | None = None
+    prism: KubePrism | None = None
+    proxy_enabled: bool | None = None
+    rendered: Mapping[ObjectId, JsonObject] | None = None
+    failing: tuple[str, ...] = ()
+    static_pods: tuple[StaticPod, ...] = ()
+    static_versions: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def type(self) -> MachineType | Literal[""]:
+        return self.identity.machine_type if self.identity is not None else ""
+
+
+async def observe_machine(
+    spec: MachineSpec,
+    connection: AbstractAsyncContextManager[MachineConnection],
+    *,
+    base: bytes | None,
+    started_s: float,
+) -> MachineSnapshot:
+    """Observe one machine. A failure is recorded in the result, not raised."""
+    snapshot = MachineSnapshot(spec, started_s)
+    try:
+        async with asyncio.timeout(OBSERVE_TIMEOUT_S), connection as machine:
+            try:
+                identity = await machine.require_identity()
+                snapshot = replace(snapshot, reachable=True, identity=identity)
+                snapshot = replace(snapshot, configuration=await read_configuration(machine, base=base))
+                return await _observe_health(machine, snapshot)
+            except GitopsError as error:
+                responded = snapshot.reachable or isinstance(error, WrongMachine)
+                return replace(snapshot, reachable=responded, problem=error_to_problem(error))
+    except TimeoutError:
+        timeout = MachineUnreachable(f"{spec.address} did not complete all responses within {OBSERVE_TIMEOUT_S:g} s")
+        return replace(snapshot, reachable=False, problem=error_to_problem(timeout))
+    except GitopsError as error:
+        return replace(snapshot, reachable=False, problem=error_to_problem(error))
+
+
+async def read_configuration(machine: MachineConnection, *, base: bytes | None) -> MachineConfigs:
+    """Read the active and the persistent configuration.
+
+    Raises:
+        GitopsError: they cannot be read.
+    """
+    active, persistent = await machine.machine_config("v1alpha1"), await machine.machine_config("persistent")
+    return MachineConfigs(
+        active=active,
+        base=active if base is None else base,
+        supplied=base is not None,
+        hash_active=config_hash(active),
+        hash_persistent=config_hash(persistent),
+        kube_proxy=parse_kube_proxy_settings(active),
+    )
+
+
+def error_to_problem(error: GitopsError) -> WorkerProblem:
+    """Convert an error to a redacted, truncated problem for a status."""
+    return WorkerProblem(reason=error.reason, message=truncate(redact_text(error.message), limit=MESSAGE_LIMIT))
+
+
+async def _observe_health(machine: MachineConnection, snapshot: MachineSnapshot) -> MachineSnapshot:
+    services = await machine.services()
+    needed = CONTROL_PLANE_SERVICES if snapshot.spec.is_control_plane else WORKER_SERVICES
+    snapshot = replace(
+        snapshot,
+        prism=await machine.kube_prism(),
+        failing=tuple(name for name in needed if not _is_healthy(services.get(name))),
+    )
+    if not snapshot.spec.is_control_plane:
+        return snapshot
+    return replace(
+        snapshot,
+        proxy_enabled=await machine.bootstrap_proxy_enabled(),
+        rendered=index_manifests(await machine.kube_proxy_manifests() or ()),
+        static_pods=await machine.static_pods(),
+        static_versions=await machine.static_pod_versions(),
+    )
+
+
+def _is_healthy(state: ServiceState | None) -> bool:
+    """Return True if the service is running and either healthy or without a health check."""
+    return state is not None and state.running and (state.healthy or state.unknown)

@@ -1,0 +1,75 @@
+"""Wire the informers and work queues for ModelDeployments. The scheduling controller runs them."""
+
+from collections.abc import Callable, Collection
+
+from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
+from gitops_ctl.clusters.scheduling.deployments.caches import DeploymentCaches, build_caches
+from gitops_ctl.clusters.scheduling.deployments.joint_check import CHECK_KEY, JointCheckReconciler, needs_answer
+from gitops_ctl.clusters.scheduling.deployments.model import Member, QueuedWorkload
+from gitops_ctl.clusters.scheduling.deployments.reconciler import DeploymentReconciler
+from gitops_ctl.clusters.scheduling.deployments.writer import ReplicaWriter
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.kube.runtime.builder import ControllerBuilder, WiredController
+from gitops_ctl.kube.runtime.cache import CacheChange
+from gitops_ctl.kube.runtime.controller import RetryIntervals
+from gitops_ctl.kube.runtime.informer import InformerTiming
+
+BATCH_S = 0.2
+"""Delay that lets one reconcile handle the events of all Pods and Workloads of a ModelDeployment."""
+
+
+def build_deployment_controllers(
+    deps: SchedulingDependencies,
+    namespaces: Collection[str],
+    *,
+    intervals: RetryIntervals,
+    timing: InformerTiming | None,
+) -> list[WiredController]:
+    """Return the controllers of ModelDeployments in `namespaces`, and of the joint AdmissionCheck."""
+    writer = ReplicaWriter(deps.client, deps.require_leader)
+    caches = build_caches(writer.client, namespaces, timing)
+    deployments = ControllerBuilder("modeldeployment", writer.client, workers=4, intervals=intervals)
+    checks = ControllerBuilder("admissioncheck", writer.client, workers=4, intervals=intervals)
+    handlers = _EventHandlers(caches, lambda key: deployments.queue.add_after(key, BATCH_S), checks.queue.add)
+    deployments.reconciles(caches.deployments, lambda change: deployments.queue.add(change.key))
+    deployments.watches(caches.workloads, handlers.on_workload)
+    for informer in caches.pods.values():
+        deployments.watches(informer, handlers.on_pod)
+    checks.reconciles(caches.checks, lambda _change: checks.queue.add(CHECK_KEY))
+    checks.queue.add(CHECK_KEY)
+    return [
+        deployments.build(DeploymentReconciler(caches, writer, deps.emit).reconcile),
+        checks.build(JointCheckReconciler(caches, writer).reconcile),
+    ]
+
+
+class _EventHandlers:
+    def __init__(
+        self,
+        caches: DeploymentCaches,
+        add_deployment: Callable[[NamespacedName], None],
+        add_workload: Callable[[NamespacedName], None],
+    ) -> None:
+        self._caches, self._add_deployment, self._add_workload = caches, add_deployment, add_workload
+
+    def on_pod(self, change: CacheChange[Member]) -> None:
+        old, new = change.values
+        if old == new:
+            return
+        for member in filter(None, (old, new)):
+            if member.owner:
+                self._add_deployment(NamespacedName(change.key.namespace, member.owner))
+            elif member.group:  # an orphan's Workload is no longer held
+                self._add_workload(NamespacedName(change.key.namespace, member.group))
+
+    def on_workload(self, change: CacheChange[QueuedWorkload]) -> None:
+        old, new = change.values
+        if (owner := self._caches.get_owner(change.key)) is not None:
+            self._add_deployment(owner)
+        elif needs_answer(new):
+            self._add_workload(change.key)
+        elif new is None and old is not None and old.is_pod_group:
+            # It may have outlived the Pods of a replica, whose successor waits for its name.
+            for key in self._caches.deployments.cache:
+                if key.namespace == change.key.namespace:
+                    self._add_deployment(key)

@@ -1,0 +1,66 @@
+"""Reconciler for the joint AdmissionCheck, and for the Workloads in its queues that belong to no ModelDeployment."""
+
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.deployments.admission import CheckAnswer
+from gitops_ctl.clusters.scheduling.deployments.caches import DeploymentCaches
+from gitops_ctl.clusters.scheduling.deployments.model import QueuedWorkload
+from gitops_ctl.clusters.scheduling.deployments.names import JOINT_CHECK, JOINT_CONTROLLER
+from gitops_ctl.clusters.scheduling.deployments.writer import ReplicaWriter
+from gitops_ctl.clusters.scheduling.queues.model import FIELD_MANAGER
+from gitops_ctl.core.conditions import Condition, is_true, merge_conditions
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.kube.resources import ADMISSION_CHECK
+
+CHECK_KEY: Final = NamespacedName("", JOINT_CHECK)
+"""The key of the AdmissionCheck. Every other key is a Workload."""
+RETRY_S: Final = 15.0
+
+
+def needs_answer(workload: QueuedWorkload | None) -> bool:
+    """Return True if a Workload has quota and waits for the joint admission check."""
+    return workload is not None and workload.check == "Pending" and workload.keeps_quota
+
+
+class JointCheckReconciler:
+    """Keeps the AdmissionCheck active. A check applies to a whole queue, so it passes all other Workloads at once."""
+
+    def __init__(self, caches: DeploymentCaches, writer: ReplicaWriter) -> None:
+        self._caches, self._writer = caches, writer
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Reconcile the AdmissionCheck or one Workload."""
+        if key == CHECK_KEY:
+            return await self._activate_check()
+        workload = self._caches.workloads.cache.get(key)
+        if workload is None or not needs_answer(workload) or self._caches.get_owner(key) is not None:
+            return None
+        # The Pods of a ModelDeployment may reach the cache later than their Workload.
+        if not workload.is_pod_group or not await self._caches.fetch_is_owned(key):
+            await self._writer.answer_check(key.namespace, CheckAnswer(workload, "Ready"))
+        return None
+
+    async def _activate_check(self) -> float | None:
+        if not self._caches.checks.synced.is_set():
+            return RETRY_S
+        client, path = self._writer.client, ADMISSION_CHECK.path("", JOINT_CHECK)
+        identity: JsonObject = {
+            "apiVersion": ADMISSION_CHECK.gvk.api_version,
+            "kind": ADMISSION_CHECK.gvk.kind,
+            "metadata": {"name": JOINT_CHECK},
+        }
+        check = self._caches.checks.cache.get(CHECK_KEY)
+        if check is None:
+            self._writer.require_leader()
+            await client.apply(path, {**identity, "spec": {"controllerName": JOINT_CONTROLLER}}, manager=FIELD_MANAGER)
+            return None
+        status = get_object(check, "status")
+        if get_str(check, "spec", "controllerName") == JOINT_CONTROLLER and not is_true(status, "Active"):
+            active = Condition("Active", "True", "Active", "gitops-ctl answers this check")
+            generation = get_int(check, "metadata", "generation")
+            conditions = merge_conditions(status, desired=[active], generation=generation, now=client.clock.wall())
+            body: JsonObject = {**identity, "status": {"conditions": conditions}}
+            self._writer.require_leader()
+            await client.apply(path, body, manager=FIELD_MANAGER, force=True, subresource="status")
+        return None

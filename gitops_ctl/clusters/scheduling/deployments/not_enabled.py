@@ -1,0 +1,28 @@
+"""Tell each ModelDeployment why it does not run, on a manager that has no namespace for them and no rights on Pods."""
+
+from gitops_ctl.api.predicates import strip_managed_fields
+from gitops_ctl.clusters.scheduling.deployments.status import NOT_ENABLED, build_blocked_status
+from gitops_ctl.clusters.scheduling.deployments.writer import ReplicaWriter
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
+from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
+from gitops_ctl.kube.runtime.events import Emit
+from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
+
+
+class NotEnabledController(ManagedController):
+    """Writes the status `NamespaceNotEnabled`, and nothing else."""
+
+    def __init__(self, writer: ReplicaWriter, *, emit: Emit, namespace: str, timing: InformerTiming | None) -> None:
+        self._writer, self._emit = writer, emit
+        self._informer = Informer(
+            writer.client, MODEL_DEPLOYMENT, trim=strip_managed_fields, namespace=namespace, timing=timing
+        )
+        builder = ControllerBuilder("modeldeployment", writer.client, workers=2)
+        builder.reconciles(self._informer, lambda change: builder.queue.add(change.key))
+        super().__init__(builder.build(self._reconcile))
+
+    async def _reconcile(self, key: NamespacedName) -> None:
+        if (obj := self._informer.cache.get(key)) is not None:
+            status = build_blocked_status(obj, NOT_ENABLED, now=self._writer.client.clock.wall())
+            await self._writer.report(obj, status, NOT_ENABLED, emit=self._emit)

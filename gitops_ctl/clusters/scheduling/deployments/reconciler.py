@@ -1,0 +1,173 @@
+"""Reconciler for ModelDeployments.
+
+The caches of Pods and Workloads lag behind each other. So a plan from the caches decides only whether there is anything
+to write. If there is, the objects are read from the API server and planned again.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.deployments.admission import AdmissionPlan, plan_admission
+from gitops_ctl.clusters.scheduling.deployments.caches import DeploymentCaches
+from gitops_ctl.clusters.scheduling.deployments.model import Deployment, Replica, Role
+from gitops_ctl.clusters.scheduling.deployments.names import JOINT_CHECK
+from gitops_ctl.clusters.scheduling.deployments.plan import ReplicaPlan, plan_replicas
+from gitops_ctl.clusters.scheduling.deployments.spec_rules import check_spec
+from gitops_ctl.clusters.scheduling.deployments.status import (
+    NOT_ENABLED,
+    PARKED,
+    Obstacle,
+    build_blocked_status,
+    build_status,
+)
+from gitops_ctl.clusters.scheduling.deployments.writer import ReplicaWriter
+from gitops_ctl.core.errors import BlockedError, Forbidden, GitopsError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.kube.errors import AlreadyExists, ServerRefused, WebhookFailed
+from gitops_ctl.kube.resources import CLUSTER_QUEUE, LOCAL_QUEUE, MODEL_DEPLOYMENT
+from gitops_ctl.kube.runtime.events import Emit
+
+RETRY_S: Final = 15.0
+"""Delay after an obstacle whose end causes no event, such as a missing queue."""
+_REFUSALS: Final = (ServerRefused, Forbidden, WebhookFailed, AlreadyExists)
+
+
+@dataclass(frozen=True, slots=True)
+class _Plan:
+    """`deployment` is None if the object is missing, being deleted or invalid."""
+
+    obj: JsonObject | None
+    deployment: Deployment | None
+    replicas: ReplicaPlan
+    admission: AdmissionPlan
+
+
+class DeploymentReconciler:
+    """Reconciles one ModelDeployment at a time."""
+
+    def __init__(self, caches: DeploymentCaches, writer: ReplicaWriter, emit: Emit) -> None:
+        self._caches, self._writer, self._emit = caches, writer, emit
+        self._client, self._clock = writer.client, writer.client.clock
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Create and remove replicas, answer the admission check, and write the status."""
+        obj = self._caches.deployments.cache.get(key)
+        if (obstacle := self._check_caches(key.namespace)) is not None:
+            if obj is not None:
+                await self._report(obj, build_blocked_status(obj, obstacle, now=self._clock.wall()), obstacle)
+            return None if obstacle.is_stalled else RETRY_S
+        deployment = _parse(obj)
+        plan = self._plan(obj, deployment, self._caches.get_replicas(key, deployment))
+        if plan.replicas.has_writes or plan.admission.has_writes:
+            obj = await self._client.find(MODEL_DEPLOYMENT.path(key.namespace, key.name))
+            deployment = _parse(obj)
+            plan = self._plan(obj, deployment, await self._caches.fetch_replicas(key, deployment))
+            obstacle = await self._execute(key.namespace, plan)
+        await self._write_result(plan, obstacle)
+        delays = (plan.replicas.wait_s, plan.admission.wait_s, RETRY_S if obstacle else None)
+        return min(filter(None, delays), default=None)
+
+    def _check_caches(self, namespace: str) -> Obstacle | None:
+        if namespace not in self._caches.pods:
+            return NOT_ENABLED
+        if not self._caches.workloads.synced.is_set():
+            return Obstacle("Unavailable", "Workloads cannot be read; install a Kueue that serves v1beta2")
+        if not self._caches.pods[namespace].synced.is_set():
+            return Obstacle("Unavailable", "Pods cannot be read; check the Role gitops-ctl-models in this namespace")
+        return None
+
+    def _plan(self, obj: JsonObject | None, deployment: Deployment | None, replicas: Sequence[Replica]) -> _Plan:
+        now = self._clock.wall()
+        plan = plan_replicas(deployment, replicas, now=now)
+        if deployment is None:
+            return _Plan(obj, None, plan, AdmissionPlan())
+        # A replica that is about to be replaced must not complete the set.
+        staying = [replica for replica in plan.keep if replica not in plan.update]
+        return _Plan(obj, deployment, plan, plan_admission(deployment, staying, now=now))
+
+    async def _execute(self, namespace: str, plan: _Plan) -> Obstacle | None:
+        writer, admission = self._writer, plan.admission
+        for replica in plan.replicas.remove:
+            await writer.remove_replica(namespace, replica)
+        if plan.deployment is None:
+            return None
+        for answer in admission.answers:
+            await writer.answer_check(namespace, answer)
+        for workload in admission.park:
+            await writer.set_parked(namespace, workload, plan.deployment.attempt)
+        for workload in admission.resume:
+            await writer.set_parked(namespace, workload, None)
+        if not plan.replicas.create and not plan.replicas.update:
+            return None
+        return await self._check_queue(plan.deployment) or await self._add_replicas(plan.deployment, plan.replicas)
+
+    async def _check_queue(self, deployment: Deployment) -> Obstacle | None:
+        """Return an obstacle if the queue is missing, or would admit the roles separately."""
+        local = await self._client.find(LOCAL_QUEUE.path(deployment.namespace, deployment.queue))
+        if local is None:
+            return Obstacle("QueueUnusable", f"the LocalQueue {deployment.queue} does not exist; create it")
+        if not deployment.is_joint:
+            return None
+        name = get_str(local, "spec", "clusterQueue")
+        queue = await self._client.find(CLUSTER_QUEUE.path("", name)) if name else None
+        if queue is None:
+            return Obstacle("QueueUnusable", f"the ClusterQueue {name} does not exist; create it")
+        checks = get_objects(queue, "spec", "admissionChecksStrategy", "admissionChecks")
+        if any(get_str(check, "name") == JOINT_CHECK and not get_list(check, "onFlavors") for check in checks):
+            return None
+        message = (
+            f"the ClusterQueue {name} would admit the roles separately; add the admission check {JOINT_CHECK} to it, "
+            "for all flavors"
+        )
+        return Obstacle("QueueUnusable", message)
+
+    async def _add_replicas(self, deployment: Deployment, plan: ReplicaPlan) -> Obstacle | None:
+        """Create the missing Pods, and remove outdated replicas if the API server would accept their successors."""
+        roles = {role.name: role for role in deployment.roles}
+        try:
+            for replica in plan.update:
+                await self._try_successor(deployment, roles[replica.role], replica)
+            for replica in plan.update:
+                await self._writer.remove_replica(deployment.namespace, replica)
+            await self._writer.create_pods(deployment, plan.create)
+        except GitopsError as error:
+            if not isinstance(error, _REFUSALS) and not _is_over_quota(error):
+                raise
+            return Obstacle("PodRefused", f"a Pod cannot be created: {error.message}")
+        return None
+
+    async def _try_successor(self, deployment: Deployment, role: Role, replica: Replica) -> None:
+        try:
+            await self._writer.try_pod(deployment, role, replica.index)
+        except BlockedError as error:
+            if not _is_over_quota(error):  # the outdated replica still counts against a ResourceQuota
+                raise
+
+    async def _write_result(self, plan: _Plan, obstacle: Obstacle | None) -> None:
+        obj, now = plan.obj, self._clock.wall()
+        if obj is None or _is_deleted(obj):
+            return
+        if plan.deployment is None:
+            problem = next(check_spec(obj))
+            obstacle = Obstacle("InvalidSpec", f"{problem.pointer}: {problem.message}; {problem.hint}", is_stalled=True)
+            await self._report(obj, build_blocked_status(obj, obstacle, now=now), obstacle)
+            return
+        obstacle = PARKED if plan.admission.is_parked else obstacle
+        await self._report(obj, build_status(obj, plan.replicas.keep, obstacle, now=now), obstacle)
+
+    async def _report(self, obj: JsonObject, status: JsonObject, obstacle: Obstacle | None) -> None:
+        await self._writer.report(obj, status, obstacle, emit=self._emit)
+
+
+def _is_over_quota(error: GitopsError) -> bool:
+    return "exceeded quota" in error.message
+
+
+def _is_deleted(obj: JsonObject) -> bool:
+    return "deletionTimestamp" in get_object(obj, "metadata")
+
+
+def _parse(obj: JsonObject | None) -> Deployment | None:
+    return None if obj is None or _is_deleted(obj) or any(check_spec(obj)) else Deployment.from_json(obj)

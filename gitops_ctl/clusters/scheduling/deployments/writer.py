@@ -1,0 +1,93 @@
+"""Write the Pods, Workloads and statuses of ModelDeployments."""
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+
+from gitops_ctl.clusters.scheduling.deployments import names
+from gitops_ctl.clusters.scheduling.deployments.admission import CheckAnswer
+from gitops_ctl.clusters.scheduling.deployments.model import Deployment, QueuedWorkload, Replica, Role
+from gitops_ctl.clusters.scheduling.deployments.plan import Creation
+from gitops_ctl.clusters.scheduling.deployments.pods import build_affinity, build_pod
+from gitops_ctl.clusters.scheduling.deployments.preference import fetch_terms
+from gitops_ctl.clusters.scheduling.deployments.status import Obstacle
+from gitops_ctl.clusters.scheduling.queues.model import FIELD_MANAGER
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import KUEUE_WORKLOAD, MODEL_DEPLOYMENT, POD
+from gitops_ctl.kube.runtime.events import Emit
+from gitops_ctl.kube.runtime.status import write_status
+
+
+@dataclass(frozen=True, slots=True)
+class ReplicaWriter:
+    """Sends the writes of a plan. `require_leader` raises LeadershipLost if this process may no longer write."""
+
+    client: KubeClient
+    require_leader: Callable[[], None]
+
+    async def create_pods(self, deployment: Deployment, creations: Sequence[Creation]) -> None:
+        """Create Pods. All members of a replica get the same affinity, because Kueue reads it from only one."""
+        terms = await fetch_terms(self.client, deployment.digests) if creations else []
+        for item in creations:
+            affinity = build_affinity(item.role, terms) if item.affinity is None else item.affinity
+            for member in item.members:
+                pod = build_pod(deployment, item.role, index=item.index, member=member, affinity=affinity)
+                self.require_leader()
+                await self.client.create(POD.path(deployment.namespace), pod, manager=FIELD_MANAGER)
+
+    async def try_pod(self, deployment: Deployment, role: Role, index: int) -> None:
+        """Create the first Pod of a replica in a dry run."""
+        pod = build_pod(deployment, role, index=index, member=0, affinity=build_affinity(role, ()))
+        await self.client.create(POD.path(deployment.namespace), pod, manager=FIELD_MANAGER, dry_run=True)
+
+    async def remove_replica(self, namespace: str, replica: Replica) -> None:
+        """Delete the Pods, and then the Workload, which makes Kueue remove its finalizer from them."""
+        for member in replica.members:
+            if not member.is_terminating:
+                self.require_leader()
+                await self.client.delete(POD.path(namespace, member.name), uid=member.uid)
+        if replica.workload is not None and not replica.workload.is_deleted:
+            self.require_leader()
+            await self.client.delete(KUEUE_WORKLOAD.path(namespace, replica.group), uid=replica.workload.uid)
+
+    async def answer_check(self, namespace: str, answer: CheckAnswer) -> None:
+        """Set the state of the joint admission check, unless the Workload has changed since it was read."""
+        check: JsonObject = {
+            "name": names.JOINT_CHECK,
+            "state": answer.state,
+            "message": answer.message,
+            "lastTransitionTime": to_rfc3339(self.client.clock.wall()),
+        }
+        workload = answer.workload
+        body: JsonObject = {
+            "apiVersion": KUEUE_WORKLOAD.gvk.api_version,
+            "kind": KUEUE_WORKLOAD.gvk.kind,
+            "metadata": {"name": workload.name, "namespace": namespace, "resourceVersion": workload.version},
+            "status": {"admissionChecks": [check]},
+        }
+        path = KUEUE_WORKLOAD.path(namespace, workload.name)
+        self.require_leader()
+        with suppress(NotFound):
+            await self.client.apply(path, body, manager=FIELD_MANAGER, force=True, subresource="status")
+
+    async def set_parked(self, namespace: str, workload: QueuedWorkload, attempt: str | None) -> None:
+        """Deactivate a Workload for this attempt, which releases its quota, or reactivate it if `attempt` is None."""
+        patch: JsonObject = {
+            "metadata": {"resourceVersion": workload.version, "annotations": {names.PARKED: attempt}},
+            "spec": {"active": attempt is None},
+        }
+        self.require_leader()
+        with suppress(NotFound):
+            await self.client.patch_merge(KUEUE_WORKLOAD.path(namespace, workload.name), patch, manager=FIELD_MANAGER)
+
+    async def report(self, obj: JsonObject, status: JsonObject, obstacle: Obstacle | None, *, emit: Emit) -> None:
+        """Write the status of a ModelDeployment, and an Event if the obstacle is new."""
+        self.require_leader()
+        await write_status(self.client, MODEL_DEPLOYMENT, obj, status, manager=FIELD_MANAGER)
+        previous = get_str(get_condition(get_object(obj, "status"), "Ready") or EMPTY, "reason")
+        if obstacle is not None and obstacle.reason != previous:
+            emit(obj, "Warning", obstacle.reason, obstacle.message)

@@ -1,0 +1,224 @@
+"""Event handlers that map cluster changes to work queue keys.
+
+A handler compares the old and new object and enqueues keys, mostly with a short delay so that a burst of changes causes
+one reconcile. A status write enqueues only the reconcilers that wait for that status or own it.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.cached import CachedFeature, CachedNode, node_object
+from gitops_ctl.clusters.scheduling.caches import SchedulingCaches, cluster_key
+from gitops_ctl.clusters.scheduling.flavors.index import FlavorIndex
+from gitops_ctl.clusters.scheduling.names import PROFILE
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.profiles.index import ProfileIndex
+from gitops_ctl.clusters.scheduling.queues.migration import CONDITION
+from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, is_managed
+from gitops_ctl.clusters.scheduling.queues.plan import pool_nodes, queues_for_flavor
+from gitops_ctl.clusters.scheduling.sources.triggers import (
+    DEDUPLICATION_S,
+    SourceReference,
+    sources_for_feature,
+    sources_for_node,
+    sources_for_reference,
+    sources_for_source,
+)
+from gitops_ctl.clusters.scheduling.topologies.plan import get_levels, is_terminating, topology_name
+from gitops_ctl.clusters.scheduling.topologies.reconciler import TopologyReconciler
+from gitops_ctl.core.conditions import get_condition, is_true
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.kube.runtime.async_queue import AsyncQueue
+from gitops_ctl.kube.runtime.cache import CacheChange
+
+FLAVOR_S: Final = 5.0
+"""How long Node events are batched before a flavor is reconciled."""
+QUEUE_S: Final = 3.0
+"""How long flavor events are batched before a queue is reconciled."""
+
+KeyQueue = AsyncQueue[NamespacedName]
+
+
+@dataclass(frozen=True, slots=True)
+class WorkQueues:
+    """The work queue of each reconciler, keyed by object name."""
+
+    sources: KeyQueue
+    nodes: KeyQueue
+    topologies: KeyQueue
+    flavors: KeyQueue
+    queues: KeyQueue
+
+
+class EventHandlers:
+    """The informer event handlers of the scheduling controller."""
+
+    def __init__(
+        self,
+        caches: SchedulingCaches,
+        work: WorkQueues,
+        *,
+        profiles: ProfileIndex,
+        flavor_index: FlavorIndex,
+        topologies: TopologyReconciler,
+        options: SchedulingOptions,
+    ) -> None:
+        self._caches = caches
+        self._work = work
+        self._profiles = profiles
+        self._flavor_index = flavor_index
+        self._topologies = topologies
+        self._options = options
+        self._pools: dict[NamespacedName, ManagedQueue] = {}
+
+    def register(self) -> None:
+        """Register the handlers with the informers."""
+        caches, work = self._caches, self._work
+        caches.nodes.add_handler(self.on_node, on_error=work.nodes.add)
+        caches.sources.add_handler(self.on_source, on_error=work.sources.add)
+        caches.features.add_handler(self.on_feature)
+        caches.config_maps.add_handler(lambda change: self._on_reference("ConfigMap", change.key))
+        caches.secrets.add_handler(lambda change: self._on_reference("Secret", change.key))
+        caches.topologies.add_handler(self.on_topology, on_error=work.topologies.add)
+        caches.flavors.add_handler(self.on_flavor, on_error=work.flavors.add)
+        caches.queues.add_handler(self.on_queue, on_error=work.queues.add)
+        caches.checks.add_handler(self.on_admission_check)
+
+    def on_node(self, change: CacheChange[CachedNode]) -> None:
+        """Handle a Node that was added, deleted or relabelled."""
+        old, new = change.values
+        if old == new:
+            return
+        self._work.nodes.add(change.key)
+        if new is None:
+            self._profiles.forget(change.key)
+        for name in self._flavor_index.update(change.key.name, new.labels if new is not None else None):
+            self._work.flavors.add_after(cluster_key(name), FLAVOR_S)
+        sources = self._caches.objects(self._caches.sources)
+        self._enqueue_sources(sources_for_node(sources, node_object(old), node_object(new)))
+        self._enqueue_node_queues(change.key.name, old, new)
+        before = old.labels.get(PROFILE, "") if old is not None else ""
+        if before and (new is None or new.labels.get(PROFILE) != before):
+            self._work.topologies.add_after(cluster_key(topology_name(before)), FLAVOR_S)
+
+    def on_source(self, change: CacheChange[JsonObject]) -> None:
+        """Handle a TopologySource change. A status change affects profiles but enqueues no source."""
+        old, new = change.values
+        self._enqueue_sources(sources_for_source(self._caches.objects(self._caches.sources), old, new))
+        if self._profiles.update_source(change.key.name, new):
+            for key in self._caches.nodes.cache:
+                self._work.nodes.add(key)
+
+    def on_feature(self, change: CacheChange[CachedFeature]) -> None:
+        """Enqueue the source that controls a NodeFeature, and the queues that now wait for its labels."""
+        sources = self._caches.objects(self._caches.sources)
+        for entry in (change.old, change.new):
+            if entry is not None:
+                self._enqueue_sources(sources_for_feature(sources, entry.value.obj))
+        if change.new is not None:
+            self._profiles.record_progress()
+            # If NFD is down, no Node event would ever show that these labels are pending.
+            node = change.new.value.node
+            self._enqueue_node_queues(node, None, self._caches.nodes.cache.get(cluster_key(node)))
+
+    def on_topology(self, change: CacheChange[JsonObject]) -> None:
+        """Enqueue a changed Topology, the Nodes of its profile, and the queues."""
+        old, new = change.values
+        if new is not None:
+            self._profiles.remember_topology(new)
+        else:
+            self._topologies.forget(change.key.name)
+        self._work.topologies.add(change.key)
+        if old is not None and new is not None and get_levels(old) == get_levels(new):
+            return
+        for key, cached in self._caches.nodes.cache.items():
+            if topology_name(self._profiles.get(key, cached).name) == change.key.name:
+                # Delay it: the Node for which the Topology was created may be getting its label right now.
+                self._work.nodes.add_after(key, DEDUPLICATION_S)
+        for key in self._pools:
+            self._work.queues.add_after(key, QUEUE_S)
+
+    def on_flavor(self, change: CacheChange[JsonObject]) -> None:
+        """Enqueue a changed flavor and its queues, and its Topology if the flavor was deleted."""
+        old, new = change.values
+        if old is not None and new is not None and _content(old) == _content(new):
+            return
+        self._work.flavors.add(change.key)
+        for obj in (old, new):
+            if obj is not None:
+                self._enqueue_flavor_queues(obj)
+        if new is None and old is not None and (name := get_str(old, "spec", "topologyName")):
+            self._work.topologies.add(cluster_key(name))
+
+    def on_queue(self, change: CacheChange[JsonObject]) -> None:
+        """Enqueue a queue on any change except Kueue's status, which is polled instead.
+
+        Our own condition counts as a change: a manager that was suspended just before a write may send it long after
+        another has taken over.
+        """
+        old, new = change.values
+        if new is None or not is_managed(new):
+            self._pools.pop(change.key, None)
+        else:
+            self._pools[change.key] = ManagedQueue.from_json(new)
+        if (
+            old is None
+            or new is None
+            or (_trigger_fields(old), _ready_condition(old)) != (_trigger_fields(new), _ready_condition(new))
+        ):
+            self._work.queues.add(change.key)
+
+    def on_admission_check(self, change: CacheChange[JsonObject]) -> None:
+        """Enqueue all queues when an AdmissionCheck becomes active or inactive, since each may list it."""
+        was, now = (obj is not None and is_true(get_object(obj, "status"), "Active") for obj in change.values)
+        if was != now:
+            for key in self._pools:
+                self._work.queues.add(key)
+
+    @property
+    def pools(self) -> Mapping[NamespacedName, ManagedQueue]:
+        """The managed queues as last seen by their informer."""
+        return self._pools
+
+    def _on_reference(self, kind: str, key: NamespacedName) -> None:
+        sources = self._caches.objects(self._caches.sources)
+        self._enqueue_sources(sources_for_reference(sources, SourceReference(kind, key.namespace, key.name)))
+
+    def _enqueue_sources(self, names: tuple[str, ...]) -> None:
+        for name in names:
+            self._work.sources.add_after(cluster_key(name), DEDUPLICATION_S)
+
+    def _enqueue_node_queues(self, node: str, old: CachedNode | None, new: CachedNode | None) -> None:
+        """Enqueue the queues whose pool contained or contains the Node, after its flavors have been reconciled."""
+        for key, queue in self._pools.items():
+            if any(
+                pool_nodes(queue, {node: cached.labels}, options=self._options)
+                for cached in (old, new)
+                if cached is not None
+            ):
+                self._work.queues.add_after(key, FLAVOR_S + QUEUE_S)
+
+    def _enqueue_flavor_queues(self, flavor: JsonObject) -> None:
+        for name in queues_for_flavor(flavor, self._pools.values()):
+            self._work.queues.add_after(cluster_key(name), QUEUE_S)
+
+
+def _content(flavor: JsonObject) -> tuple[object, ...]:
+    metadata = get_object(flavor, "metadata")
+    return flavor.get("spec"), metadata.get("labels"), metadata.get("annotations"), is_terminating(flavor)
+
+
+def _trigger_fields(queue: JsonObject) -> tuple[object, ...]:
+    metadata = get_object(queue, "metadata")
+    return (
+        metadata.get("generation"),
+        metadata.get("deletionTimestamp"),
+        metadata.get("labels"),
+        metadata.get("annotations"),
+    )
+
+
+def _ready_condition(queue: JsonObject) -> JsonObject | None:
+    return get_condition(get_object(queue, "status"), CONDITION)

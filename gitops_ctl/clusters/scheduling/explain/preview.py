@@ -1,0 +1,186 @@
+"""Preview the effect of an inventory change.
+
+Profiles, flavors and queues are computed offline, as the reconcilers would compute them once all Nodes have settled.
+"""
+
+import enum
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from fractions import Fraction
+
+from gitops_ctl.clusters.scheduling.flavors.plan import build_flavor, compute_flavors
+from gitops_ctl.clusters.scheduling.names import PROFILE
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.profiles.plan import compute_profile
+from gitops_ctl.clusters.scheduling.queues.drain import ALLOW_DRAIN, dropped_flavors, plan_digest, vacated_flavors
+from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, flavor_quotas
+from gitops_ctl.clusters.scheduling.queues.plan import PlanRejection, QueueInputs, QueuePlan, plan_queue
+from gitops_ctl.clusters.scheduling.selectors import Labels
+from gitops_ctl.clusters.scheduling.sources.model import TopologySource
+from gitops_ctl.clusters.scheduling.topologies.plan import topology_name
+
+
+@dataclass(frozen=True, slots=True)
+class ProposedInventory:
+    """The Nodes with their proposed labels, and the sources that select them."""
+
+    nodes: Mapping[str, Labels]
+    sources: tuple[TopologySource, ...]
+
+
+class QueueOutcome(enum.StrEnum):
+    """The effect of a change on a queue."""
+
+    SAME = "same"
+    IN_PLACE = "in place"
+    """Its groups change while it keeps admitting."""
+    DRAIN = "drain"
+    """It is held and drained first, which evicts every Workload that holds quota."""
+    KEPT = "kept"
+    """The pool loses all flavors, and the last plan stays while anything is reserved (drain-when-no-flavors)."""
+    REFUSED = "refused"
+    """There is no valid plan, so the last one stays in effect."""
+
+
+@dataclass(frozen=True, slots=True)
+class QueueChange:
+    """The preview for one queue.
+
+    Attributes:
+        before, after: the quota of each flavor.
+        removed: the flavors that are removed or lose Nodes.
+        busy: those of them that are in use, or whose usage is unknown.
+        workloads: the number of Workloads that currently reserve quota.
+        digest: the digest that a consent to this change must name.
+        is_consented: whether the queue has such a consent.
+        is_migrating: a drain is already running and would end in this plan.
+        refusal: why there would be no plan.
+    """
+
+    queue: str
+    outcome: QueueOutcome
+    before: Mapping[str, Fraction]
+    after: Mapping[str, Fraction]
+    removed: tuple[str, ...] = ()
+    busy: tuple[str, ...] = ()
+    workloads: int = 0
+    digest: str = ""
+    is_consented: bool = False
+    is_migrating: bool = False
+    refusal: PlanRejection | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class SchedulingPreview:
+    """The preview for a cluster. All lists are sorted by name.
+
+    Attributes:
+        profiles: each changed Node with its old profile (empty for none) and its new profile.
+        levels: the level keys of each profile that Nodes would have.
+        queues: every queue, including unchanged ones.
+    """
+
+    profiles: tuple[tuple[str, str, str], ...]
+    levels: Mapping[str, tuple[str, ...]]
+    new_flavors: tuple[str, ...]
+    removed_flavors: tuple[str, ...]
+    queues: tuple[QueueChange, ...]
+
+    @property
+    def drained(self) -> tuple[QueueChange, ...]:
+        """The queues that would be drained."""
+        return tuple(change for change in self.queues if change.outcome is QueueOutcome.DRAIN)
+
+
+def project_labels(
+    nodes: Mapping[str, Labels], *, before: Mapping[str, Labels], after: Mapping[str, Labels]
+) -> Mapping[str, Labels]:
+    """Return the Node labels after NFD has removed what is no longer published and set what is."""
+    return {
+        name: {key: value for key, value in labels.items() if key not in before.get(name, {})}
+        | dict(after.get(name, {}))
+        for name, labels in nodes.items()
+    }
+
+
+def build_preview(
+    live: Mapping[str, Labels],
+    after: ProposedInventory,
+    queues: Iterable[ManagedQueue],
+    *,
+    flavors: Collection[str] | None = None,
+    options: SchedulingOptions,
+) -> SchedulingPreview:
+    """Compare a cluster with a proposed inventory.
+
+    Args:
+        live: the Nodes with their current labels, including the profile.
+        flavors: the names of the existing managed flavors; None derives them from the Nodes.
+    """
+    profiles = {name: compute_profile(labels, after.sources, options=options) for name, labels in after.nodes.items()}
+    names = {name: profile.name for name, profile in profiles.items()}
+    new = {name: {**labels, PROFILE: names[name]} for name, labels in after.nodes.items()}
+    old_flavors, new_flavors = compute_flavors(live, options=options), compute_flavors(new, options=options)
+    topologies = frozenset(topology_name(profile) for profile in names.values())
+    inputs = QueueInputs(tuple(build_flavor(flavor) for flavor in new_flavors.values()), topologies, new)
+    contributors = {flavor: desired.contributors for flavor, desired in old_flavors.items()}
+    known = set(old_flavors if flavors is None else flavors)
+    return SchedulingPreview(
+        tuple(_profile_changes(live, names)),
+        {profile.name: profile.levels for profile in profiles.values()},
+        tuple(sorted(new_flavors.keys() - known)),
+        tuple(sorted(known - new_flavors.keys())),
+        tuple(
+            _queue_change(queue, inputs, contributors, options) for queue in sorted(queues, key=lambda item: item.name)
+        ),
+    )
+
+
+def _queue_change(
+    queue: ManagedQueue, inputs: QueueInputs, contributors: Mapping[str, tuple[str, ...]], options: SchedulingOptions
+) -> QueueChange:
+    """Preview one queue. `contributors` holds the current Nodes of each flavor."""
+    before = flavor_quotas(queue.managed.groups)
+    plan = plan_queue(queue, inputs, options=options)
+    is_migrating = PHASE in queue.managed.annotations
+    if isinstance(plan, PlanRejection):
+        return QueueChange(queue.name, QueueOutcome.REFUSED, before, before, is_migrating=is_migrating, refusal=plan)
+    # Use only this queue's flavors: a Node with an accelerator also contributes to those of another queue.
+    members = {node: flavor for flavor in before for node in contributors.get(flavor, ())}
+    removed = dropped_flavors(queue.managed.groups, plan.groups) | vacated_flavors(
+        queue.managed.groups, plan.groups, before=members, members=plan.members or {}
+    )
+    busy = tuple(sorted(name for name in removed if not queue.usage.is_idle(name)))
+    is_kept = _is_pool_lost(queue, plan) and not options.drain_when_no_flavors and queue.usage.is_anything_reserved
+    if is_kept and not is_migrating:
+        return QueueChange(queue.name, QueueOutcome.KEPT, before, before, busy=busy, workloads=queue.usage.reserving)
+    digest = plan_digest(queue, plan.groups)
+    return QueueChange(
+        queue.name,
+        _queue_outcome(queue, plan, busy),
+        before,
+        flavor_quotas(plan.groups),
+        tuple(sorted(removed)),
+        busy,
+        queue.usage.reserving,
+        digest,
+        queue.annotations.get(ALLOW_DRAIN) == digest,
+        is_migrating,
+    )
+
+
+def _is_pool_lost(queue: ManagedQueue, plan: QueuePlan) -> bool:
+    return bool(queue.managed.groups) and not plan.groups
+
+
+def _queue_outcome(queue: ManagedQueue, plan: QueuePlan, busy: tuple[str, ...]) -> QueueOutcome:
+    if queue.managed.groups == plan.groups:
+        return QueueOutcome.DRAIN if busy else QueueOutcome.SAME
+    # A pool that loses all its flavors is held first, whether anything is reserved or not.
+    return QueueOutcome.DRAIN if busy or _is_pool_lost(queue, plan) else QueueOutcome.IN_PLACE
+
+
+def _profile_changes(old: Mapping[str, Labels], new: Mapping[str, str]) -> Iterator[tuple[str, str, str]]:
+    for name in sorted(old.keys() & new.keys()):
+        if old[name].get(PROFILE, "") != new[name]:
+            yield name, old[name].get(PROFILE, ""), new[name]

@@ -1,0 +1,75 @@
+"""Determine which flavors a plan removes or shrinks, and whether a drain that evicts is approved."""
+
+import hashlib
+from collections.abc import Mapping
+from datetime import datetime
+from fractions import Fraction
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.queues.model import HOLD_AND_DRAIN, Groups, ManagedQueue, flavor_quotas
+from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.kube.quantity import format_quantity
+
+ALLOW_DRAIN: Final = "gitops-ctl.dev/allow-drain"
+"""Annotation that approves one drain. Its value is the digest of the plan."""
+DRAIN_WINDOW: Final = "gitops-ctl.dev/drain-window"
+"""Annotation of the form `<start>/<end>`. A drain may start at or after `start` and before `end`."""
+
+
+def dropped_flavors(groups: Groups, plan: Groups) -> frozenset[str]:
+    """Return the flavors that the queue refers to but the plan does not."""
+    return frozenset(flavor_quotas(groups)) - frozenset(flavor_quotas(plan))
+
+
+def vacated_flavors(
+    groups: Groups, plan: Groups, *, before: Mapping[str, str] | None, members: Mapping[str, str]
+) -> frozenset[str]:
+    """Return the flavors that remain but from which a Node has moved to another flavor of the queue.
+
+    Args:
+        before: each Node's flavor when the groups last matched the plan. None after a restart; a quota that shrinks
+            while another grows or is added then counts as a move.
+        members: each Node's flavor in the plan.
+    """
+    old, new = flavor_quotas(groups), flavor_quotas(plan)
+    staying = old.keys() & new.keys()
+    if before is None:
+        grows = any(quota > old.get(name, Fraction(0)) for name, quota in new.items())
+        return frozenset(name for name in staying if grows and new[name] < old[name])
+    moved = {flavor for node, flavor in before.items() if members.get(node, flavor) != flavor}
+    return frozenset(moved & staying)
+
+
+def plan_digest(queue: ManagedQueue, plan: Groups) -> str:
+    """Return the digest that a consent must name. It covers the queue's UID and the old and new quotas."""
+    lines = [f"from/{name}/{format_quantity(quota)}" for name, quota in flavor_quotas(queue.managed.groups).items()]
+    lines += [f"to/{name}/{format_quantity(quota)}" for name, quota in flavor_quotas(plan).items()]
+    text = "".join(f"{line}\n" for line in sorted([*lines, f"queue/{queue.uid}"]))
+    return f"sha256:{hashlib.sha256(text.encode()).hexdigest()}"
+
+
+def would_evict(queue: ManagedQueue, removed: frozenset[str]) -> bool:
+    """Return True if a drain may evict: something is reserved, or Kueue does not report a flavor being removed."""
+    return queue.usage.is_anything_reserved or not all(queue.usage.reports(name) for name in removed)
+
+
+def is_approved(queue: ManagedQueue, plan: Groups, *, now: datetime) -> bool:
+    """Return True if a consent matches this change, or a drain window is open by the manager's clock.
+
+    A `HoldAndDrain` from Git that has been applied is already evicting, so that commit counts as the approval.
+    """
+    if queue.desired_policy == queue.applied_policy == queue.managed.policy == HOLD_AND_DRAIN:
+        return True
+    if queue.annotations.get(ALLOW_DRAIN) == plan_digest(queue, plan):
+        return True
+    window = parse_window(queue.annotations.get(DRAIN_WINDOW, ""))
+    return window is not None and window[0] <= now < window[1]
+
+
+def parse_window(text: str) -> tuple[datetime, datetime] | None:
+    """Return the start and end of a drain window, or None if the string is invalid."""
+    start, slash, end = text.partition("/")
+    try:
+        return (from_rfc3339(start), from_rfc3339(end)) if slash else None
+    except ValueError:
+        return None

@@ -1,0 +1,141 @@
+"""Holds outside a migration: on empty queues, from Git, and set by other clients.
+
+A stop policy that comes from neither Git nor one of the controller's holds is foreign and left unchanged.
+"""
+
+from dataclasses import replace
+
+from gitops_ctl.clusters.scheduling.queues.model import (
+    APPLIED_POLICY,
+    EMPTY_HOLD,
+    HOLD,
+    HOLD_AND_DRAIN,
+    HOLD_RELEASE,
+    NONE,
+    PHASE,
+    SAVED_POLICY,
+    UNSET,
+    ManagedFields,
+    ManagedQueue,
+)
+
+_TRUE = "true"
+_PENDING = "pending"
+
+
+def hold_if_empty(queue: ManagedQueue) -> ManagedFields:
+    """Put a queue without groups on Hold and annotate it, unless it is already held. It must never admit."""
+    managed = queue.managed
+    if managed.groups or not managed.is_open:
+        return managed
+    return replace(managed, policy=HOLD, annotations=managed.annotations_with({EMPTY_HOLD: _TRUE}))
+
+
+def prepare_first_plan(queue: ManagedQueue) -> ManagedFields:
+    """Update the hold for the write that adds the first groups.
+
+    Our own Hold stays until Kueue has observed the groups. A drain started by an older version ends.
+    """
+    managed = queue.managed
+    if managed.policy == HOLD_AND_DRAIN:
+        return replace(
+            managed,
+            policy=queue.desired_policy,
+            annotations=managed.annotations_with({APPLIED_POLICY: queue.desired_policy}),
+        )
+    is_ours = managed.policy == HOLD and EMPTY_HOLD in managed.annotations
+    return replace(managed, annotations=managed.annotations_with({HOLD_RELEASE: _PENDING})) if is_ours else managed
+
+
+def release_hold(queue: ManagedQueue) -> ManagedFields:
+    """Release the hold after a first plan. Nothing changes until Kueue has observed the groups."""
+    managed = queue.managed
+    without = managed.annotations_with({HOLD_RELEASE: None})
+    if not managed.groups:
+        # The groups were removed in between, so the queue is empty again and must not open.
+        annotations = without if managed.policy == HOLD_AND_DRAIN else {**without, EMPTY_HOLD: _TRUE}
+        return replace(managed, policy=HOLD if managed.is_open else managed.policy, annotations=annotations)
+    if managed.policy != HOLD:
+        return replace(managed, annotations=without)
+    if not queue.usage.is_current:
+        return managed
+    return replace(managed, policy=queue.desired_policy, annotations={**without, APPLIED_POLICY: queue.desired_policy})
+
+
+def apply_git_policy(queue: ManagedQueue) -> ManagedFields | None:
+    """Apply a new policy from Git outside a migration. Return None if there is nothing to do."""
+    managed = queue.managed
+    if queue.desired_policy == queue.applied_policy or HOLD_RELEASE in managed.annotations:
+        return None
+    is_applied = _normalize(managed.policy) == queue.applied_policy
+    done = {APPLIED_POLICY: queue.desired_policy}
+    if managed.groups:
+        # If the queue was opened manually before Git followed, record that Git's hold has ended. Otherwise an
+        # administrator's next hold would be mistaken for it.
+        is_due = is_applied or (managed.is_open and queue.desired_policy == NONE)
+        return (
+            replace(managed, policy=queue.desired_policy, annotations=managed.annotations_with(done))
+            if is_due
+            else None
+        )
+    if not is_applied and EMPTY_HOLD not in managed.annotations:
+        return None
+    if queue.desired_policy == NONE:
+        return replace(managed, policy=HOLD, annotations=managed.annotations_with({**done, EMPTY_HOLD: _TRUE}))
+    return replace(
+        managed, policy=queue.desired_policy, annotations=managed.annotations_with({**done, EMPTY_HOLD: None})
+    )
+
+
+def save_git_policy(queue: ManagedQueue) -> ManagedFields:
+    """During a migration, store a new policy from Git as the saved policy, if that is the one last applied."""
+    managed = queue.managed
+    if (
+        queue.desired_policy == queue.applied_policy
+        or _normalize(managed.annotations[SAVED_POLICY]) != queue.applied_policy
+    ):
+        return managed
+    return replace(
+        managed,
+        annotations=managed.annotations_with(
+            {SAVED_POLICY: queue.desired_policy, APPLIED_POLICY: queue.desired_policy}
+        ),
+    )
+
+
+def is_short_hold(managed: ManagedFields) -> bool:
+    """Return True during the short Hold before a flavor is dropped: there is a saved policy but no phase."""
+    return SAVED_POLICY in managed.annotations and PHASE not in managed.annotations
+
+
+def start_short_hold(managed: ManagedFields) -> ManagedFields:
+    """Put an open queue on the short Hold, which evicts nothing but blocks new reservations."""
+    saved = managed.annotations.get(SAVED_POLICY, managed.policy or UNSET)
+    return replace(managed, policy=HOLD, annotations=managed.annotations_with({SAVED_POLICY: saved}))
+
+
+def end_short_hold(managed: ManagedFields) -> ManagedFields:
+    """Undo the short Hold. A policy that another client set in between is kept."""
+    if not is_short_hold(managed):
+        return managed
+    saved = managed.annotations[SAVED_POLICY]
+    # Only an open queue gets a short hold, so any other saved value was not written by us.
+    policy = {UNSET: "", NONE: NONE}.get(saved, HOLD) if managed.policy == HOLD else managed.policy
+    annotations = managed.annotations_with({SAVED_POLICY: None})
+    if managed.groups:
+        return replace(managed, policy=policy, annotations=annotations)
+    return replace(
+        managed, policy=HOLD if managed.is_open else managed.policy, annotations={**annotations, EMPTY_HOLD: _TRUE}
+    )
+
+
+def find_foreign_policy(managed: ManagedFields, queue: ManagedQueue) -> str:
+    """Return the policy if it comes from neither Git nor one of our holds, otherwise an empty string."""
+    policy = _normalize(managed.policy)
+    ours = {PHASE, EMPTY_HOLD, HOLD_RELEASE, SAVED_POLICY} & set(managed.annotations)
+    return "" if policy == managed.annotations.get(APPLIED_POLICY, NONE) or ours else policy
+
+
+def _normalize(policy: str) -> str:
+    """Treat an absent or unset policy as None."""
+    return NONE if policy in ("", UNSET) else policy

@@ -1,0 +1,380 @@
+"""Plan the next write to a queue: an in-place update, or a migration by hold, drain, switch and release.
+
+All state is stored on the queue, so every step is idempotent and a crash between two writes loses nothing. The next
+step follows from the annotations, the live groups and the status that Kueue has observed. Conditions are tested from
+top to bottom.
+"""
+
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.queues.drain import (
+    ALLOW_DRAIN,
+    DRAIN_WINDOW,
+    dropped_flavors,
+    is_approved,
+    plan_digest,
+    would_evict,
+)
+from gitops_ctl.clusters.scheduling.queues.holds import (
+    apply_git_policy,
+    end_short_hold,
+    find_foreign_policy,
+    hold_if_empty,
+    is_short_hold,
+    prepare_first_plan,
+    release_hold,
+    save_git_policy,
+    start_short_hold,
+)
+from gitops_ctl.clusters.scheduling.queues.model import (
+    EMPTY_HOLD,
+    HOLD_AND_DRAIN,
+    HOLD_RELEASE,
+    PHASE,
+    POLICIES,
+    SAVED_POLICY,
+    STARTED_AT,
+    TAS_QUEUE,
+    UNSET,
+    ManagedFields,
+    ManagedQueue,
+)
+from gitops_ctl.clusters.scheduling.queues.plan import RETRY_S, PlanRejection, QueuePlan
+from gitops_ctl.core.conditions import Condition, Status, format_list
+from gitops_ctl.core.duration import format_duration
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+
+CONDITION: Final = "TopologyReady"
+DRAINING: Final = "draining"
+SWITCHED: Final = "switched"
+POLL_S: Final = 5.0
+APPROVAL_S: Final = 60.0
+UNSETTLED_S: Final = 30.0
+
+
+@dataclass(frozen=True, slots=True)
+class UnsettledNodes:
+    """The first unsettled Node of a pool and how long the pool has been unsettled. `nodes` optionally lists all."""
+
+    node: str
+    missing: str
+    since_s: float
+    nodes: tuple[str, ...] = ()
+
+    @property
+    def message(self) -> str:
+        return f"node {self.node} lacks {self.missing}"
+
+
+@dataclass(frozen=True, slots=True)
+class DesiredQueue:
+    """The desired state of a queue.
+
+    Attributes:
+        unsettled: None once all Nodes of the pool have settled.
+        checks: the names of the AdmissionChecks.
+        vacated: flavors that stay in the plan but from which a Node has moved.
+        has_nodes: whether the pool contains any managed Node.
+    """
+
+    plan: QueuePlan | PlanRejection
+    unsettled: UnsettledNodes | None = None
+    checks: tuple[str, ...] = ()
+    vacated: frozenset[str] = frozenset()
+    has_nodes: bool = True
+
+
+@dataclass(frozen=True, slots=True)
+class QueueEvent:
+    """A Warning Event. It is not repeated while its cause persists."""
+
+    reason: str
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
+class QueueDecision:
+    """The result of planning one queue.
+
+    Attributes:
+        write: all managed fields, applied with a resourceVersion precondition; None if nothing changes.
+        condition: the new TopologyReady condition; None leaves it unchanged.
+        requeue_s: the requeue delay in seconds; None to wait for an event.
+    """
+
+    write: ManagedFields | None = None
+    condition: Condition | None = None
+    requeue_s: float | None = None
+    events: tuple[QueueEvent, ...] = field(default=())
+
+
+@dataclass(frozen=True, slots=True)
+class _QueueContext:
+    queue: ManagedQueue
+    desired: DesiredQueue
+    now: datetime
+    options: SchedulingOptions
+
+    @property
+    def managed(self) -> ManagedFields:
+        return self.queue.managed
+
+
+def plan_migration(
+    queue: ManagedQueue, desired: DesiredQueue, *, now: datetime, options: SchedulingOptions
+) -> QueueDecision:
+    """Return the next step for a managed queue. The result depends only on the arguments.
+
+    Args:
+        now: wall-clock time, used for drain windows and the age of a drain.
+    """
+    context = _QueueContext(queue, desired, now, options)
+    if queue.is_deleted:
+        # Kueue does not evict when a queue is deleted, so drain it. Do it only once: a later manual change is
+        # respected.
+        if queue.is_deletion_handled:
+            return QueueDecision()
+        return _decision(context, replace(queue.managed, policy=HOLD_AND_DRAIN), None, None)
+    if PHASE in queue.managed.annotations:
+        return _warn_no_nodes(context, _warn_stuck_drain(context, _plan_migrating(context)))
+    return _warn_no_nodes(context, _warn_foreign_policy(context, _plan_steady(context)))
+
+
+def _warn_foreign_policy(context: _QueueContext, decision: QueueDecision) -> QueueDecision:
+    """Add a warning about a stop policy that comes from neither Git nor one of the controller's holds."""
+    queue = context.queue
+    foreign = find_foreign_policy(decision.write or queue.managed, queue)
+    if not foreign:
+        return decision
+    message = (
+        f"stopPolicy {foreign} did not come from Git, which specifies {queue.desired_policy}; it is left unchanged"
+    )
+    return replace(decision, events=(*decision.events, QueueEvent("NotFromGit", message)))
+
+
+def _warn_no_nodes(context: _QueueContext, decision: QueueDecision) -> QueueDecision:
+    """Add a warning if the pool has no managed Node. The condition keeps its status and reason."""
+    if context.desired.has_nodes:
+        return decision
+    message = "no managed Node matches the labels of the queue"
+    event = QueueEvent("NoManagedNodes", message)
+    if decision.condition is None:
+        return replace(decision, events=(*decision.events, event))
+    text = "; ".join(part for part in (decision.condition.message, message) if part)
+    return replace(decision, condition=replace(decision.condition, message=text), events=(*decision.events, event))
+
+
+def is_draining(queue: ManagedQueue) -> bool:
+    """Return True during a migration. A queue that was switched to an empty plan is idle until a flavor returns."""
+    return PHASE in queue.managed.annotations and bool(queue.managed.groups or not queue.usage.is_drained)
+
+
+def drain_age_s(queue: ManagedQueue, *, now: datetime) -> float | None:
+    """Return the seconds since the drain started, or None if that is unknown."""
+    try:
+        started = from_rfc3339(queue.managed.annotations.get(STARTED_AT, ""))
+    except ValueError:
+        return None
+    return (now - started).total_seconds()
+
+
+def _plan_migrating(context: _QueueContext) -> QueueDecision:
+    """Plan a queue that has a migration phase annotation."""
+    phase, saved = context.managed.annotations[PHASE], context.managed.annotations.get(SAVED_POLICY)
+    is_known = phase in (DRAINING, SWITCHED) and saved in (*POLICIES, UNSET)
+    # Editing the policy never bypasses the hold, even while there is no plan to switch to.
+    kept = save_git_policy(context.queue) if is_known else context.managed
+    held = replace(kept, policy=HOLD_AND_DRAIN) if is_known else kept
+    if context.desired.unsettled is not None:
+        return _decision(context, held, _migrating_condition(context), POLL_S)
+    if isinstance(context.desired.plan, PlanRejection):
+        return _decision(context, held, _refused_condition(context.desired.plan), RETRY_S)
+    if not is_known:
+        message = f"{PHASE} is {phase!r} and {SAVED_POLICY} is {saved!r}: correct the annotations"
+        return _decision(context, held, _condition("False", "InvalidMigrationState", message), RETRY_S)
+    if context.managed.policy != HOLD_AND_DRAIN:
+        return _decision(context, replace(held, checks=context.desired.checks), _migrating_condition(context), POLL_S)
+    if not context.queue.usage.is_drained:
+        return _decision(context, held, _migrating_condition(context), POLL_S)
+    return _plan_drained(context, held, context.desired.plan)
+
+
+def _plan_drained(context: _QueueContext, held: ManagedFields, plan: QueuePlan) -> QueueDecision:
+    """Plan a fully drained queue: switch it to the plan, keep it empty, or release it."""
+    if context.managed.annotations[PHASE] == DRAINING or context.managed.groups != plan.groups:
+        switched = _with_plan(replace(held, annotations=held.annotations_with({PHASE: SWITCHED})), context, plan)
+        return _decision(context, switched, _migrating_condition(context), POLL_S)
+    if not plan.groups:
+        return _decision(context, held, _ready_condition("the pool has no flavor: the queue stays held"), None)
+    saved = held.annotations[SAVED_POLICY]
+    annotations = held.annotations_with({PHASE: None, SAVED_POLICY: None, STARTED_AT: None})
+    return _decision(
+        context,
+        replace(held, policy="" if saved == UNSET else saved, annotations=annotations),
+        _ready_condition(),
+        None,
+    )
+
+
+def _plan_steady(context: _QueueContext) -> QueueDecision:
+    """Plan a queue that is not migrating: finish pending changes first, then follow the plan."""
+    pending = _finish_pending(context)
+    if pending is not None:
+        return _decision(context, pending, None, POLL_S)
+    plan = context.desired.plan
+    if context.desired.unsettled is not None:
+        return _decision(context, hold_if_empty(context.queue), _unsettled_condition(context.desired.unsettled), POLL_S)
+    if isinstance(plan, PlanRejection):
+        return _decision(context, hold_if_empty(context.queue), _refused_condition(plan), plan.retry_s)
+    if not context.managed.groups:
+        return _plan_first_groups(context, plan)
+    return _plan_change(context, plan) if plan.groups else _plan_empty_pool(context, plan)
+
+
+def _finish_pending(context: _QueueContext) -> ManagedFields | None:
+    """Apply the policy from Git, release our hold, or end an obsolete short hold. Return None if none applies."""
+    applied = apply_git_policy(context.queue)
+    if applied is not None:
+        return applied
+    if HOLD_RELEASE in context.managed.annotations:
+        return release_hold(context.queue)
+    released = end_short_hold(context.managed)
+    is_followed = (
+        isinstance(context.desired.plan, QueuePlan) and context.desired.unsettled is None and context.managed.groups
+    )
+    return None if released == context.managed or is_followed else released
+
+
+def _plan_first_groups(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
+    if not plan.groups:
+        held = hold_if_empty(context.queue)
+        return _decision(context, held, _ready_condition("the pool has no flavor: the queue is held"), None)
+    first = _with_plan(prepare_first_plan(context.queue), context, plan)
+    return _decision(context, first, _ready_condition(), POLL_S if HOLD_RELEASE in first.annotations else None)
+
+
+def _plan_change(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
+    """Update in place if no flavor is removed or all removed flavors are idle; otherwise drain."""
+    target = _with_plan(end_short_hold(context.managed), context, plan)
+    removed = dropped_flavors(context.managed.groups, plan.groups) | context.desired.vacated
+    if not removed:
+        return _decision(context, target, _ready_condition(), None)
+    if not context.queue.usage.is_current:
+        return _awaiting_status()
+    if not all(context.queue.usage.is_idle(name) for name in removed):
+        return _start_drain(context, plan, removed)
+    is_due = context.options.hold_before_drop or is_short_hold(context.managed)
+    if not is_due or context.queue.usage.is_stopped:
+        return _decision(context, target, _ready_condition(), None)
+    # A Workload admitted after Kueue's last status write is not counted yet, so stop admissions and check again.
+    held = start_short_hold(context.managed) if context.managed.is_open else context.managed
+    message = "the queue is held briefly until Kueue confirms that nothing new was reserved (hold-before-drop)"
+    return _decision(context, held, _condition("Unknown", "AwaitingQueueStatus", message), POLL_S)
+
+
+def _plan_empty_pool(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
+    """Hold the queue first even if nothing is reserved, since a reservation could arrive before the switch."""
+    if not context.options.drain_when_no_flavors:
+        if not context.queue.usage.is_current:
+            return _awaiting_status()
+        if context.queue.usage.is_anything_reserved:
+            message = (
+                "the pool has no flavor: the last plan stays in effect while anything is reserved "
+                "(drain-when-no-flavors)"
+            )
+            return _decision(context, end_short_hold(context.managed), _ready_condition(message), APPROVAL_S)
+    return _start_drain(context, plan, dropped_flavors(context.managed.groups, ()))
+
+
+def _start_drain(context: _QueueContext, plan: QueuePlan, removed: frozenset[str]) -> QueueDecision:
+    if context.options.require_drain_approval:
+        if not context.queue.usage.is_current:
+            return _awaiting_status()
+        if would_evict(context.queue, removed) and not is_approved(context.queue, plan.groups, now=context.now):
+            return _decision(
+                context, end_short_hold(context.managed), _approval_condition(context, plan, removed), APPROVAL_S
+            )
+    saved = context.managed.annotations.get(SAVED_POLICY, context.managed.policy or UNSET)
+    annotations = context.managed.annotations_with(
+        {SAVED_POLICY: saved, PHASE: DRAINING, STARTED_AT: to_rfc3339(context.now)}
+    )
+    return _decision(
+        context,
+        replace(context.managed, policy=HOLD_AND_DRAIN, annotations=annotations),
+        _migrating_condition(context),
+        POLL_S,
+    )
+
+
+def _with_plan(managed: ManagedFields, context: _QueueContext, plan: QueuePlan) -> ManagedFields:
+    """Return the managed fields with the whole plan applied in one update."""
+    annotations = (
+        managed.annotations_with({TAS_QUEUE: "true", EMPTY_HOLD: None}) if plan.groups else managed.annotations
+    )
+    return replace(managed, groups=plan.groups, checks=context.desired.checks, annotations=annotations)
+
+
+def _decision(
+    context: _QueueContext, desired: ManagedFields, condition: Condition | None, requeue_s: float | None
+) -> QueueDecision:
+    return QueueDecision(None if desired == context.managed else desired, condition, requeue_s)
+
+
+def _warn_stuck_drain(context: _QueueContext, decision: QueueDecision) -> QueueDecision:
+    age = drain_age_s(context.queue, now=context.now)
+    is_done = decision.write is not None and PHASE not in decision.write.annotations
+    if age is None or age < context.options.drain_warn_after_s or is_done or context.queue.usage.is_drained:
+        return decision
+    message = f"the drain began {format_duration(age)} ago (drain-warn-after); {_describe_usage(context)}"
+    return replace(decision, events=(QueueEvent("DrainStuck", message),))
+
+
+def _condition(status: Status, reason: str, message: str = "") -> Condition:
+    return Condition(CONDITION, status, reason, message)
+
+
+def _ready_condition(message: str = "") -> Condition:
+    return _condition("True", "Ready", message)
+
+
+def _refused_condition(refusal: PlanRejection) -> Condition:
+    return _condition("False", refusal.reason, refusal.message)
+
+
+def _awaiting_status() -> QueueDecision:
+    message = "Kueue has not yet written a status for the queue's current generation"
+    return QueueDecision(condition=_condition("Unknown", "AwaitingQueueStatus", message), requeue_s=POLL_S)
+
+
+def _unsettled_condition(unsettled: UnsettledNodes) -> Condition | None:
+    if unsettled.since_s < UNSETTLED_S:
+        return None
+    return _condition("Unknown", "AwaitingNodeProfiles", unsettled.message)
+
+
+def _migrating_condition(context: _QueueContext) -> Condition:
+    started = context.managed.annotations.get(STARTED_AT) or (
+        to_rfc3339(context.now) if PHASE not in context.managed.annotations else ""
+    )
+    since = f"since {started}, " if started else ""
+    unsettled = context.desired.unsettled
+    node = f"; {unsettled.message}" if unsettled is not None and unsettled.since_s >= UNSETTLED_S else ""
+    return _condition("False", "Migrating", f"{since}{_describe_usage(context)}{node}")
+
+
+def _describe_usage(context: _QueueContext) -> str:
+    usage = context.queue.usage
+    return f"{usage.reserving} Workloads reserve quota, {usage.admitted} are admitted"
+
+
+def _approval_condition(context: _QueueContext, plan: QueuePlan, removed: frozenset[str]) -> Condition:
+    digest = plan_digest(context.queue, plan.groups)
+    # The digest comes first, because the message may be truncated and approving is impossible without it.
+    message = (
+        f"to approve a drain, annotate the queue with {ALLOW_DRAIN}: {digest}, or open a {DRAIN_WINDOW} "
+        f"(require-drain-approval); it would remove {format_list(sorted(removed))}; {_describe_usage(context)}"
+    )
+    return _condition("False", "AwaitingDrainApproval", message)

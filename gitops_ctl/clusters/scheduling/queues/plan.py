@@ -1,0 +1,318 @@
+"""Plan the flavors and quotas of a queue.
+
+The checks run in a fixed order and the first failure is reported. After any failure, the last plan stays in effect.
+"""
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from fractions import Fraction
+from typing import Final, Literal
+
+from gitops_ctl.clusters.scheduling.flavors.hardware import CAPACITY, COUNT
+from gitops_ctl.clusters.scheduling.flavors.plan import MARK as FLAVOR_MARK
+from gitops_ctl.clusters.scheduling.flavors.plan import node_labels
+from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, ACCELERATOR, GENERAL, MANAGED, PROFILE
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.queues.model import (
+    PHASE,
+    TAS_QUEUE,
+    Groups,
+    ManagedQueue,
+    ResourceGroup,
+    discriminators,
+    flavor_quotas,
+    pool_selector,
+)
+from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
+from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type, is_terminating, topology_name
+from gitops_ctl.core.json_value import JsonObject, get_str
+
+MAX_FLAVORS: Final = 64
+CREDITS_PER_DEVICE: Final = 1_600_000
+RETRY_S: Final = 30.0
+_CPU: Final = "cpu"
+_CREDITS: Final = "credits.gpustack.ai/"
+_NUMBER: Final = re.compile(r"[0-9]{1,18}")
+_COUNT: Final = re.compile(r"[1-9][0-9]{0,8}")
+
+RefusalReason = Literal[
+    "DuplicateCoveredResource",
+    "UnsupportedExistingObject",
+    "TooManyFlavors",
+    "MissingTopology",
+    "OverlappingSelectors",
+    "NonConservedQuota",
+    "MixedPool",
+]
+
+
+@dataclass(frozen=True, slots=True)
+class PlanRejection:
+    """The reason why a queue has no valid plan. Its groups stay unchanged.
+
+    Attributes:
+        retry_s: the requeue delay in seconds; None to wait for an event.
+    """
+
+    reason: RefusalReason
+    message: str
+
+    @property
+    def retry_s(self) -> float | None:
+        return RETRY_S if self.reason in ("MissingTopology", "NonConservedQuota") else None
+
+
+@dataclass(frozen=True, slots=True)
+class QueuePlan:
+    """The desired resource groups of a queue.
+
+    Attributes:
+        groups: one group with one resource; none if the pool has no flavor.
+        members: the flavor of each Node, by Node name.
+    """
+
+    groups: Groups = ()
+    members: Mapping[str, str] | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class QueueInputs:
+    """The inputs of the planner, apart from the queue.
+
+    Attributes:
+        flavors: all ResourceFlavors.
+        topologies: the names of the existing Topologies.
+        nodes: the labels of all Nodes, by name.
+    """
+
+    flavors: tuple[JsonObject, ...]
+    topologies: frozenset[str]
+    nodes: Mapping[str, Labels]
+
+
+@dataclass(frozen=True, slots=True)
+class _Candidate:
+    """A flavor of the pool, with the properties that the checks need."""
+
+    name: str
+    selector: Labels
+    labels: Labels
+    topology: str
+    nodes: frozenset[str]
+
+    @property
+    def is_accelerated(self) -> bool:
+        return self.labels.get(ACCELERATABLE) == "true"
+
+    @property
+    def key(self) -> str:
+        """The flavor's feature key: the only one of its kind with a count in the selector, otherwise empty."""
+        prefix = ACCELERATOR if self.is_accelerated else GENERAL
+        keys = [key for key in self.selector if key.startswith(prefix) and key.endswith(COUNT)]
+        return keys[0].removesuffix(COUNT) if len(keys) == 1 else ""
+
+    @property
+    def count(self) -> int:
+        text = self.selector.get(f"{self.key}{COUNT}", "")
+        return int(text) if _COUNT.fullmatch(text) else 0
+
+    @property
+    def capacity(self) -> int | None:
+        text = self.labels.get(f"{self.key}{CAPACITY}", "")
+        return int(text) if _NUMBER.fullmatch(text) else None
+
+    @property
+    def resource(self) -> tuple[str, int]:
+        """The covered resource and its amount per core or device."""
+        if not self.is_accelerated:
+            return _CPU, 1
+        manufacturer = self.key.removeprefix(ACCELERATOR).partition("-")[0]
+        return f"{_CREDITS}{manufacturer}", CREDITS_PER_DEVICE
+
+
+def plan_queue(queue: ManagedQueue, inputs: QueueInputs, *, options: SchedulingOptions) -> QueuePlan | PlanRejection:
+    """Plan a managed queue. If its pool has no live flavor, the plan is empty and the checks are skipped.
+
+    Foreign groups are still rejected, because an empty plan would drain the queue and remove them.
+    """
+    candidates = _candidates(queue, inputs)
+    if not candidates:
+        return (_check_existing_groups(queue, 0) if _has_foreign_groups(queue) else None) or QueuePlan((), {})
+    rejection = (
+        _check_existing_groups(queue, len(candidates))
+        or next(_check_flavors(candidates, inputs), None)
+        or next(_check_quotas(candidates), None)
+        or _check_coverage(queue, candidates, inputs, options)
+        or _check_single_resource(candidates)
+    )
+    return rejection or _build_plan(candidates)
+
+
+def flavor_counts(queue: ManagedQueue, inputs: QueueInputs) -> tuple[tuple[str, int, int | None], ...]:
+    """Return the name, Node count and declared capacity of each live flavor of the pool, even without a plan."""
+    return tuple((item.name, len(item.nodes), item.capacity) for item in _candidates(queue, inputs))
+
+
+def pool_nodes(queue: ManagedQueue, nodes: Mapping[str, Labels], *, options: SchedulingOptions) -> Mapping[str, Labels]:
+    """Return the managed Nodes of the queue's pool, including those without a profile."""
+    selector = dict(pool_selector(queue.labels) or {})
+    is_cpu = selector.get(ACCELERATABLE) == "false"
+    if is_cpu:
+        # Nodes have this label only with the value `true`.
+        del selector[ACCELERATABLE]
+    selector[MANAGED] = "true"
+    skip_accelerated = is_cpu and not options.mixed_on_node
+    return {
+        name: labels
+        for name, labels in nodes.items()
+        if selector.items() <= labels.items() and not (skip_accelerated and labels.get(ACCELERATABLE) == "true")
+    }
+
+
+def queues_for_flavor(flavor: JsonObject, queues: Iterable[ManagedQueue]) -> tuple[str, ...]:
+    """Return the names of the queues whose selector is a subset of the flavor's discriminators."""
+    labels = discriminators(get_labels(flavor)).items()
+    return tuple(sorted(queue.name for queue in queues if (pool_selector(queue.labels) or {}).items() <= labels))
+
+
+def usable_checks(active: Iterable[str], *, options: SchedulingOptions) -> tuple[str, ...]:
+    """Return the AdmissionChecks that a queue may list. A missing or inactive one would deactivate the queue."""
+    known = set(active)
+    return tuple(name for name in options.admission_checks if name in known)
+
+
+def _candidates(queue: ManagedQueue, inputs: QueueInputs) -> tuple[_Candidate, ...]:
+    """Return the pool's flavors, sorted by name. A terminating one is skipped, or it could never be deleted."""
+    selector = pool_selector(queue.labels)
+    if selector is None:
+        return ()
+    active = [
+        (flavor, node_labels(flavor), labels)
+        for flavor in inputs.flavors
+        if has_resource_type(flavor, FLAVOR_MARK)
+        and not is_terminating(flavor)
+        and selector.items() <= (labels := get_labels(flavor)).items()
+    ]
+    selected = _match_nodes([desired for _, desired, _ in active], inputs.nodes)
+    candidates = [
+        _Candidate(get_str(flavor, "metadata", "name"), desired, labels, get_str(flavor, "spec", "topologyName"), nodes)
+        for (flavor, desired, labels), nodes in zip(active, selected, strict=True)
+    ]
+    return tuple(sorted(candidates, key=lambda candidate: candidate.name))
+
+
+def _match_nodes(selectors: list[Labels], nodes: Mapping[str, Labels]) -> Iterator[frozenset[str]]:
+    """Yield the Nodes that match each selector, using an index to avoid comparing every flavor with every Node."""
+    index: dict[tuple[str, str], set[str]] = {item: set() for selector in selectors for item in selector.items()}
+    for name, labels in nodes.items():
+        for item in labels.items():
+            if item in index:
+                index[item].add(name)
+    for selector in selectors:
+        sets = sorted((index[item] for item in selector.items()), key=len)
+        yield frozenset(sets[0].intersection(*sets[1:])) if sets else frozenset(nodes)
+
+
+def _check_existing_groups(queue: ManagedQueue, flavors: int) -> PlanRejection | None:
+    """Reject duplicate resources, foreign groups and too many flavors, in that order."""
+    covered = [resource for group in queue.managed.groups for resource in group.resources]
+    repeated = sorted({resource for resource in covered if covered.count(resource) > 1})
+    if repeated:
+        return PlanRejection("DuplicateCoveredResource", f"the existing groups cover {', '.join(repeated)} twice")
+    if queue.managed.groups and not _is_ours(queue):
+        message = f"the resource groups were not written by gitops-ctl ({TAS_QUEUE} is missing); create a new queue"
+        return PlanRejection("UnsupportedExistingObject", message)
+    if flavors > MAX_FLAVORS:
+        return PlanRejection("TooManyFlavors", f"the pool has {flavors} flavors, but the limit is {MAX_FLAVORS}")
+    return None
+
+
+def _is_ours(queue: ManagedQueue) -> bool:
+    return queue.managed.annotations.get(TAS_QUEUE) == "true"
+
+
+def _has_foreign_groups(queue: ManagedQueue) -> bool:
+    """Return True if the groups were never planned here. A running migration implies an earlier plan."""
+    return bool(queue.managed.groups) and not _is_ours(queue) and PHASE not in queue.managed.annotations
+
+
+def _check_flavors(candidates: tuple[_Candidate, ...], inputs: QueueInputs) -> Iterator[PlanRejection]:
+    """Check each flavor's profile, Topology name, Topology existence and overlap before moving to the next."""
+    owner: dict[str, str] = {}
+    for candidate in candidates:
+        profile = candidate.selector.get(PROFILE, "")
+        if not profile or profile != candidate.labels.get(PROFILE) or not candidate.topology:
+            yield PlanRejection(
+                "MissingTopology", f"flavor {candidate.name} has no profile, no topologyName, or two profiles"
+            )
+        elif candidate.topology != topology_name(profile):
+            message = f"flavor {candidate.name} refers to {candidate.topology} instead of {topology_name(profile)}"
+            yield PlanRejection("MissingTopology", message)
+        elif candidate.topology not in inputs.topologies:
+            yield PlanRejection(
+                "MissingTopology", f"Topology {candidate.topology} of flavor {candidate.name} does not exist"
+            )
+        shared = sorted(owner.keys() & candidate.nodes)
+        if shared:
+            message = f"node {shared[0]} is selected by the flavors {owner[shared[0]]} and {candidate.name}"
+            yield PlanRejection("OverlappingSelectors", message)
+        owner |= dict.fromkeys(candidate.nodes, candidate.name)
+
+
+def _check_quotas(candidates: tuple[_Candidate, ...]) -> Iterator[PlanRejection]:
+    """Check that each flavor's capacity equals the total of its Nodes."""
+    for candidate in candidates:
+        expected = len(candidate.nodes) * candidate.count
+        if candidate.count <= 0:
+            yield PlanRejection("NonConservedQuota", f"the selector of flavor {candidate.name} has no usable count")
+        elif candidate.capacity != expected:
+            message = (
+                f"flavor {candidate.name} has the capacity {candidate.capacity}, but its {len(candidate.nodes)} "
+                f"Nodes have {expected}"
+            )
+            yield PlanRejection("NonConservedQuota", message)
+
+
+def _check_coverage(
+    queue: ManagedQueue, candidates: tuple[_Candidate, ...], inputs: QueueInputs, options: SchedulingOptions
+) -> PlanRejection | None:
+    """Check that every Node of the pool that has a profile is in a flavor.
+
+    Nodes whose flavor is terminating but still in this queue's groups are exempt. That flavor is recreated only after
+    the queue drops it, so waiting would deadlock.
+    """
+    covered = frozenset[str]().union(*(candidate.nodes for candidate in candidates))
+    pool = pool_nodes(queue, inputs.nodes, options=options)
+    leaving = [
+        node_labels(flavor)
+        for flavor in inputs.flavors
+        if is_terminating(flavor) and get_str(flavor, "metadata", "name") in flavor_quotas(queue.managed.groups)
+    ]
+    missing = sorted(
+        name
+        for name, labels in pool.items()
+        if labels.get(PROFILE)
+        and name not in covered
+        and not any(selector.items() <= labels.items() for selector in leaving)
+    )
+    if not missing:
+        return None
+    return PlanRejection(
+        "NonConservedQuota", f"node {missing[0]} of the pool is in no flavor ({len(missing)} such Nodes)"
+    )
+
+
+def _check_single_resource(candidates: tuple[_Candidate, ...]) -> PlanRejection | None:
+    """Check that the queue has one resource. CPU flavors of different manufacturers all share `cpu`."""
+    resources = sorted({candidate.resource[0] for candidate in candidates})
+    return PlanRejection("MixedPool", f"the flavors provide {', '.join(resources)}") if len(resources) > 1 else None
+
+
+def _build_plan(candidates: tuple[_Candidate, ...]) -> QueuePlan:
+    """Order the flavors by count and then by name, so that small Nodes fill first."""
+    resource, unit = candidates[0].resource
+    ordered = sorted(candidates, key=lambda candidate: (candidate.count, candidate.name))
+    flavors = tuple((item.name, ((resource, Fraction((item.capacity or 0) * unit)),)) for item in ordered)
+    members = {node: candidate.name for candidate in ordered for node in candidate.nodes}
+    return QueuePlan((ResourceGroup((resource,), flavors),), members)

@@ -1,0 +1,267 @@
+"""Reconciler for managed ClusterQueues.
+
+Each reconcile reads the queue from the API server, decides from that object, and makes one server-side apply with its
+resourceVersion. After a conflict it retries immediately. The in-memory state may be lost at any time: it holds only
+each Node's last flavor, how long a pool has been unsettled, and what has already been reported.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.caches import cluster_key
+from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
+from gitops_ctl.clusters.scheduling.profiles.convergence import Convergence, PublishedLabels, check_convergence
+from gitops_ctl.clusters.scheduling.queues.drain import vacated_flavors
+from gitops_ctl.clusters.scheduling.queues.migration import (
+    CONDITION,
+    SWITCHED,
+    DesiredQueue,
+    QueueDecision,
+    QueueEvent,
+    UnsettledNodes,
+    plan_migration,
+)
+from gitops_ctl.clusters.scheduling.queues.model import (
+    FIELD_MANAGER,
+    PHASE,
+    ManagedFields,
+    ManagedQueue,
+    build_apply,
+    build_removal_patch,
+    is_managed,
+)
+from gitops_ctl.clusters.scheduling.queues.plan import (
+    PlanRejection,
+    QueueInputs,
+    QueuePlan,
+    plan_queue,
+    pool_nodes,
+    usable_checks,
+)
+from gitops_ctl.clusters.scheduling.selectors import Labels
+from gitops_ctl.core.conditions import (
+    LIST_LIMIT,
+    MESSAGE_LIMIT,
+    Condition,
+    get_condition,
+    is_true,
+    merge_conditions,
+    truncate,
+)
+from gitops_ctl.core.errors import Forbidden, NotFound, Refused
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.kube.resources import CLUSTER_QUEUE
+from gitops_ctl.kube.retry import ConflictRetry, retry_on_conflict
+
+_RETRY: Final = ConflictRetry.immediately(attempts=3)
+"""How many consecutive conflicts are tried before the queue is requeued."""
+PROGRESS_INTERVAL_S: Final = 10.0
+"""Minimum interval between drain messages that differ only in their counts."""
+MIGRATING: Final = "Migrating"
+NOT_PROJECTED: Final = "LabelsNotProjected"
+
+
+@dataclass
+class _QueueState:
+    """The in-memory state of one queue."""
+
+    uid: str
+    members: Mapping[str, str] | None = None
+    unsettled_since_s: float | None = None
+    reported_s: float = 0.0
+    events: dict[str, str] = field(default_factory=dict)
+    timed_out: frozenset[tuple[str, str]] = frozenset()
+    is_deletion_handled: bool = False
+
+
+class QueueReconciler:
+    """Reconciles one ClusterQueue at a time."""
+
+    def __init__(self, deps: SchedulingDependencies) -> None:
+        self._deps = deps
+        self._states: dict[NamespacedName, _QueueState] = {}
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Take the next step for a managed queue.
+
+        Raises:
+            Conflict: every attempt lost against another writer.
+        """
+        return await retry_on_conflict(self._deps.client, lambda: self._reconcile_once(key), _RETRY)
+
+    async def _reconcile_once(self, key: NamespacedName) -> float | None:
+        deps = self._deps
+        if not deps.caches.check_ready("queues"):
+            return None
+        try:
+            obj = await deps.client.get(CLUSTER_QUEUE.path("", key.name))
+        except NotFound:
+            self._states.pop(key, None)
+            return None
+        if not is_managed(obj):
+            self._states.pop(key, None)
+            return None
+        await deps.profiles.compute()
+        queue = ManagedQueue.from_json(obj)
+        state = self._get_state(key, queue.uid)
+        queue = replace(queue, is_deletion_handled=queue.is_deletion_handled or state.is_deletion_handled)
+        desired = self._compute_desired(queue, state)
+        decision = plan_migration(queue, desired, now=deps.clock.wall(), options=deps.options)
+        if decision.write is not None:
+            obj = await self._write(obj, build_apply(queue, decision.write))
+            state.is_deletion_handled = queue.is_deleted
+        await self._write_condition(obj, decision.condition, state)
+        self._record_members(queue, desired, decision, state)
+        self._emit_events(obj, decision.events, state)
+        return decision.requeue_s
+
+    async def _write(self, live: JsonObject, desired: JsonObject) -> JsonObject:
+        """Update the queue with a resourceVersion precondition. A rejection is also emitted as an Event."""
+        client, path = self._deps.client, CLUSTER_QUEUE.path("", get_str(live, "metadata", "name"))
+        self._deps.require_leader()
+        try:
+            if (patch := build_removal_patch(live, desired)) is not None:
+                return await client.patch_merge(path, patch, manager=FIELD_MANAGER)
+            return await client.apply(path, desired, manager=FIELD_MANAGER, force=True)
+        except (Forbidden, Refused) as error:
+            self._deps.emit(live, "Warning", error.reason, error.message)
+            raise
+
+    def _get_state(self, key: NamespacedName, uid: str) -> _QueueState:
+        known = self._states.get(key)
+        if known is None or known.uid != uid:
+            known = self._states[key] = _QueueState(uid)
+        return known
+
+    # Desired state.
+
+    def _compute_desired(self, queue: ManagedQueue, state: _QueueState) -> DesiredQueue:
+        deps, caches = self._deps, self._deps.caches
+        nodes = caches.node_labels()
+        pool = pool_nodes(queue, nodes, options=deps.options)
+        unsettled = self._find_unsettled(pool, state)
+        if unsettled is not None:
+            # No plan is applied before the pool has settled, so do not compute one.
+            return DesiredQueue(QueuePlan((), {}), unsettled, checks=self._active_checks(), has_nodes=True)
+        topologies = frozenset(key.name for key in caches.topologies.cache)
+        inputs = QueueInputs(caches.objects(caches.flavors), topologies, nodes)
+        plan = plan_queue(queue, inputs, options=deps.options)
+        vacated = frozenset[str]()
+        if isinstance(plan, QueuePlan):
+            vacated = vacated_flavors(
+                queue.managed.groups, plan.groups, before=state.members, members=plan.members or {}
+            )
+        return DesiredQueue(plan, None, self._active_checks(), vacated, has_nodes=bool(pool))
+
+    def _find_unsettled(self, pool: Mapping[str, Labels], state: _QueueState) -> UnsettledNodes | None:
+        convergence = self._check_convergence(pool)
+        self._warn_timed_out(convergence, state)
+        now_s = self._deps.clock.boot_s()
+        if not convergence.pending:
+            state.unsettled_since_s = None
+            return None
+        if state.unsettled_since_s is None:
+            state.unsettled_since_s = now_s
+        node, missing = convergence.pending[0]
+        return UnsettledNodes(node, missing, now_s - state.unsettled_since_s)
+
+    def _check_convergence(self, pool: Mapping[str, Labels]) -> Convergence:
+        caches, profiles = self._deps.caches, self._deps.profiles
+        active: dict[str, Labels] = {}
+        expected: dict[str, str] = {}
+        for name in pool:
+            key = cluster_key(name)
+            cached = caches.nodes.cache.get(key)
+            if cached is not None and not cached.is_deleted:  # a terminating Node counts as settled
+                active[name] = cached.labels
+                expected[name] = profiles.get(key, cached).name
+        ready = {source.uid for source in profiles.sources if source.writes and source.ready[0] == "True"}
+        published = [
+            PublishedLabels(feature.node, feature.labels, feature.awaited_until_s)
+            for _, feature in caches.features.cache.items()
+            if feature.source in ready
+            and (labels := active.get(feature.node)) is not None
+            and not feature.labels.items() <= labels.items()
+        ]
+        return check_convergence(active, profiles=expected, published=published, now_s=self._deps.clock.boot_s())
+
+    def _warn_timed_out(self, convergence: Convergence, state: _QueueState) -> None:
+        """Emit one Warning per Node whose labels have timed out, up to a limit."""
+        timed_out = frozenset(convergence.timed_out)
+        new = sorted(timed_out - state.timed_out)
+        more = f" ({len(new) - LIST_LIMIT} more Nodes lack their labels)" if len(new) > LIST_LIMIT else ""
+        for node, missing in new[:LIST_LIMIT]:
+            regarding: JsonObject = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": node}}
+            note = (
+                f"{missing} is published but not on the Node after a minute; NFD may be configured to reject it{more}"
+            )
+            self._deps.emit(regarding, "Warning", NOT_PROJECTED, note)
+        state.timed_out = timed_out
+
+    def _active_checks(self) -> tuple[str, ...]:
+        """Return the configured AdmissionChecks that exist and are Active. Any other would deactivate the queue."""
+        checks = self._deps.caches.checks.cache.items()
+        active = (key.name for key, obj in checks if is_true(get_object(obj, "status"), "Active"))
+        return usable_checks(active, options=self._deps.options)
+
+    # Status and Events.
+
+    async def _write_condition(self, obj: JsonObject, desired: Condition | None, state: _QueueState) -> None:
+        """Write the TopologyReady condition if it differs, and no other part of the status."""
+        if desired is None or not self._needs_write(obj, desired, state):
+            return
+        deps = self._deps
+        status, name = get_object(obj, "status"), get_str(obj, "metadata", "name")
+        now = deps.clock.wall()
+        entries = merge_conditions(
+            status, desired=[desired], generation=get_int(obj, "metadata", "generation"), now=now
+        )
+        # Include the UID: without it, applying to a deleted queue would create one.
+        body: JsonObject = {
+            "apiVersion": CLUSTER_QUEUE.gvk.api_version,
+            "kind": CLUSTER_QUEUE.gvk.kind,
+            "metadata": {"name": name, "uid": get_str(obj, "metadata", "uid")},
+            "status": {"conditions": entries},
+        }
+        deps.require_leader()
+        await deps.client.apply(
+            CLUSTER_QUEUE.path("", name), body, manager=FIELD_MANAGER, force=True, subresource="status"
+        )
+        state.reported_s = deps.clock.boot_s()
+
+    def _needs_write(self, obj: JsonObject, desired: Condition, state: _QueueState) -> bool:
+        live = get_condition(get_object(obj, "status"), CONDITION) or {}
+        current = (get_str(live, "status"), get_str(live, "reason"), get_str(live, "message"))
+        expected = (desired.status, desired.reason, truncate(desired.message, limit=MESSAGE_LIMIT))
+        if current == expected:
+            return get_int(live, "observedGeneration") != get_int(obj, "metadata", "generation")
+        only_numbers = current[:2] == expected[:2] and desired.reason == MIGRATING
+        return not only_numbers or self._deps.clock.boot_s() - state.reported_s >= PROGRESS_INTERVAL_S
+
+    def _emit_events(self, obj: JsonObject, events: tuple[QueueEvent, ...], state: _QueueState) -> None:
+        """Emit each Warning once while its cause persists."""
+        for event in events:
+            if event.reason not in state.events:
+                self._deps.emit(obj, "Warning", event.reason, event.message)
+        state.events = {event.reason: event.message for event in events}
+
+    @staticmethod
+    def _record_members(
+        queue: ManagedQueue, desired: DesiredQueue, decision: QueueDecision, state: _QueueState
+    ) -> None:
+        """Remember each Node's flavor once the groups match the plan."""
+        plan = desired.plan
+        if isinstance(plan, PlanRejection) or desired.unsettled is not None:
+            return
+        managed = decision.write or queue.managed
+        if managed.groups == plan.groups and _is_plan_applied(managed, decision):
+            state.members = plan.members
+
+
+def _is_plan_applied(managed: ManagedFields, decision: QueueDecision) -> bool:
+    """Return True if the queue is running with its plan, or has been switched to it."""
+    if managed.annotations.get(PHASE) == SWITCHED:
+        return True
+    return decision.condition is not None and decision.condition.status == "True"

@@ -1,0 +1,110 @@
+"""The planners' view of a TopologySource. It is meaningful only for a valid spec."""
+
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime, timedelta
+from typing import Final, Literal, Self
+
+from gitops_ctl.clusters.scheduling.selectors import Labels
+from gitops_ctl.clusters.scheduling.sources.spec_rules import has_valid_selection
+from gitops_ctl.core.go_duration import parse_nanoseconds
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
+from gitops_ctl.core.label_selector import matches_selector
+from gitops_ctl.core.timestamps import from_rfc3339
+
+SourceKind = Literal["NodeLabels", "ConfigMap", "Webhook"]
+_KINDS: Final[tuple[tuple[str, SourceKind], ...]] = (
+    ("nodeLabels", "NodeLabels"),
+    ("configMap", "ConfigMap"),
+    ("webhook", "Webhook"),
+)
+_SECOND: Final = 10**9
+_NEVER_EXPIRES: Final = datetime.max.replace(tzinfo=UTC)
+
+
+@dataclass(frozen=True, slots=True)
+class TopologySource:
+    """A parsed TopologySource.
+
+    Attributes:
+        selector: a label selector; `{}` matches every Node.
+        ready: the status and reason of its Ready condition; empty strings before the first reconcile.
+        max_staleness_s: how long the last revision stays usable; None if invalid, and for nodeLabels.
+        poll_interval_s: the interval of a webhook; None for other types.
+        usable_until: if the spec is invalid but its selector and levels are valid, when the last revision expires.
+            Until then the source can still determine profiles. None for all other sources.
+    """
+
+    name: str
+    uid: str
+    kind: SourceKind | None
+    levels: tuple[str, ...]
+    selector: JsonObject
+    write_prefix: str = ""
+    ready: tuple[str, str] = ("", "")
+    max_staleness_s: float | None = None
+    poll_interval_s: float | None = None
+    usable_until: datetime | None = None
+
+    @classmethod
+    def from_json(cls, obj: JsonObject) -> Self:
+        """Parse a TopologySource."""
+        spec = get_object(obj, "spec")
+        source_type = next(((config, kind) for config, kind in _KINDS if spec.get(config) is not None), None)
+        config = get_object(spec, source_type[0]) if source_type is not None else {}
+        ready = next((item for item in _conditions(obj) if get_str(item, "type") == "Ready"), {})
+        staleness_s = _parse_seconds(config.get("maxStaleness"))
+        has_invalid_spec = get_str(ready, "reason") == "InvalidSpec"
+        return cls(
+            name=get_str(obj, "metadata", "name"),
+            uid=get_str(obj, "metadata", "uid"),
+            kind=None if source_type is None else source_type[1],
+            levels=tuple(level for level in get_list(spec, "levels") if isinstance(level, str)),
+            selector=get_object(spec, "nodeSelector"),
+            write_prefix=get_str(spec, "additionalWritePrefix"),
+            ready=(get_str(ready, "status"), get_str(ready, "reason")),
+            max_staleness_s=staleness_s,
+            poll_interval_s=_parse_seconds(config.get("pollInterval")),
+            usable_until=_expiry_time(obj, staleness_s) if has_invalid_spec and has_valid_selection(spec) else None,
+        )
+
+    def as_of(self, now: datetime) -> Self:
+        """Return the source as it affects profiles at `now`, clearing `usable_until` once that has passed."""
+        until = self.usable_until
+        return self if until is None or now < until else replace(self, usable_until=None)
+
+    @property
+    def writes(self) -> bool:
+        """True if its snapshots are published as NodeFeatures."""
+        return self.kind in ("ConfigMap", "Webhook")
+
+    def selects(self, labels: Labels) -> bool:
+        """Return True if its selector matches a Node with these labels."""
+        return matches_selector(self.selector, labels)
+
+
+def last_success(source: JsonObject) -> datetime | None:
+    """Return when the last revision was applied, or None if there was none or the time is invalid."""
+    try:
+        return from_rfc3339(get_str(source, "status", "lastSuccessfulRefreshTime"))
+    except ValueError:
+        return None
+
+
+def _expiry_time(obj: JsonObject, staleness_s: float | None) -> datetime | None:
+    """Return when the last revision expires: None if there is none, never if maxStaleness is unknown."""
+    succeeded_at = last_success(obj)
+    if succeeded_at is None:
+        return None
+    return _NEVER_EXPIRES if staleness_s is None else succeeded_at + timedelta(seconds=staleness_s)
+
+
+def _conditions(obj: JsonObject) -> list[JsonObject]:
+    return [item for item in get_list(obj, "status", "conditions") if isinstance(item, dict)]
+
+
+def _parse_seconds(text: JsonValue) -> float | None:
+    try:
+        length = parse_nanoseconds(text) if isinstance(text, str) else 0
+    except ValueError:
+        return None
+    return length / _SECOND if length > 0 else None

@@ -1,0 +1,195 @@
+"""Plan the NodeFeatures and status of a TopologySource.
+
+The checks run in this order: spec, decoding, content, ownership, region and zone, drop guard. Nothing is written until
+all of them have run.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.profiles.plan import check_hierarchy, order_note
+from gitops_ctl.clusters.scheduling.selectors import Labels
+from gitops_ctl.clusters.scheduling.sources.drop_guard import ALLOW_NODE_DROP, check_drop, compute_drop
+from gitops_ctl.clusters.scheduling.sources.model import TopologySource, last_success
+from gitops_ctl.clusters.scheduling.sources.node_features import (
+    FeaturePlan,
+    find_overlap,
+    get_node_name,
+    is_owned,
+    plan_features,
+)
+from gitops_ctl.clusters.scheduling.sources.snapshot import Snapshot, decode
+from gitops_ctl.clusters.scheduling.sources.snapshot_rules import (
+    SourceScope,
+    content_problems,
+    publish_problems,
+    publishable_labels,
+    tolerated_nodes,
+)
+from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems, source_warnings
+from gitops_ctl.clusters.scheduling.sources.status import (
+    InvalidSpec,
+    OwnershipConflict,
+    SnapshotApplied,
+    SnapshotFailure,
+    SourceDecision,
+    SourceObservation,
+    SourceOutcome,
+    decide_source,
+    to_failure,
+)
+from gitops_ctl.clusters.scheduling.topologies.plan import is_terminating
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_value import JsonObject, get_str
+
+_NOTHING: Final[Mapping[str, Labels]] = {}
+_NO_OBSERVATION: Final = SourceObservation()
+
+
+@dataclass(frozen=True, slots=True)
+class SourceInputs:
+    """The cluster state that the planner needs.
+
+    Attributes:
+        nodes: the labels of all Nodes, by name.
+        sources: all TopologySources.
+        features: all NodeFeatures of the worker namespace.
+    """
+
+    nodes: Mapping[str, Labels]
+    sources: tuple[TopologySource, ...]
+    features: tuple[JsonObject, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class SourcePlan:
+    """The plan for one source.
+
+    Attributes:
+        decision: None for a terminating source, for which only the NodeFeatures remain to be deleted.
+    """
+
+    features: FeaturePlan
+    observation: SourceObservation
+    decision: SourceDecision | None
+
+
+@dataclass(frozen=True, slots=True)
+class _Evaluation:
+    """An outcome and the labels to publish. None leaves the NodeFeatures unchanged."""
+
+    outcome: SourceOutcome
+    desired: Mapping[str, Labels] | None
+    observation: SourceObservation = _NO_OBSERVATION
+
+
+def plan_source(
+    obj: JsonObject,
+    read: str | bytes | SnapshotFailure | None,
+    cluster: SourceInputs,
+    *,
+    now: datetime,
+    options: SchedulingOptions,
+) -> SourcePlan:
+    """Plan one source.
+
+    Args:
+        obj: the TopologySource.
+        read: the text of its snapshot or the failure to read it; None for nodeLabels and for an invalid spec.
+        now: wall-clock time.
+    """
+    source = TopologySource.from_json(obj)
+    if is_terminating(obj):
+        return SourcePlan(_plan_features(source, _NOTHING, cluster, options), SourceObservation(), None)
+    evaluation = _evaluate(obj, source, read, cluster, options)
+    was_current = _was_current(obj, source, evaluation.outcome)
+    since = now if was_current else last_success(obj)
+    decided = decide_source(evaluation.outcome, source=source, last_success_time=since, now=now, options=options)
+    decision = replace(decided, was_current=was_current)
+    desired = _NOTHING if decision.removes else evaluation.desired
+    plan = FeaturePlan() if desired is None else _plan_features(source, desired, cluster, options)
+    return SourcePlan(plan, replace(evaluation.observation, mutated=plan.mutations), decision)
+
+
+def _was_current(obj: JsonObject, source: TopologySource, outcome: SourceOutcome) -> bool:
+    """Return True for the first failure after a successful revision from a ConfigMap.
+
+    ConfigMaps are not polled, so the last success may be months old although it was valid until now. If staleness
+    counted from then, a deleted Node or a revision rejected by the drop guard would remove every label immediately. A
+    deleted ConfigMap does age from its last read.
+    """
+    fails = isinstance(outcome, InvalidSpec) or (
+        isinstance(outcome, SnapshotFailure) and outcome.reason != "ConfigMapReadFailed"
+    )
+    return fails and source.ready[0] == "True" and get_str(obj, "status", "sourceKind") == "ConfigMap"
+
+
+def _plan_features(
+    source: TopologySource, desired: Mapping[str, Labels], cluster: SourceInputs, options: SchedulingOptions
+) -> FeaturePlan:
+    return plan_features(cluster.features, desired=desired, source=source, namespace=options.worker_namespace)
+
+
+def _evaluate(
+    obj: JsonObject,
+    source: TopologySource,
+    read: str | bytes | SnapshotFailure | None,
+    cluster: SourceInputs,
+    options: SchedulingOptions,
+) -> _Evaluation:
+    problems = source_problems(obj, options=options)
+    if problems:
+        return _Evaluation(InvalidSpec(problems), None)
+    notes = [str(warning) for warning in source_warnings(obj, options=options)]
+    notes += [note] if (note := order_note(source.levels, options=options)) else []
+    selected = {name: labels for name, labels in cluster.nodes.items() if source.selects(labels)}
+    if not source.writes:
+        problem = check_hierarchy(source, cluster.nodes, options=options)
+        return _Evaluation(
+            SnapshotApplied(problem, "; ".join(notes)), _NOTHING, SourceObservation(selected=len(selected))
+        )
+    if read is None or isinstance(read, SnapshotFailure):
+        return _Evaluation(read or SnapshotFailure("SnapshotKeyMissing", "there is no snapshot"), None)
+    decoded = decode(read)
+    if decoded.snapshot is None:
+        return _Evaluation(to_failure(decoded.problems, source), None)
+    scope = SourceScope(source.levels, source.write_prefix, selected, frozenset(cluster.nodes))
+    return _evaluate_snapshot(obj, decoded.snapshot, scope, cluster, notes, options=options)
+
+
+def _evaluate_snapshot(
+    obj: JsonObject,
+    snapshot: Snapshot,
+    scope: SourceScope,
+    cluster: SourceInputs,
+    notes: Sequence[str],
+    *,
+    options: SchedulingOptions,
+) -> _Evaluation:
+    source = TopologySource.from_json(obj)
+    content = content_problems(snapshot, scope, options=options)
+    if content:
+        return _Evaluation(to_failure(content, source), None)
+    overlap = find_overlap(source, cluster.sources, cluster.nodes)
+    selected = len(scope.selected or ())
+    if overlap.nodes:
+        return _Evaluation(
+            OwnershipConflict(overlap), _NOTHING, SourceObservation(selected=selected, conflicted=len(overlap.nodes))
+        )
+    published = publish_problems(snapshot, scope)
+    if published:
+        return _Evaluation(to_failure(published, source), None)
+    desired = publishable_labels(snapshot, scope)
+    owned = [get_node_name(feature) for feature in cluster.features if is_owned(feature, source.uid)]
+    drop = compute_drop(owned, desired=desired, existing=cluster.nodes)
+    rejection = check_drop(drop, consent=get_str(obj, "metadata", "annotations", ALLOW_NODE_DROP), options=options)
+    if rejection is not None:
+        return _Evaluation(to_failure([rejection], source), None)
+    skipped = tolerated_nodes(snapshot, scope, options=options)
+    note = [f"skipped Nodes that do not exist (tolerate-unknown-nodes): {format_list(skipped)}"] if skipped else []
+    return _Evaluation(
+        SnapshotApplied(note="; ".join([*notes, *note])), desired, SourceObservation(snapshot.revision, selected)
+    )

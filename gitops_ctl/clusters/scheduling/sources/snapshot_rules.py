@@ -1,0 +1,225 @@
+"""Validate the content of a snapshot, and compute the labels that a valid one publishes.
+
+The content checks run before Node ownership is determined. The region and zone check runs after it.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.clusters.scheduling.names import (
+    MAX_LABEL_LENGTH,
+    PROFILE,
+    READ_ONLY_PARENTS,
+    TOPOLOGY,
+    is_blank,
+    is_label_key,
+    is_label_value,
+)
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.selectors import Labels
+from gitops_ctl.clusters.scheduling.sources.snapshot import Snapshot, SnapshotProblem, SnapshotRule, sort_problems
+from gitops_ctl.core.name_formats import is_subdomain
+
+SNAPSHOT_API_VERSION: Final = f"{TOPOLOGY}/v1alpha1"
+
+
+@dataclass(frozen=True, slots=True)
+class SourceScope:
+    """The labels that a source may set, and on which Nodes.
+
+    Attributes:
+        levels: the label keys as declared, coarsest first.
+        write_prefix: an additional prefix of writable keys, including its slash; empty for none.
+        selected: the labels of the Nodes that the selector matches, by name; None when offline.
+        existing: the names of all Nodes.
+    """
+
+    levels: tuple[str, ...]
+    write_prefix: str = ""
+    selected: Mapping[str, Labels] | None = None
+    existing: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class ParentConflict:
+    """A value of the level with index `level` that has other parents on `node` than on an earlier Node."""
+
+    node: str
+    level: int
+    message: str
+    hint: str
+
+
+def content_problems(
+    snapshot: Snapshot, scope: SourceScope, *, options: SchedulingOptions
+) -> tuple[SnapshotProblem, ...]:
+    """Return the problems in a snapshot's content. Offline, Node names are checked only for their length."""
+    return sort_problems(_check_content(snapshot, scope, options))
+
+
+def publish_problems(snapshot: Snapshot, scope: SourceScope) -> tuple[SnapshotProblem, ...]:
+    """Return a problem for each standard region or zone label that differs from the live Node."""
+    return sort_problems(_check_published(snapshot, scope))
+
+
+def tolerated_nodes(snapshot: Snapshot, scope: SourceScope, *, options: SchedulingOptions) -> tuple[str, ...]:
+    """Return the sorted Nodes of the snapshot that do not exist and are skipped (`tolerate-unknown-nodes`)."""
+    if not options.tolerate_unknown_nodes or scope.selected is None:
+        return ()
+    return tuple(sorted(name for name in snapshot.nodes or {} if name not in scope.existing))
+
+
+def publishable_labels(snapshot: Snapshot, scope: SourceScope) -> Mapping[str, Labels]:
+    """Return the labels that a valid revision gives each selected Node, omitting Nodes without any."""
+    selected = scope.selected or {}
+    by_node = {
+        node: {key: value for key, value in labels.items() if key not in READ_ONLY_PARENTS}
+        for node, labels in (snapshot.nodes or {}).items()
+        if node in selected
+    }
+    return {node: labels for node, labels in by_node.items() if labels}
+
+
+def is_writable(key: str, write_prefix: str) -> bool:
+    """Return True if a source may publish this key."""
+    if key.startswith(f"{TOPOLOGY}/"):
+        return key != PROFILE
+    return bool(write_prefix) and key.startswith(write_prefix)
+
+
+def _check_content(snapshot: Snapshot, scope: SourceScope, options: SchedulingOptions) -> Iterator[SnapshotProblem]:
+    if snapshot.api_version != SNAPSHOT_API_VERSION:
+        yield SnapshotProblem(
+            SnapshotRule.API_VERSION,
+            f"apiVersion must be {SNAPSHOT_API_VERSION}",
+            position=snapshot.position("apiVersion"),
+        )
+    if is_blank(snapshot.revision):
+        yield SnapshotProblem(
+            SnapshotRule.REVISION, "revision must not be blank", position=snapshot.position("revision")
+        )
+    if snapshot.nodes is None:
+        if options.require_nodes:
+            message = "nodes is missing; write nodes: {} if there are none (require-nodes)"
+            yield SnapshotProblem(SnapshotRule.NODES_REQUIRED, message, position=snapshot.position("nodes"))
+        return
+    tolerated = set(tolerated_nodes(snapshot, scope, options=options))
+    for node, labels in snapshot.nodes.items():
+        reason = "" if node in tolerated else _check_node(node, scope)
+        if reason:
+            yield SnapshotProblem(
+                SnapshotRule.NODE_SELECTED,
+                f"node {_safe_name(node)} {reason}",
+                node,
+                position=snapshot.position("nodes", node),
+            )
+        yield from _label_problems(snapshot, node, labels, scope)
+    for conflict in find_parent_conflicts(snapshot.nodes, scope.levels):
+        position = snapshot.position("nodes", conflict.node, scope.levels[conflict.level])
+        yield SnapshotProblem(
+            SnapshotRule.SINGLE_PARENT, conflict.message, conflict.node, conflict.level, position, conflict.hint
+        )
+
+
+def _safe_name(name: str) -> str:
+    """Return a name if it is safe to show. Any other text may be arbitrary content from a server."""
+    return name if is_label_key(name) or is_subdomain(name) else "(malformed name)"
+
+
+def _describe_label(key: str, node: str) -> str:
+    return f"{_safe_name(key)} on node {_safe_name(node)}"
+
+
+def _check_node(node: str, scope: SourceScope) -> str:
+    if len(node) > MAX_LABEL_LENGTH:
+        return (
+            f"cannot be labelled: its name has more than {MAX_LABEL_LENGTH} characters and does not fit in a label "
+            "value"
+        )
+    if scope.selected is None or node in scope.selected:
+        return ""
+    return "does not match nodeSelector" if node in scope.existing else "does not exist"
+
+
+def _label_problems(snapshot: Snapshot, node: str, labels: Labels, scope: SourceScope) -> Iterator[SnapshotProblem]:
+    for key, value in labels.items():
+        position = snapshot.position("nodes", node, key)
+        level = scope.levels.index(key) if key in scope.levels else len(scope.levels)
+        if key not in scope.levels:
+            yield SnapshotProblem(
+                SnapshotRule.DECLARED_LEVEL,
+                f"{_describe_label(key, node)} is not one of spec.levels",
+                node,
+                level,
+                position,
+            )
+        if key not in READ_ONLY_PARENTS and not is_writable(key, scope.write_prefix):
+            yield SnapshotProblem(
+                SnapshotRule.WRITABLE_KEY,
+                f"{_describe_label(key, node)} is not a label that a source may write",
+                node,
+                level,
+                position,
+            )
+        if not is_label_value(value):
+            yield SnapshotProblem(
+                SnapshotRule.LABEL_VALUE,
+                f"the value of {_describe_label(key, node)} is not a valid label value",
+                node,
+                level,
+                position,
+            )
+        missing = next((coarser for coarser in scope.levels[:level] if coarser not in labels), None)
+        if key in scope.levels and missing is not None:
+            message = f"node {_safe_name(node)} has {key} but not the coarser {missing}"
+            yield SnapshotProblem(SnapshotRule.COARSER_LEVELS, message, node, level, position)
+
+
+def find_parent_conflicts(nodes: Mapping[str, Labels], levels: tuple[str, ...]) -> Iterator[ParentConflict]:
+    """Yield a conflict for each value that appears under two different parents.
+
+    Nodes are visited in name order. A Node that lacks a coarser level is not compared.
+    """
+    first_seen: dict[tuple[int, str], tuple[tuple[str, ...], str]] = {}
+    for node in sorted(nodes):
+        parents: tuple[str, ...] = ()
+        for level, key in enumerate(levels):
+            value = nodes[node].get(key)
+            if value is None:
+                break
+            first, other = first_seen.setdefault((level, value), (parents, node))
+            if first != parents:
+                yield _build_conflict(nodes, levels[: level + 1], node, other)
+            parents = (*parents, value)
+
+
+def _build_conflict(nodes: Mapping[str, Labels], levels: tuple[str, ...], node: str, other: str) -> ParentConflict:
+    """Describe a conflict at the last of `levels` by the nearest parent in which the two Nodes differ."""
+    key = levels[-1]
+    parent_key = next(coarser for coarser in reversed(levels[:-1]) if nodes[node][coarser] != nodes[other][coarser])
+    child, parent = (name.rpartition("/")[2] for name in (key, parent_key))
+    here, there = (
+        f"in {parent} {_safe_name(nodes[name][parent_key])} on node {_safe_name(name)}" for name in (node, other)
+    )
+    return ParentConflict(
+        node,
+        len(levels) - 1,
+        f"{key}={_safe_name(nodes[node][key])} is {here} but {there}",
+        f"each {child} can belong to only one {parent}; correct the {parent} or rename the {child} on one side",
+    )
+
+
+def _check_published(snapshot: Snapshot, scope: SourceScope) -> Iterator[SnapshotProblem]:
+    for node, labels in (snapshot.nodes or {}).items():
+        live = (scope.selected or {}).get(node)
+        if live is None:
+            continue
+        for key in sorted(READ_ONLY_PARENTS & set(labels)):
+            if live.get(key) != labels[key]:
+                actual = f"the Node has {live[key]}" if key in live else "the Node has no such label"
+                message = f"{key}={labels[key]} does not match node {node}: {actual}"
+                level = scope.levels.index(key) if key in scope.levels else len(scope.levels)
+                yield SnapshotProblem(
+                    SnapshotRule.REGION_AND_ZONE, message, node, level, snapshot.position("nodes", node, key)
+                )

@@ -1,0 +1,250 @@
+"""Decide the conditions, NodeFeature retention and requeue delay of a TopologySource.
+
+Users and alerts depend on the condition reasons. Options may add to a message but never change a reason.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Final, Literal
+
+from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.profiles.plan import PROFILES_KEPT
+from gitops_ctl.clusters.scheduling.sources.model import TopologySource
+from gitops_ctl.clusters.scheduling.sources.node_features import Overlap
+from gitops_ctl.clusters.scheduling.sources.snapshot import SnapshotProblem, SnapshotRule
+from gitops_ctl.clusters.scheduling.sources.spec_rules import SpecProblem
+from gitops_ctl.core.conditions import Condition, merge_conditions
+from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.core.timestamps import to_rfc3339
+
+CONFLICT_S: Final = 60.0
+_DECODE: Final = frozenset(
+    {
+        SnapshotRule.SYNTAX,
+        SnapshotRule.UNKNOWN_FIELD,
+        SnapshotRule.DUPLICATE_KEY,
+        SnapshotRule.SINGLE_DOCUMENT,
+        SnapshotRule.TRAILING_CONTENT,
+    }
+)
+_SELECTION_FIELDS: Final = ("spec.nodeSelector", "spec.levels")
+_NO_CONFLICT: Final = Condition("OwnershipConflict", "False", "NoConflict")
+_READ_ONLY: Final = Condition("OwnershipConflict", "False", "ReadOnly")
+
+FailureReason = Literal["ConfigMapReadFailed", "SnapshotKeyMissing", "SnapshotInvalid", "WebhookReadFailed"]
+
+
+@dataclass(frozen=True, slots=True)
+class SnapshotApplied:
+    """A revision was applied completely. For nodeLabels, the hierarchy was checked and `problem` is the result.
+
+    Attributes:
+        note: the effect of an option, for the message of the Valid condition.
+    """
+
+    problem: str = ""
+    note: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class OwnershipConflict:
+    """The snapshot is valid, but another source writes to the same Nodes."""
+
+    overlap: Overlap
+
+
+@dataclass(frozen=True, slots=True)
+class SnapshotFailure:
+    """There is no valid snapshot. `detail` never contains a token or a server's response.
+
+    Attributes:
+        is_drop: the drop guard rejected it, so the message also says when the labels expire.
+    """
+
+    reason: FailureReason
+    detail: str
+    is_drop: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class InvalidSpec:
+    """The spec is invalid, so nothing was read."""
+
+    problems: tuple[SpecProblem, ...]
+
+
+SourceOutcome = SnapshotApplied | OwnershipConflict | SnapshotFailure | InvalidSpec
+
+
+@dataclass(frozen=True, slots=True)
+class SourceDecision:
+    """The consequences of an outcome.
+
+    Attributes:
+        removes: whether the source's NodeFeatures are deleted.
+        requeue_s: the requeue delay in seconds; None to wait for an event.
+        succeeded: whether the staleness timer restarts.
+        was_current: the last revision was valid until this reconcile, so its age counts from now.
+    """
+
+    conditions: tuple[Condition, ...]
+    removes: bool = False
+    requeue_s: float | None = None
+    succeeded: bool = False
+    was_current: bool = False
+
+
+def to_failure(problems: Sequence[SnapshotProblem], source: TopologySource) -> SnapshotFailure:
+    """Convert the first problem to a failure. For a webhook, a decoding problem counts as a failed read."""
+    first = problems[0]
+    is_fetch = source.kind == "Webhook" and first.rule in _DECODE
+    detail = f"line {first.position.line}: {first.message}"
+    return SnapshotFailure(
+        "WebhookReadFailed" if is_fetch else "SnapshotInvalid", detail, first.rule == SnapshotRule.DROP_GUARD
+    )
+
+
+def decide_source(
+    outcome: SourceOutcome,
+    *,
+    source: TopologySource,
+    last_success_time: datetime | None,
+    now: datetime,
+    options: SchedulingOptions,
+) -> SourceDecision:
+    """Return the conditions and requeue delay for an outcome.
+
+    Args:
+        last_success_time: `last_success` of the stored object.
+        now: wall-clock time. The staleness timer is stored in the status so that it survives a restart.
+    """
+    match outcome:
+        case InvalidSpec():
+            return _decide_invalid_spec(outcome, source, last_success_time, now, options)
+        case SnapshotApplied():
+            return _decide_applied(outcome, source)
+        case OwnershipConflict():
+            return _decide_conflict(outcome, source)
+        case SnapshotFailure():
+            return _decide_failure(outcome, source, last_success_time, now, options)
+
+
+def _decide_applied(outcome: SnapshotApplied, source: TopologySource) -> SourceDecision:
+    if source.kind is None:
+        reason = "PendingInventoryAdapter"
+        conditions = (Condition("Ready", "False", reason), Condition("Valid", "Unknown", reason), _NO_CONFLICT)
+        return SourceDecision(conditions)
+    third = _NO_CONFLICT if source.writes else _READ_ONLY
+    if outcome.problem:
+        reason = "InvalidHierarchy"
+        message = f"{outcome.problem}; {outcome.note}" if outcome.note else outcome.problem
+        conditions = (Condition("Ready", "False", reason), Condition("Valid", "False", reason, message), third)
+        return SourceDecision(conditions)
+    conditions = (Condition("Ready", "True", "Observed"), Condition("Valid", "True", "Observed", outcome.note), third)
+    return SourceDecision(conditions, requeue_s=source.poll_interval_s, succeeded=source.writes)
+
+
+def _decide_conflict(outcome: OwnershipConflict, source: TopologySource) -> SourceDecision:
+    message = f"other sources write to the same Nodes: {', '.join(outcome.overlap.sources)}"
+    conditions = (
+        Condition("Ready", "False", "OwnershipConflict", message),
+        Condition("Valid", "True", "Observed"),
+        Condition("OwnershipConflict", "True", "OverlappingSources", message),
+    )
+    return SourceDecision(conditions, removes=True, requeue_s=min(CONFLICT_S, source.poll_interval_s or CONFLICT_S))
+
+
+def _decide_invalid_spec(
+    outcome: InvalidSpec,
+    source: TopologySource,
+    last_success_time: datetime | None,
+    now: datetime,
+    options: SchedulingOptions,
+) -> SourceDecision:
+    """Keep the NodeFeatures while the last revision is usable, and indefinitely if maxStaleness is unknown."""
+    message = "; ".join(str(problem) for problem in outcome.problems)
+    remaining_s = _remaining_s(source, last_success_time, now)
+    is_usable = last_success_time is not None and (source.max_staleness_s is None or remaining_s is not None)
+    can_select = not any(problem.path.startswith(_SELECTION_FIELDS) for problem in outcome.problems)
+    keeps = options.keep_profile_while_stale and is_usable and can_select
+    kept = f"{PROFILES_KEPT}; " if keeps else ""
+    conditions = (
+        Condition("Ready", "False", "InvalidSpec", f"{kept}{message}"),
+        Condition("Valid", "False", "InvalidSpec", message),
+        _NO_CONFLICT,
+    )
+    if last_success_time is None or source.max_staleness_s is None:
+        return SourceDecision(conditions)
+    return SourceDecision(conditions, removes=remaining_s is None, requeue_s=remaining_s)
+
+
+def _decide_failure(
+    outcome: SnapshotFailure,
+    source: TopologySource,
+    last_success_time: datetime | None,
+    now: datetime,
+    options: SchedulingOptions,
+) -> SourceDecision:
+    remaining_s = _remaining_s(source, last_success_time, now)
+    expiry = "" if remaining_s is None else f"until {to_rfc3339(now + timedelta(seconds=remaining_s))}"
+    detail = f"{outcome.detail}; the NodeFeatures stay {expiry}" if outcome.is_drop and expiry else outcome.detail
+    valid = Condition("Valid", "False", outcome.reason, detail)
+    if last_success_time is None:
+        ready = Condition("Ready", "False", outcome.reason, "no revision has been applied yet")
+        return SourceDecision((ready, valid, _NO_CONFLICT), requeue_s=source.poll_interval_s)
+    if remaining_s is None:
+        ready = Condition("Ready", "False", "Expired", "the last revision is older than maxStaleness")
+        return SourceDecision((ready, valid, _NO_CONFLICT), removes=True, requeue_s=source.poll_interval_s)
+    kept = f"; {PROFILES_KEPT}" if options.keep_profile_while_stale else ""
+    ready = Condition("Ready", "False", "Stale", f"the last revision is in use {expiry}{kept}")
+    return SourceDecision(
+        (ready, valid, _NO_CONFLICT), requeue_s=min(remaining_s, source.poll_interval_s or remaining_s)
+    )
+
+
+def _remaining_s(source: TopologySource, last_success_time: datetime | None, now: datetime) -> float | None:
+    """Return the seconds for which the last revision stays usable, or None if none remain."""
+    if last_success_time is None or source.max_staleness_s is None:
+        return None
+    remaining_s = source.max_staleness_s - (now - last_success_time).total_seconds()
+    return remaining_s if remaining_s > 0 else None
+
+
+@dataclass(frozen=True, slots=True)
+class SourceObservation:
+    """What one reconcile observed and changed.
+
+    Attributes:
+        revision: the snapshot revision that was applied; empty if none was.
+        selected: the number of Nodes that the selector matches; None after a failure, which keeps the last number.
+    """
+
+    revision: str = ""
+    selected: int | None = None
+    mutated: int = 0
+    conflicted: int = 0
+
+
+def build_source_status(
+    source: JsonObject, decision: SourceDecision, observation: SourceObservation, *, generation: int, now: datetime
+) -> dict[str, JsonValue]:
+    """Return the complete status after a reconcile, omitting zero counters and unset fields.
+
+    The time of the last success is renewed on every success, even for an unchanged revision, and is kept after expiry.
+    """
+    stored = source.get("status")
+    before: JsonObject = stored if isinstance(stored, dict) else {}
+    status: dict[str, JsonValue] = {
+        "observedGeneration": generation,
+        "sourceKind": TopologySource.from_json(source).kind or "",
+        "lastSuccessfulRevision": observation.revision if decision.succeeded else before.get("lastSuccessfulRevision"),
+        "lastSuccessfulRefreshTime": to_rfc3339(now)
+        if decision.succeeded or decision.was_current
+        else before.get("lastSuccessfulRefreshTime"),
+        "selectedNodes": before.get("selectedNodes") if observation.selected is None else observation.selected,
+        "mutatedNodes": observation.mutated,
+        "conflictedNodes": observation.conflicted,
+    }
+    kept = {name: value for name, value in status.items() if value not in (None, "", 0)}
+    return {**kept, "conditions": merge_conditions(before, desired=decision.conditions, generation=generation, now=now)}

@@ -1,0 +1,181 @@
+"""Fetch a snapshot from an inventory service with one HTTPS GET.
+
+Only status 200 is accepted. Redirects are not followed, requests are not retried, and proxies and credentials from the
+environment are ignored. TLS 1.2 or newer is required, and a given CA replaces the system roots. The size limit applies
+to the decoded body while it is read. The caller sets the deadline. No message contains a token, a key or any part of
+the response.
+"""
+
+import asyncio
+import ssl
+import zlib
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+import httpx2
+
+from gitops_ctl import __version__
+from gitops_ctl.clusters.scheduling.sources.snapshot import MAX_BYTES, decode
+from gitops_ctl.clusters.scheduling.sources.status import SnapshotFailure
+from gitops_ctl.core.errors import caused_by
+from gitops_ctl.core.system.linux import memory_file
+
+_MIN_SUBSTRING_TOKEN: Final = 16
+"""A token of at least this length does not occur inside a response by chance."""
+_MIN_EXACT_TOKEN: Final = 8
+"""A token of at least this length does not equal a name or value by chance, as `42` might."""
+_ANY_DEFLATED: Final = zlib.MAX_WBITS | 32
+"""Detect gzip or zlib from the data."""
+_DECODED: Final = {"": False, "identity": False, "gzip": True, "x-gzip": True, "deflate": True}
+"""The supported content encodings, and whether each needs decompression."""
+
+
+class ClientCertificate(NamedTuple):
+    """A certificate chain and its key, both as PEM."""
+
+    chain: bytes
+    key: bytes
+
+
+@dataclass(frozen=True, slots=True)
+class WebhookRequest:
+    """A request to an inventory service.
+
+    Attributes:
+        token: the bearer token; empty if a client certificate is used.
+        ca: the CAs that replace the system roots, as PEM; None keeps the system roots.
+    """
+
+    url: str
+    token: str = field(default="", repr=False)
+    certificate: ClientCertificate | None = field(default=None, repr=False)
+    ca: bytes | None = None
+
+
+class _FailedError(Exception):
+    """A failed request with a safe message. Its cause is never chained, since that may quote the response."""
+
+
+async def fetch_snapshot(webhook: WebhookRequest) -> bytes | SnapshotFailure:
+    """Return the decoded response body of at most 1 MiB, or a failure."""
+    try:
+        body = await _exchange(webhook)
+    except _FailedError as error:
+        return SnapshotFailure("WebhookReadFailed", str(error))
+    if webhook.token != "" and await asyncio.to_thread(_contains_token, body, webhook.token):
+        return SnapshotFailure(
+            "WebhookReadFailed", "the response contains the token, which would leak into labels or the status"
+        )
+    return body
+
+
+def _contains_token(body: bytes, token: str) -> bool:
+    """Return True if the raw or decoded response contains the token. Escapes can hide it in the raw bytes."""
+    part = token if len(token) >= _MIN_SUBSTRING_TOKEN else f"Bearer {token}"
+    if part.encode() in body:
+        return True
+    return any(part in text or (text == token and len(token) >= _MIN_EXACT_TOKEN) for text in _visible_strings(body))
+
+
+def _visible_strings(body: bytes) -> Iterator[str]:
+    """Yield every string of a response that can appear in labels or the status; none if it cannot be decoded."""
+    snapshot = decode(body).snapshot
+    if snapshot is None:
+        return
+    yield snapshot.revision
+    for node, labels in (snapshot.nodes or {}).items():
+        yield from (node, *labels, *labels.values())
+
+
+async def _exchange(webhook: WebhookRequest) -> bytes:
+    request, context = _build_request(webhook), _build_tls_context(webhook)
+    with _map_errors():
+        # Use the bare transport: a client would parse Location and cookies, and log the URL with the server's reason
+        # phrase.
+        async with httpx2.AsyncHTTPTransport(verify=context, trust_env=False) as transport:
+            response = await transport.handle_async_request(request)
+            try:
+                if response.status_code != 200:
+                    raise _FailedError(f"the server responded with status {response.status_code}")
+                return await _read_body(response)
+            finally:
+                await response.aclose()
+
+
+def _build_request(webhook: WebhookRequest) -> httpx2.Request:
+    headers = {"User-Agent": f"gitops-ctl/{__version__}", "Accept-Encoding": "identity"}
+    if webhook.token:
+        headers["Authorization"] = f"Bearer {webhook.token}"
+    try:
+        return httpx2.Request("GET", webhook.url, headers=headers)
+    except UnicodeEncodeError:
+        raise _FailedError("the token contains characters that are not allowed in a header") from None
+    except (httpx2.InvalidURL, ValueError):
+        raise _FailedError("the URL is invalid") from None
+
+
+async def _read_body(response: httpx2.Response) -> bytes:
+    encoding = response.headers.get("content-encoding", "").strip().lower()
+    if encoding not in _DECODED:
+        raise _FailedError("the response has an unsupported content encoding")
+    inflating = zlib.decompressobj(_ANY_DEFLATED) if _DECODED[encoding] else None
+    body = bytearray()
+    async for piece in response.aiter_raw():
+        try:
+            # Allow one byte over the limit so that exceeding it is detected. Zero would mean unlimited.
+            body += piece if inflating is None else inflating.decompress(piece, MAX_BYTES + 1 - len(body))
+        except zlib.error:
+            raise _FailedError("the response cannot be decompressed") from None
+        if len(body) > MAX_BYTES:
+            raise _FailedError(f"the response is longer than {MAX_BYTES} bytes")
+        if inflating is not None and inflating.unused_data:
+            break  # zlib buffers trailing data without a limit
+    if inflating is not None and (not inflating.eof or inflating.unused_data):
+        raise _FailedError("the response is not exactly one complete compressed stream")
+    return bytes(body)
+
+
+def _build_tls_context(webhook: WebhookRequest) -> ssl.SSLContext:
+    """Build the context without `create_default_context`, which logs session keys if SSLKEYLOGFILE is set."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.minimum_version = ssl.TLSVersion.TLSv1_2
+    if webhook.ca is None:
+        context.load_default_certs()
+    else:
+        try:
+            # Bundles may name their CAs in non-ASCII comments.
+            context.load_verify_locations(cadata=webhook.ca.decode("ascii", errors="ignore"))
+        except (ssl.SSLError, ValueError):
+            raise _FailedError("the CA bundle contains no valid certificate") from None
+    if webhook.certificate is not None:
+        _load_client_certificate(context, webhook.certificate)
+    return context
+
+
+def _load_client_certificate(context: ssl.SSLContext, certificate: ClientCertificate) -> None:
+    with memory_file(b"\n".join(certificate)) as path:
+        try:
+            # Pass a password, or an encrypted key would prompt for one on the terminal.
+            context.load_cert_chain(path, password="")
+        except (ssl.SSLError, ValueError):
+            message = "the client certificate and key are invalid or do not match"
+            raise _FailedError(message) from None
+
+
+@contextmanager
+def _map_errors() -> Iterator[None]:
+    """Replace library errors with safe ones, because their messages can contain headers or response bytes."""
+    try:
+        yield
+    except (httpx2.ConnectError, httpx2.ProxyError) as error:
+        is_untrusted = caused_by(error, ssl.SSLCertVerificationError)
+        message = "the certificate of the server is not trusted" if is_untrusted else "no connection to the server"
+        raise _FailedError(message) from None
+    except httpx2.LocalProtocolError:
+        raise _FailedError("the token contains characters that are not allowed in a header") from None
+    except _FailedError:
+        raise
+    except Exception as error:  # noqa: BLE001 - whatever an address or an answer provokes is a failed poll, and the source ages
+        raise _FailedError(f"no complete response ({type(error).__name__})") from None

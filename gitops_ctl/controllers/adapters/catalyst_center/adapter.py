@@ -1,0 +1,125 @@
+"""Sessions, health, inventory and tasks of Catalyst Center, and the entry points of its tables."""
+
+import re
+from base64 import b64encode
+from collections.abc import Collection, Mapping
+from typing import ClassVar, Final
+
+from gitops_ctl.controllers.adapters.api import ControllerApi, ControllerError, Reply, Request, Send, join_path
+from gitops_ctl.controllers.adapters.base import ConfigAdapter
+from gitops_ctl.controllers.adapters.catalyst_center import pools, settings, sites
+from gitops_ctl.controllers.adapters.catalyst_center.client import PAGING, V1
+from gitops_ctl.controllers.adapters.catalyst_center.fields import read_fields, read_mapping
+from gitops_ctl.controllers.adapters.model import (
+    Health,
+    Intent,
+    Inventory,
+    Key,
+    Observed,
+    ObserveScope,
+    Operation,
+    TaskState,
+)
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
+
+_DEVICES_PATH: Final = f"{V1}/network-device"
+_ERROR_CODE: Final = re.compile(r"NC[A-Z]{2}\d{5}\b")
+
+
+class CatalystCenterAdapter(ConfigAdapter):
+    """Uses the Intent API of release 2.3.7.9 and later."""
+
+    least_release = "2.3.7.9"
+    kinds = (*sites.KINDS, *pools.KINDS, *settings.KINDS)
+    defaults: ClassVar[JsonObject] = {
+        "sites": sites.DEFAULTS,
+        "network_settings": {"ip_pools": pools.DEFAULTS, "telemetry": settings.TELEMETRY_DEFAULTS},
+    }
+
+    async def log_in(self, send: Send, credentials: Mapping[str, str]) -> Mapping[str, str]:
+        basic = b64encode(f"{credentials['username']}:{credentials['password']}".encode()).decode()
+        request = Request("POST", "/dna/system/api/v1/auth/token", {}, headers={"Authorization": f"Basic {basic}"})
+        token = get_str((await send(request)).json_object(), "Token")
+        if not token:
+            raise ControllerError("ReplyInvalid", f"the reply to {request} has no token")
+        return {"X-Auth-Token": token}
+
+    def read_error_code(self, reply: Reply) -> str:
+        try:
+            return _find_error_code(get_object(reply.json_object(), "response"))
+        except ControllerError:
+            return ""
+
+    async def probe(self, api: ControllerApi) -> Health:
+        reply = await api.get(_DEVICES_PATH, {"limit": 1, "offset": 1})
+        if not isinstance(reply.json_object().get("response"), list):
+            raise ControllerError("ReplyInvalid", f"the reply to {reply.request} is not a list of devices")
+        return Health(await self.read_release(api), "v1")
+
+    async def read_release(self, api: ControllerApi) -> str:
+        try:
+            release = (await api.get(f"{V1}/dnac-release")).json_object()
+        except ControllerError as error:
+            # A role without the right to read the release can still do everything else.
+            if error.status not in (403, 404):
+                raise
+            release = {}
+        return get_str(release, "response", "installedVersion")
+
+    async def read_inventory(self, api: ControllerApi) -> Inventory:
+        devices = await api.list_all(_DEVICES_PATH, PAGING)
+        reachable = sum(device.get("reachabilityStatus") == "Reachable" for device in devices)
+        return Inventory(f"{len(devices)} devices, {reachable} reachable")
+
+    def parse(self, sections: JsonObject, managed: Collection[str]) -> Intent:
+        intent = Intent()
+        referring = sites.parse_sites(intent, sections) if managed else []
+        if "network_settings" in managed:
+            section = read_mapping(intent, sections, "", "network_settings")
+            read_fields(intent, section, "/network_settings", {}, children=("ip_pools", *settings.PROFILES))
+            pools.parse_pools(intent, section, referring if "sites" in sections else None)
+            settings.parse_settings(intent, section, referring)
+        elif "network_settings" not in sections:
+            # Without their definitions, no config can cover these references.
+            intent.unsupported += (
+                f"{site.pointer}/{name}" for site in referring for name in sites.REFERENCES if site.node.get(name)
+            )
+        return intent
+
+    async def observe(self, api: ControllerApi, scope: ObserveScope) -> Mapping[Key, Observed]:
+        observed = await sites.observe_sites(api, scope.entries)
+        # A reservation that someone else made keeps its site and its pool from being deleted.
+        if scope.is_complete or scope.kinds & {pools.POOL, pools.RESERVATION}:
+            observed |= await pools.observe_pools(api, scope.entries)
+        if scope.is_complete or pools.RESERVATION in scope.kinds:
+            observed |= await pools.observe_reservations(api, scope.entries, observed)
+        observed |= await settings.observe_settings(api, scope, observed)
+        return observed
+
+    async def build_request(
+        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+    ) -> Request:
+        if operation.key.kind in (pools.POOL, pools.RESERVATION):
+            return pools.build_pool_request(operation, observed)
+        return sites.build_site_request(operation, observed)
+
+    def read_task_id(self, operation: Operation, reply: Reply) -> str:
+        task_id = get_str(reply.json_object(), "response", "taskId")
+        if not task_id:
+            raise ControllerError("ReplyInvalid", f"the reply to {reply.request} names no task")
+        return task_id
+
+    async def poll_task(self, api: ControllerApi, task_id: str) -> TaskState:
+        reply = await api.find(join_path(f"{V1}/task", task_id))
+        task = get_object(reply.json_object(), "response") if reply else {}
+        if get_bool(task, "isError"):
+            return TaskState("Failed", _find_error_code(task))
+        if task.get("isError") is not False:
+            return TaskState("Unknown")
+        return TaskState("Succeeded" if task.get("endTime") else "Running")
+
+
+def _find_error_code(error: JsonObject) -> str:
+    """The code is either a member or the start of the text, and the rest of the text may quote the request."""
+    matches = (_ERROR_CODE.match(get_str(error, name)) for name in ("errorCode", "failureReason", "message", "detail"))
+    return next((match[0] for match in matches if match), "")

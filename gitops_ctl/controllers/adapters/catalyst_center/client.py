@@ -1,0 +1,19 @@
+"""Conventions of the Intent API that all resources share."""
+
+from typing import Final
+
+from gitops_ctl.controllers.adapters.api import Paging, Request, join_path
+from gitops_ctl.controllers.adapters.model import Observed
+from gitops_ctl.core.json_value import JsonObject
+
+V1: Final = "/dna/intent/api/v1"
+V2: Final = "/dna/intent/api/v2"
+PAGING: Final = Paging(items="response", first_offset=1)
+
+
+def build_change(collection: str, current: Observed | None, body: JsonObject | None, fallback: str = "") -> Request:
+    """Return the request that creates an object, replaces it or, without a body, deletes it."""
+    if current is None:
+        assert body is not None
+        return Request("POST", collection, body, fallback_path=fallback)
+    return Request("DELETE" if body is None else "PUT", join_path(collection, current.id), body)

@@ -1,0 +1,195 @@
+"""The rows of the mapping tables, and the conversions between a document's values and the API's."""
+
+import math
+from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from ipaddress import ip_address, ip_network
+from typing import Any, TypeAlias
+
+from gitops_ctl.controllers.adapters.model import Intent, Problem
+from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.documents.pointer import format_pointer
+
+Values: TypeAlias = dict[str, Any]
+Convert: TypeAlias = Callable[[JsonValue], JsonValue]
+"""Returns the normal form of a value, or raises ValueError with what the value must be."""
+
+
+@dataclass(frozen=True, slots=True)
+class Field:
+    """One key of the data model.
+
+    Attributes:
+        member: its name in the API; empty if the API has no such member.
+        tolerance: the largest difference between two numbers that is not drift.
+    """
+
+    member: str
+    convert: Convert
+    required: bool = False
+    tolerance: float = 0.0
+
+
+Table: TypeAlias = Mapping[str, Field]
+
+
+def to_text(value: JsonValue) -> str:
+    """Accept integers too, as Terraform does: floors are often named by a number."""
+    if type(value) is int or isinstance(value, str):
+        return str(value)
+    raise ValueError("text; put it in quotes")
+
+
+def to_name(value: JsonValue) -> str:
+    """Accept text that can identify an object."""
+    text = to_text(value)
+    if not text or text != text.strip() or not text.isprintable():
+        raise ValueError("a name without control characters and without spaces at its ends")
+    return text
+
+
+def to_bool(value: JsonValue) -> bool:
+    """Accept the quoted forms too."""
+    if isinstance(value, bool):
+        return value
+    if value in ("true", "false"):
+        return value == "true"
+    raise ValueError("true or false")
+
+
+def to_address(value: JsonValue) -> str:
+    """Return the shortest spelling of an IP address."""
+    with suppress(ValueError):
+        if isinstance(value, str):
+            return str(ip_address(value))
+    raise ValueError("an IP address")
+
+
+def to_host(value: JsonValue) -> str:
+    """Accept an IP address or a host name."""
+    with suppress(ValueError):
+        return to_address(value)
+    return to_name(value)
+
+
+def to_network(value: JsonValue) -> str:
+    """Return the shortest spelling of a CIDR prefix."""
+    with suppress(ValueError):
+        if isinstance(value, str) and "/" in value:
+            return str(ip_network(value))
+    raise ValueError("a network address with a prefix length and no host bits, such as 192.0.2.0/24")
+
+
+def build_number(low: float, high: float, *, digits: int = 0) -> Convert:
+    """Return a conversion to an integer, or to a number that is rounded half up like Terraform's `digits` decimals."""
+    expected, scale = f"{'a number' if digits else 'an integer'} from {low} to {high}", 10**digits
+
+    def convert(value: JsonValue) -> float:
+        if isinstance(value, str):
+            with suppress(ValueError):
+                value = float(value)
+        if isinstance(value, (int, float)) and not isinstance(value, bool) and low <= value <= high:
+            if digits:
+                return float(math.floor(value * scale + 0.5) / scale)
+            if value == int(value):
+                return int(value)
+        raise ValueError(expected)
+
+    return convert
+
+
+def build_choice(*choices: str) -> Convert:
+    """Return a conversion to the API's spelling of a choice. The model's examples differ from it in case."""
+    spellings = {choice.lower(): choice for choice in choices}
+
+    def convert(value: JsonValue) -> str:
+        if isinstance(value, str) and value.lower() in spellings:
+            return spellings[value.lower()]
+        raise ValueError(f"one of {', '.join(choices)}")
+
+    return convert
+
+
+def build_list(convert_item: Convert) -> Convert:
+    """Return a conversion of each item of a list. Repeated items are dropped."""
+
+    def convert(value: JsonValue) -> list[JsonValue]:
+        if not isinstance(value, list):
+            raise ValueError("a list")  # noqa: TRY004 - the contract of Convert
+        try:
+            return list(dict.fromkeys(map(convert_item, value)))
+        except ValueError as error:
+            raise ValueError(f"a list in which each item is {error}") from None
+
+    return convert
+
+
+def read_fields(
+    intent: Intent, node: JsonObject, pointer: str, table: Table, *, children: Collection[str] = ()
+) -> Values | None:
+    """Return the normal values of a mapping, or None after adding its problems to `intent`.
+
+    A key that is neither in the table nor in `children` is recorded as unsupported. A null counts as absent.
+    """
+    values: Values = {}
+    count = len(intent.problems)
+    for name, field in table.items():
+        value = node.get(name)
+        if value is not None:
+            try:
+                values[name] = field.convert(value)
+            except ValueError as error:
+                intent.problems.append(Problem(f"{pointer}/{name}", f"{name} must be {error}"))
+        elif field.required:
+            intent.problems.append(Problem(pointer, f"{name} is required"))
+    if len(node) > len(values):
+        unknown = (name for name in node if name not in table and name not in children and node[name] is not None)
+        intent.unsupported += (pointer + format_pointer([name]) for name in unknown)
+    return values if len(intent.problems) == count else None
+
+
+def read_mapping(intent: Intent, node: JsonObject, pointer: str, name: str) -> JsonObject:
+    """Return the mapping under a key. It is empty if it is absent, or a problem."""
+    value = node.get(name)
+    if isinstance(value, Mapping):
+        return value
+    if value is not None and value != []:
+        intent.problems.append(Problem(f"{pointer}/{name}", f"{name} must be a mapping"))
+    return {}
+
+
+def read_items(intent: Intent, node: JsonObject, pointer: str, name: str) -> Iterator[tuple[str, JsonObject]]:
+    """Yield the pointer and the value of each mapping in the list under a key."""
+    items = node.get(name)
+    if items is not None and not isinstance(items, list):
+        intent.problems.append(Problem(f"{pointer}/{name}", f"{name} must be a list"))
+        return
+    for index, item in enumerate(items or ()):
+        if isinstance(item, dict):
+            yield f"{pointer}/{name}/{index}", item
+        else:
+            intent.problems.append(Problem(f"{pointer}/{name}/{index}", f"each item of {name} must be a mapping"))
+
+
+def decode_members(item: JsonObject, table: Table, declared: JsonObject) -> Values:
+    """Return an API object's values under the model's names, in the normal form of the declared ones."""
+    values: Values = {}
+    for name, field in table.items():
+        value, wanted = item.get(field.member), declared.get(name)
+        if value is None:
+            if isinstance(wanted, list):
+                values[name] = []
+            continue
+        if value != wanted and not (field.tolerance and type(value) is float):
+            # A value that the model does not allow stays as it is, and shows as drift.
+            with suppress(ValueError):
+                value = field.convert(value)
+        is_close = type(value) is float and type(wanted) is float and abs(value - wanted) <= field.tolerance
+        values[name] = wanted if is_close else value
+    return values
+
+
+def encode_members(values: JsonObject, table: Table) -> Values:
+    """Return the members of a request body."""
+    return {field.member: values[name] for name, field in table.items() if field.member and name in values}

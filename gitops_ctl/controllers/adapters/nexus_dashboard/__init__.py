@@ -1,0 +1,32 @@
+"""The adapter for Cisco Nexus Dashboard: health, inventory and adoption of switches, without configuration."""
+
+from typing import TYPE_CHECKING, Final
+
+from gitops_ctl.controllers.adapters.registry import Descriptor, Registration
+from gitops_ctl.controllers.roles import ADOPTION_ROLE
+
+if TYPE_CHECKING:
+    from gitops_ctl.controllers.adapters.base import Adapter
+
+
+def _create_adapter() -> "Adapter":
+    from gitops_ctl.controllers.adapters.nexus_dashboard.adapter import (  # noqa: PLC0415 - the manager never loads it
+        NexusDashboardAdapter,
+    )
+
+    return NexusDashboardAdapter()
+
+
+REGISTRATION: Final = Registration(
+    Descriptor(
+        type="nexus-dashboard",
+        display_name="Nexus Dashboard",
+        format="netascode-nexus-dashboard",
+        stripe="nd",
+        model_versions=("nd-4.2",),
+        sections=("nd",),
+        capabilities=("health", "inventory", "device-adoption"),
+        worker_role=ADOPTION_ROLE,
+    ),
+    _create_adapter,
+)

@@ -1,0 +1,77 @@
+"""Decide whether a NetworkController gets a worker, and which finalizers its configs need."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from gitops_ctl.api.cisco.network_controller import ControllerReason
+from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER
+from gitops_ctl.controllers.adapters.descriptor import Descriptor
+from gitops_ctl.controllers.model import ConfigState, WorkerBinding, parse_controller_spec
+from gitops_ctl.controllers.plan.manifests import DesiredWorker
+from gitops_ctl.controllers.plan.projection import ProjectionPlan, plan_projections
+from gitops_ctl.controllers.roles import REPORT_ROLE
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, get_str
+
+
+@dataclass(frozen=True, slots=True)
+class Refusal:
+    """Why a NetworkController gets no worker."""
+
+    reason: ControllerReason
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
+class Admission:
+    """The worker that a NetworkController gets."""
+
+    descriptor: Descriptor
+    worker: DesiredWorker
+    projections: ProjectionPlan
+
+
+def decide_worker(
+    controller: JsonObject, *, owner: JsonObject, configs: Sequence[ConfigState], descriptors: Mapping[str, Descriptor]
+) -> Admission | Refusal:
+    """Validate the spec, apply the election and look up the adapter, in this order.
+
+    Args:
+        owner: the elected owner of the endpoint.
+        configs: those that refer to this controller.
+    """
+    try:
+        spec = parse_controller_spec(controller)
+    except Refused as error:
+        return Refusal(ControllerReason.INVALID_SPEC, f"invalid spec: {error.message}")
+    if (winner := get_str(owner, "metadata", "name")) != get_str(controller, "metadata", "name"):
+        message = f"NetworkController {winner} has the same endpoint and owns it; delete one of the two"
+        return Refusal(ControllerReason.DUPLICATE_ENDPOINT, message)
+    descriptor = descriptors.get(spec.type)
+    if descriptor is None:
+        known = ", ".join(sorted(descriptors)) or "none"
+        message = f"this build has no adapter of type {spec.type}; it has: {known}"
+        return Refusal(ControllerReason.ADAPTER_NOT_REGISTERED, message)
+    projections = plan_projections(spec.intent_secret_sources, {item.name: item.secret_refs for item in configs})
+    worker = DesiredWorker(
+        binding=WorkerBinding.from_object(controller, descriptor.digest),
+        spec=spec,
+        role=descriptor.worker_role if spec.adopts_devices else REPORT_ROLE,
+        may_mutate=bool(descriptor.apply_sections) and any(config.applies for config in configs),
+        projections=projections.projections,
+    )
+    return Admission(descriptor, worker, projections)
+
+
+def needs_cleanup_finalizer(config: ConfigState, decision: Admission | Refusal | None) -> bool:
+    """Return True if a config must outlive its deletion until the worker has removed its entries.
+
+    Args:
+        decision: that of its controller; None if the controller does not exist, so that no worker ever will.
+    """
+    if decision is None or not config.wants_cleanup or (config.is_deleting and config.is_cleaned_up):
+        return False
+    if CLEANUP_FINALIZER in config.finalizers:
+        return True  # a worker that is missing now may return, and entries may exist
+    # The API server accepts no new finalizer on a deleted object.
+    return not config.is_deleting and isinstance(decision, Admission) and decision.worker.may_mutate

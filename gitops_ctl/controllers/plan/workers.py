@@ -1,0 +1,102 @@
+"""Plan the writes that create, repair or remove a worker's objects. An object of another owner is never written."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.controllers.model import ControllerIdentity, LiveObjects, WorkerAction, WorkerObject
+from gitops_ctl.controllers.names import ANNOTATION_CONTROLLER_NAME, ANNOTATION_CONTROLLER_UID
+from gitops_ctl.controllers.plan.manifests import list_worker_objects
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.kube.merge_patch import covers
+from gitops_ctl.kube.resources import CONFIG_MAP, DEPLOYMENT, ROLE_BINDING
+
+_IMMUTABLE_FIELDS: Final = {
+    CONFIG_MAP: (("data",), ("binaryData",), ("immutable",)),
+    ROLE_BINDING: (("roleRef",),),
+    DEPLOYMENT: (("spec", "selector"),),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class WorkerPlan:
+    """The next writes for one worker.
+
+    Attributes:
+        is_waiting: an object must go away first; plan again afterwards.
+        collision: a foreign object that has a needed name.
+        ready_replicas: the ready Pods of the desired template.
+    """
+
+    actions: tuple[WorkerAction, ...] = ()
+    is_waiting: bool = False
+    collision: WorkerObject | None = None
+    ready_replicas: int = 0
+
+
+def is_owned(obj: JsonObject, controller: ControllerIdentity) -> bool:
+    """Return True if the object is marked with the name and the UID of this controller."""
+    marks = get_object(obj, "metadata", "annotations")
+    return (marks.get(ANNOTATION_CONTROLLER_NAME), marks.get(ANNOTATION_CONTROLLER_UID)) == (
+        controller.name,
+        controller.uid,
+    )
+
+
+def plan_quiesce(controller: ControllerIdentity, live: LiveObjects) -> WorkerPlan:
+    """Remove a worker, its Pods with the credentials first. The plan is waiting for as long as any object exists."""
+    targets = reversed(list_worker_objects(controller.name))
+    owned = [target for target in targets if is_owned(live.get(target, EMPTY), controller)]
+    stage = owned[:1] if owned and owned[0].resource == DEPLOYMENT else owned
+    actions = (WorkerAction("delete", target, live[target]) for target in stage if not _is_deleting(live[target]))
+    return WorkerPlan(tuple(actions), is_waiting=bool(owned))
+
+
+def plan_worker(
+    controller: ControllerIdentity, desired: Mapping[WorkerObject, JsonObject], live: LiveObjects
+) -> WorkerPlan:
+    """Make the live objects match the manifests, in order, stopping at one that has to be recreated."""
+    targets = list_worker_objects(controller.name)
+    foreign = [target for target in targets if target in live and not is_owned(live[target], controller)]
+    if collision := next((target for target in foreign if target in desired), None):
+        # A pause must stop the worker whatever else is wrong.
+        is_paused = get_int(desired[targets[-1]], "spec", "replicas") == 0
+        return WorkerPlan(plan_quiesce(controller, live).actions if is_paused else (), collision=collision)
+    actions: list[WorkerAction] = []
+    for target in targets:
+        action = None if target in foreign else _plan_object(target, desired.get(target), live.get(target))
+        actions += [action] if action else []
+        if target in desired and (_is_deleting(live.get(target, EMPTY)) or (action and action.verb == "delete")):
+            return WorkerPlan(tuple(actions), is_waiting=True)
+    is_rolled = any(action.target.resource == DEPLOYMENT for action in actions)
+    return WorkerPlan(tuple(actions), ready_replicas=0 if is_rolled else _count_ready_replicas(live[targets[-1]]))
+
+
+def _plan_object(target: WorkerObject, manifest: JsonObject | None, live: JsonObject | None) -> WorkerAction | None:
+    if live is None:
+        return None if manifest is None else WorkerAction("create", target, manifest)
+    if _is_deleting(live):
+        return None
+    if manifest is None or any(
+        get_object(live, *path[:-1]).get(path[-1]) != get_object(manifest, *path[:-1]).get(path[-1])
+        for path in _IMMUTABLE_FIELDS.get(target.resource, ())
+    ):
+        return WorkerAction("delete", target, live)
+    stored = get_object(live, "metadata")
+    if covers(live, manifest) and not stored.get("ownerReferences"):
+        return None
+    marks = {
+        name: {**get_object(stored, name), **get_object(manifest, "metadata", name)}
+        for name in ("labels", "annotations")
+    }
+    return WorkerAction("replace", target, {**live, **manifest, "metadata": {**stored, **marks, "ownerReferences": []}})
+
+
+def _count_ready_replicas(deployment: JsonObject) -> int:
+    status = get_object(deployment, "status")
+    is_current = get_int(status, "observedGeneration") >= get_int(deployment, "metadata", "generation")
+    return get_int(status, "readyReplicas") if is_current and get_int(status, "updatedReplicas") else 0
+
+
+def _is_deleting(obj: JsonObject) -> bool:
+    return bool(get_str(obj, "metadata", "deletionTimestamp"))

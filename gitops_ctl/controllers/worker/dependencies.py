@@ -1,0 +1,36 @@
+"""What the loops of a worker share."""
+
+from dataclasses import dataclass
+
+from gitops_ctl.api.cisco.network_controller import NetworkController
+from gitops_ctl.controllers.adapters.base import Adapter
+from gitops_ctl.controllers.adapters.registry import Descriptor
+from gitops_ctl.controllers.worker.client import ControllerClient
+from gitops_ctl.controllers.worker.leases import SectionLeaser
+from gitops_ctl.controllers.worker.material import MaterialPaths
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.kube.telemetry.controller_worker_metrics import ControllerWorkerMetrics
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ControllerWorkerDependencies:
+    """The clients and the fixed inputs of one worker process.
+
+    Attributes:
+        controller: the generation that the worker was started for.
+        identity: differs for each start of a process.
+    """
+
+    kube: KubeClient
+    client: ControllerClient
+    leaser: SectionLeaser
+    controller: NetworkController
+    descriptor: Descriptor
+    adapter: Adapter
+    paths: MaterialPaths
+    identity: str
+    clock: Clock
+    events: EventRecorder
+    metrics: ControllerWorkerMetrics

@@ -1,0 +1,97 @@
+"""The mounted credentials, CA bundle and intent secrets. They are read when needed and never through the API."""
+
+import ssl
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.controllers.adapters.api import ControllerError
+from gitops_ctl.core.clock import Clock
+
+POLL_S: Final = 5.0
+_CURRENT: Final = "..data"
+"""The link that the kubelet swaps to publish a new version of a volume."""
+
+
+@dataclass(frozen=True, slots=True)
+class MaterialPaths:
+    """The directories of a worker's volumes. `ca` holds `ca.crt`, and is None to trust the system's CAs."""
+
+    credentials: Path
+    ca: Path | None
+    intent: Path
+
+
+def read_secret_file(path: Path) -> str:
+    """Return the text without its final newline. Raises OSError or UnicodeDecodeError."""
+    return path.read_bytes().decode("utf-8-sig").rstrip("\r\n")
+
+
+def read_credentials(directory: Path, required: Iterable[str]) -> dict[str, str]:
+    """Return all keys of the credentials Secret, from one version of it.
+
+    Raises:
+        ControllerError: InvalidCredentials, if a required key is missing or empty.
+    """
+    current = (directory / _CURRENT).resolve() if (directory / _CURRENT).exists() else directory
+    credentials: dict[str, str] = {}
+    for path in current.glob("*"):
+        try:
+            credentials[path.name] = read_secret_file(path)
+        except (OSError, UnicodeDecodeError):
+            continue  # other keys may hold anything; a required one is reported below
+    if missing := [key for key in required if not credentials.get(key)]:
+        raise ControllerError(
+            "InvalidCredentials", f"the Secret in spec.credentialSecretRef is missing or lacks {' and '.join(missing)}"
+        )
+    return credentials
+
+
+def build_tls_context(ca: Path | None, *, verify: bool) -> ssl.SSLContext:
+    """Return a context for TLS 1.2 or newer. A CA bundle replaces the system's CAs.
+
+    Raises:
+        ControllerError: CertificateRefused, if the bundle is missing or has no certificate.
+    """
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.minimum_version = ssl.TLSVersion.TLSv1_2
+    if not verify:
+        context.check_hostname = False
+        context.verify_mode = ssl.CERT_NONE
+    elif ca is None:
+        context.load_default_certs()
+    else:
+        try:
+            context.load_verify_locations(cadata=(ca / "ca.crt").read_bytes().decode("ascii", "ignore"))
+        except (OSError, ValueError):
+            raise ControllerError(
+                "CertificateRefused", "the key in spec.tls.caConfigMapRef is missing or holds no PEM certificate"
+            ) from None
+    return context
+
+
+class MaterialWatcher:
+    """Notices new versions of the volumes by their links, without reading a value."""
+
+    def __init__(self, paths: MaterialPaths, on_change: Callable[[], None], *, clock: Clock) -> None:
+        self._links = [path / _CURRENT for path in (paths.credentials, paths.ca, paths.intent) if path]
+        self._on_change = on_change
+        self._clock = clock
+        self._versions = self._read_versions()
+
+    async def run(self) -> None:
+        """Poll until cancelled."""
+        while True:
+            await self._clock.sleep(POLL_S)
+            self.poll()
+
+    def poll(self) -> None:
+        """Call `on_change` if a volume has changed since the last call."""
+        versions = self._read_versions()
+        if versions != self._versions:
+            self._versions = versions
+            self._on_change()
+
+    def _read_versions(self) -> list[Path | None]:
+        return [link.readlink() if link.is_symlink() else None for link in self._links]

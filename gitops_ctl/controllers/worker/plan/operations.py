@@ -1,0 +1,204 @@
+"""Finds the differences between a document and a controller, and those that can be applied now."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from functools import reduce
+from operator import getitem
+from typing import Any, Final
+
+from gitops_ctl.controllers.adapters.model import Entry, Key, Observed, ObserveScope
+from gitops_ctl.controllers.worker.plan.diff import find_write_only, list_changed_leaves
+from gitops_ctl.controllers.worker.plan.journal import Attempt, Journal, build_entry_id, get_entry_kind, hash_text
+from gitops_ctl.controllers.worker.plan.model import DesiredState, Difference, Plan, PlanPolicy, Progress
+from gitops_ctl.controllers.worker.plan.settle import settle_attempts
+from gitops_ctl.controllers.worker.plan.upgrade_hold import apply_upgrade_hold
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.documents.pointer import format_pointer, parse_pointer
+
+RETRY_S: Final = (60.0, 3600.0)
+"""The first and the longest pause before a failed operation is sent again."""
+
+
+def build_scope(desired: DesiredState, journal: Journal, policy: PlanPolicy) -> ObserveScope:
+    """Return what must be read before `compute_plan`."""
+    undeclared = {item.kind for item in journal.attempts.values() if item.key not in desired.entries}
+    if policy.prunes and journal.owned:
+        undeclared.update(map(get_entry_kind, journal.owned.keys() - desired.entry_ids))
+    kinds = {*desired.counts, *desired.needed_kinds, *undeclared}
+    if undeclared:
+        kinds.update(name for name, kind in policy.kinds.items() if "Delete" in kind.changes)
+    return ObserveScope(frozenset(kinds & policy.kinds.keys()), desired.entries, is_complete=bool(undeclared))
+
+
+def compute_plan(
+    desired: DesiredState, observed: Mapping[Key, Observed], journal: Journal, policy: PlanPolicy, now_s: float
+) -> Plan:
+    """Compare, and update the journal with what the observation shows."""
+    desired = _fingerprint_hidden_values(desired, observed)
+    planner = _Planner(desired, observed, settle_attempts(journal, desired, observed, policy, now_s), policy)
+    writes = {difference.key: difference for difference in planner.find_writes()}
+    deletes = planner.find_deletes()
+    planner.drop_stale_failures({**writes, **deletes})
+    planner.find_write_obstacles(writes)
+    planner.find_delete_obstacles(deletes)
+    journal = apply_upgrade_hold(planner.journal, writes.values(), policy, desired.revision)
+    differences = [item for item in (*writes.values(), *deletes.values()) if item.section in policy.owned]
+    attempts = {attempt.key: attempt for attempt in journal.attempts.values()}
+    ready = []
+    for difference in differences:
+        attempt = attempts.get(difference.key)
+        if not difference.obstacle and (attempt is None or compute_retry_time_s(attempt, policy) <= now_s):
+            ready.append(difference)
+    ready.sort(key=lambda difference: difference.key in attempts)
+    # Deletes go first, so that a name or an address range can move from one entry to another.
+    ready = [difference for difference in ready if difference.change == "Delete"] or ready
+    return Plan(observed, differences, ready, journal, desired.fingerprints)
+
+
+def _fingerprint_hidden_values(desired: DesiredState, observed: Mapping[Key, Observed]) -> DesiredState:
+    """Extend the fingerprints, so that a value which the controller hides is sent again when the document changes it."""
+    extended = {}
+    for key, current in observed.items():
+        if current.hidden:
+            values: Any = desired.hashed_values.get(key, desired.entries[key].values)
+            hidden = {format_pointer(path): reduce(getitem, path, values) for path in current.hidden}
+            extended[key] = hash_text(digest([desired.fingerprints.get(key, ""), hidden]), 6)
+    return replace(desired, fingerprints={**desired.fingerprints, **extended}) if extended else desired
+
+
+def forget_failed_pushes(journal: Journal, policy: PlanPolicy) -> Journal:
+    """Return a journal that lets each push be sent again unless a device has rejected it. A person must ask for this."""
+    pushes = {name for name, kind in policy.kinds.items() if not kind.is_retried}
+    attempts = {
+        entry_id: attempt
+        for entry_id, attempt in journal.attempts.items()
+        if attempt.kind not in pushes or attempt.phase != "Failed" or attempt.is_final
+    }
+    return Journal(journal.owned, attempts, journal.held_revision)
+
+
+def compute_retry_time_s(attempt: Attempt, policy: PlanPolicy) -> float:
+    """Return the Unix time from which the entry of an attempt may be written again; infinite if it may not."""
+    if (
+        attempt.phase != "Failed"
+        or attempt.is_final
+        or not (attempt.is_skipped or policy.kinds[attempt.kind].is_retried)
+    ):
+        return float("inf")
+    first_s, longest_s = RETRY_S
+    return attempt.ended_s + min(longest_s, first_s * 2.0 ** min(attempt.failures - 1, 16))
+
+
+def compute_next_check_s(progress: Progress, now_s: float) -> float:
+    """Return the seconds until an unfinished apply should continue; infinite if there is none."""
+    if progress.plan is None or not progress.policy.applies:
+        return float("inf")
+    first_s = RETRY_S[0]
+    delays = [first_s if progress.plan.ready else float("inf")]
+    for attempt in progress.journal.attempts.values():
+        if attempt.phase == "Failed":
+            delays.append(max(first_s, compute_retry_time_s(attempt, progress.policy) - now_s))
+        else:
+            delays.append(min(first_s, max(1.0, (now_s - attempt.submitted_s) / 2)))
+    return min(delays)
+
+
+class _Planner:
+    """The steps of `compute_plan`. They modify `journal`, which is a copy."""
+
+    def __init__(
+        self, desired: DesiredState, observed: Mapping[Key, Observed], journal: Journal, policy: PlanPolicy
+    ) -> None:
+        self.journal = journal
+        self._desired = desired
+        self._observed = observed
+        self._policy = policy
+        self._leftovers: set[Key] = set()
+
+    def find_writes(self) -> Iterator[Difference]:
+        kinds, fingerprints = self._policy.kinds, self._desired.fingerprints
+        for key, entry in self._desired.entries.items():
+            kind, current = kinds[key.kind], self._observed.get(key)
+            if current is None:
+                yield Difference(key, kind.section, "Add")
+                continue
+            paths = list_changed_leaves(kind, entry.values, current.values)
+            write_only: tuple[str, ...] = ()
+            if key in fingerprints and "Update" in kind.changes:
+                write_only = (*dict(find_write_only(kind, entry.values)), *map(format_pointer, current.hidden))
+            if paths or (write_only and self._has_unsent_values(key, current)):
+                yield Difference(key, kind.section, "Update", paths or write_only, bool(paths), write_only=write_only)
+
+    def _has_unsent_values(self, key: Key, current: Observed) -> bool:
+        owned = self.journal.owned.get(build_entry_id(key))
+        if owned is None or owned.instance != hash_text(current.id):
+            # Nothing is known of them. A report cannot call that drift, but an apply makes sure.
+            return self._policy.applies and self._policy.kinds[key.kind].section in self._policy.writable
+        return owned.fingerprint != self._desired.fingerprints[key]
+
+    def find_deletes(self) -> dict[Key, Difference]:
+        """Return the deletes, and forget the other entries that are no longer declared."""
+        undeclared = self.journal.owned.keys() - self._desired.entry_ids if self.journal.owned else set()
+        deletes: dict[Key, Difference] = {}
+        for key, current in self._observed.items() if undeclared and self._policy.prunes else ():
+            entry_id, kind = build_entry_id(key), self._policy.kinds.get(key.kind)
+            if entry_id not in undeclared or kind is None or kind.section not in self._policy.managed:
+                continue
+            owned = self.journal.owned[entry_id]
+            if owned.is_created and owned.instance == hash_text(current.id):
+                if "Delete" in kind.changes:
+                    deletes[key] = Difference(key, kind.section, "Delete")
+                else:
+                    self._leftovers.add(key)
+        kept = map(build_entry_id, (*deletes, *self._leftovers) if deletes else ())
+        for entry_id in undeclared.difference(kept):
+            del self.journal.owned[entry_id]
+        return deletes
+
+    def drop_stale_failures(self, differences: Mapping[Key, Difference]) -> None:
+        for entry_id, attempt in list(self.journal.attempts.items()):
+            difference = differences.get(attempt.key)
+            if attempt.phase == "Failed" and (
+                difference is None or difference.change != attempt.change or attempt.revision != self._desired.revision
+            ):
+                del self.journal.attempts[entry_id]
+
+    def find_write_obstacles(self, writes: Mapping[Key, Difference]) -> None:
+        """Set the obstacles. An entry waits for everything that it needs, also through entries that are in sync."""
+        causes = {attempt.key: f"waits for {attempt.key}" for attempt in self.journal.attempts.values()}
+        for key, entry in self._desired.entries.items() if writes else ():
+            cause = ""
+            for need in entry.needs:
+                if need in causes or need not in self._observed:
+                    cause = causes.get(need) or f"needs {need}, which is not declared and does not exist"
+                    break
+            difference = writes.get(key)
+            if difference is not None:
+                difference.obstacle = self._find_own_obstacle(entry, difference) or cause
+            if cause or entry.hold or difference is not None:
+                causes[key] = cause or f"waits for {key}"
+
+    def _find_own_obstacle(self, entry: Entry, difference: Difference) -> str:
+        kind = self._policy.kinds[entry.key.kind]
+        if difference.change not in kind.changes or kind.section not in self._policy.writable:
+            return "the adapter reports this difference but cannot apply it"
+        if fixed := kind.immutable.intersection(parse_pointer(path)[0] for path in difference.paths):
+            return f"the controller cannot change {', '.join(sorted(fixed))} of an existing {kind.name}"
+        return entry.hold
+
+    def find_delete_obstacles(self, deletes: Mapping[Key, Difference]) -> None:
+        """Set the obstacles. A controller may delete what is inside an object, so nothing may still need it."""
+        if not deletes:
+            return
+        users = {need: key for key, entry in self._desired.entries.items() for need in entry.needs}
+        for key, current in self._observed.items():
+            if key not in self._leftovers:
+                users.update(dict.fromkeys(current.needs, key))
+        for key, difference in deletes.items():
+            if difference.section not in self._policy.writable:
+                difference.obstacle = "the adapter reports this difference but cannot apply it"
+            elif difference.section in self._desired.unsupported:
+                # A misspelled list looks like an empty one.
+                difference.obstacle = "nothing is deleted while the section has unsupported keys"
+            elif key in users:
+                difference.obstacle = f"is still used by {users[key]}"

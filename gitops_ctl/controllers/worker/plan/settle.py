@@ -1,0 +1,79 @@
+"""Decides from an observation what became of the operations in the journal.
+
+An operation without a receipt is never presumed lost. It stays in the journal, and so is not sent again, until its
+effect is seen or the task timeout has passed.
+"""
+
+from collections.abc import Mapping
+from typing import Final
+
+from msgspec.structs import replace
+
+from gitops_ctl.controllers.adapters.model import Key, Observed
+from gitops_ctl.controllers.worker.plan.diff import list_changed_leaves
+from gitops_ctl.controllers.worker.plan.journal import Attempt, Journal, OwnedEntry, hash_text
+from gitops_ctl.controllers.worker.plan.model import DesiredState, PlanPolicy
+
+READ_BACK_S: Final = 60.0
+"""How long a controller may take to show an update that it has confirmed."""
+
+
+def settle_attempts(
+    journal: Journal, desired: DesiredState, observed: Mapping[Key, Observed], policy: PlanPolicy, now_s: float
+) -> Journal:
+    """Return a journal without the attempts that have taken effect, and with the overdue ones marked as failed."""
+    settled = replace(journal, owned=dict(journal.owned), attempts={})
+    for entry_id, attempt in journal.attempts.items():
+        if attempt.kind not in policy.kinds:
+            continue
+        current = observed.get(attempt.key)
+        entry = desired.entries.get(attempt.key)
+        is_equal = current is not None and not (
+            entry and list_changed_leaves(policy.kinds[attempt.kind], entry.values, current.values)
+        )
+        if (owned := settled.owned.get(entry_id)) and owned.fingerprint:
+            # Until the write is confirmed, the controller may have the old or the new values.
+            settled.owned[entry_id] = replace(owned, fingerprint="")
+        if not _has_taken_effect(attempt, exists=current is not None, is_equal=is_equal):
+            if remaining := _check_deadline(attempt, desired, policy, now_s):
+                settled.attempts[entry_id] = remaining
+        elif attempt.phase == "Succeeded" or (is_equal and attempt.revision == desired.revision):
+            # Without a receipt, only the very values that were sent show that the change is ours.
+            # Which of them the controller hides may be known only now.
+            is_current = attempt.revision == desired.revision
+            sent = desired.fingerprints.get(attempt.key, attempt.fingerprint) if is_current else attempt.fingerprint
+            _record_effect(settled, entry_id, replace(attempt, fingerprint=sent), current)
+    return settled
+
+
+def _has_taken_effect(attempt: Attempt, *, exists: bool, is_equal: bool) -> bool:
+    if attempt.phase not in ("Succeeded", "Unknown"):
+        return False
+    if attempt.change == "Update":
+        return is_equal and (attempt.is_visible or attempt.phase == "Succeeded")
+    return exists == (attempt.change == "Add")
+
+
+def _record_effect(journal: Journal, entry_id: str, attempt: Attempt, current: Observed | None) -> None:
+    before = journal.owned.pop(entry_id, None)
+    if current is not None:
+        instance = hash_text(current.id)
+        is_created = attempt.change == "Add" or bool(before and before.is_created and before.instance == instance)
+        if is_created or attempt.fingerprint:
+            journal.owned[entry_id] = OwnedEntry(instance, is_created, attempt.fingerprint)
+
+
+def _check_deadline(attempt: Attempt, desired: DesiredState, policy: PlanPolicy, now_s: float) -> Attempt | None:
+    age_s = now_s - (attempt.ended_s or attempt.submitted_s)
+    is_overdue = age_s >= policy.task_timeout_s
+    if attempt.is_running:
+        # The controller says that it is still working, so only a change of the intent gives up on the task.
+        return None if is_overdue and attempt.revision != desired.revision else attempt
+    if attempt.phase == "Unknown" and is_overdue:
+        failed = attempt.fail("neither a result nor an effect was seen within spec.taskTimeout", now_s)
+        return replace(failed, is_timed_out=True)
+    if attempt.phase == "Succeeded" and (is_overdue or (attempt.change == "Update" and age_s >= READ_BACK_S)):
+        # The controller may have stored the object under another name, and each further Add would create one more.
+        failed = attempt.fail("the controller accepted the change, but does not show it", now_s)
+        return replace(failed, is_final=attempt.change == "Add")
+    return attempt

@@ -1,0 +1,1 @@
+"""Network devices: their configuration, software upgrades and Nodes."""

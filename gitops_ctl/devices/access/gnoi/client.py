@@ -1,0 +1,295 @@
+"""Client for the gNOI OS and System services of one device.
+
+A session is one connection for one phase. The caller opens it, writes a claim, and then sends at most one mutating call
+over it. Read calls raise errors; mutating calls return a `CallOutcome` and are never retried.
+"""
+
+import enum
+from collections.abc import AsyncIterator
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from typing import Final, Protocol, TypeVar
+
+import grpc
+from google.protobuf.message import Message
+
+from gitops_ctl.api.proto.gnoi.os import os_pb2, os_pb2_grpc
+from gitops_ctl.api.proto.gnoi.system import system_pb2, system_pb2_grpc
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.errors import InternalError
+from gitops_ctl.devices.access.gnoi.channel import CONNECT_S, PROBE_S, GnoiUnavailable, open_gnoi_channel
+from gitops_ctl.devices.access.gnoi.errors import (
+    build_read_error,
+    build_response_error,
+    classify_rpc_error,
+    sanitize_text,
+    sanitize_version,
+)
+from gitops_ctl.devices.access.gnoi.install_stream import ImageContent, InstallLimits, InstallParameters, InstallStream
+from gitops_ctl.devices.access.gnoi.target import GnoiTarget
+from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
+from gitops_ctl.devices.access.timeouts import run_with_timeout
+
+M = TypeVar("M", bound=Message)
+Q = TypeVar("Q", bound=Message)
+
+READ_TIMEOUT_S: Final = 30.0
+RESPONSE_TIMEOUT_S: Final = 180.0
+"""Timeout of a mutating call. A device that reboots often never responds."""
+
+_EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
+
+
+class StandbyState(enum.Enum):
+    """The state of the standby supervisor, as the device reports it."""
+
+    UNSUPPORTED = "Unsupported"
+    NON_EXISTENT = "NonExistent"
+    UNAVAILABLE = "Unavailable"
+    READY = "Ready"
+    UNKNOWN = "Unknown"
+
+
+_STANDBY_STATES: Final = {
+    os_pb2.StandbyState.UNSUPPORTED: StandbyState.UNSUPPORTED,
+    os_pb2.StandbyState.NON_EXISTENT: StandbyState.NON_EXISTENT,
+    os_pb2.StandbyState.UNAVAILABLE: StandbyState.UNAVAILABLE,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class StandbySupervisor:
+    """The standby supervisor. The strings are empty unless it is ready."""
+
+    state: StandbyState
+    id: str = ""
+    version: str = ""
+    fail_message: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class VerifyResult:
+    """The response to OS.Verify.
+
+    Attributes:
+        version: the running version, never empty.
+        fail_message: why the last activation failed; empty if it did not.
+        individual_installs: each supervisor must be installed separately.
+    """
+
+    version: str
+    fail_message: str
+    standby: StandbySupervisor
+    individual_installs: bool
+
+
+@dataclass(frozen=True, slots=True)
+class RebootStatus:
+    """The response to System.RebootStatus. `active=False` soon after an activation proves nothing."""
+
+    active: bool
+    wait_s: float
+    reason: str
+    failed: bool
+
+
+class GnoiSession:
+    """One gNOI connection. Create it with `open_gnoi_session`."""
+
+    def __init__(self, channel: grpc.aio.Channel, target: GnoiTarget, *, clock: Clock) -> None:
+        self._os = os_pb2_grpc.OSStub(channel)
+        self._system = system_pb2_grpc.SystemStub(channel)
+        self._target = target
+        self._clock = clock
+        self._has_sent_mutation = False
+
+    async def verify(self) -> VerifyResult:
+        """Return the running version and the state of the standby supervisor.
+
+        Raises:
+            GitopsError: GnoiUnavailable, GnoiUnsupported, GnoiNotProvisioned, or a BlockedError for an invalid
+                response.
+        """
+        response = await self._read("Verify", self._os.Verify, os_pb2.VerifyRequest(), reply=os_pb2.VerifyResponse)
+        secrets = self._target.secrets
+        if not sanitize_version(response.version, secrets=secrets):
+            raise build_response_error("Verify: the device reports no version", subject=str(self._target))
+        return VerifyResult(
+            version=response.version,
+            fail_message=sanitize_text(response.activation_fail_message, secrets=secrets),
+            standby=_parse_standby(response.verify_standby, secrets=secrets),
+            individual_installs=response.individual_supervisor_install,
+        )
+
+    async def install(
+        self, parameters: InstallParameters, content: ImageContent, *, limits: InstallLimits
+    ) -> CallOutcome:
+        """Transfer and add a package, once. The caller must check `CallAccepted.version`."""
+        self._require_first_mutation("Install")
+        if not parameters.version:
+            raise InternalError("an install without a version would force a transfer")
+        call = self._os.Install(metadata=self._target.metadata)
+        return await InstallStream(
+            call, parameters, content, limits=limits, clock=self._clock, secrets=self._target.secrets
+        ).run()
+
+    async def activate(self, version: str, *, standby: bool, no_reboot: bool) -> CallOutcome:
+        """Activate a version, once. The device reloads unless `no_reboot` is set.
+
+        Args:
+            version: exactly as the device reported it.
+            standby: activate the standby supervisor, on devices that activate each one separately.
+            no_reboot: boot the version at the next reload. Set only if the upgrade's strategy requests it.
+        """
+        self._require_first_mutation("Activate")
+        request = os_pb2.ActivateRequest(version=version, standby_supervisor=standby, no_reboot=no_reboot)
+        response = await self._send("Activate", self._os.Activate, request, reply=os_pb2.ActivateResponse)
+        if isinstance(response, CallRejected | CallUnknown):
+            return response
+        match response.WhichOneof("response"):
+            case "activate_ok":
+                return CallAccepted()
+            case "activate_error":
+                return _build_activate_rejection(response.activate_error, secrets=self._target.secrets)
+        return CallUnknown("the device sent an empty response to Activate")
+
+    async def get_device_time(self) -> datetime:
+        """Return the device's clock, to the microsecond. Raises the same errors as `verify`."""
+        response = await self._read("Time", self._system.Time, system_pb2.TimeRequest(), reply=system_pb2.TimeResponse)
+        try:
+            return _EPOCH + timedelta(microseconds=response.time // 1000)
+        except OverflowError:
+            raise build_response_error("Time: the device reports an invalid time", subject=str(self._target)) from None
+
+    async def get_reboot_status(self) -> RebootStatus:
+        """Return the reboot status of the whole device. Raises the same errors as `verify`."""
+        request = system_pb2.RebootStatusRequest()
+        response = await self._read(
+            "RebootStatus", self._system.RebootStatus, request, reply=system_pb2.RebootStatusResponse
+        )
+        failures = (system_pb2.RebootStatus.STATUS_FAILURE, system_pb2.RebootStatus.STATUS_RETRIABLE_FAILURE)
+        return RebootStatus(
+            active=response.active,
+            wait_s=response.wait / 1e9,
+            reason=sanitize_text(response.reason or response.status.message, secrets=self._target.secrets),
+            failed=not response.active and response.status.status in failures,
+        )
+
+    async def cancel_reboot(self, message: str) -> CallOutcome:
+        """Cancel a pending reboot, once."""
+        self._require_first_mutation("CancelReboot")
+        request = system_pb2.CancelRebootRequest(message=message)
+        response = await self._send(
+            "CancelReboot", self._system.CancelReboot, request, reply=system_pb2.CancelRebootResponse
+        )
+        return response if isinstance(response, CallRejected | CallUnknown) else CallAccepted()
+
+    def _require_first_mutation(self, method: str) -> None:
+        if self._has_sent_mutation:
+            raise InternalError(f"{method}: a session may send only one mutating call")
+        self._has_sent_mutation = True
+
+    async def _read(
+        self, method: str, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q, *, reply: type[M]
+    ) -> M:
+        try:
+            response = await run_with_timeout(self._call(stub, request), seconds=READ_TIMEOUT_S, clock=self._clock)
+        except TimeoutError:
+            message = f"{method}: the device did not respond within {READ_TIMEOUT_S:g} s"
+            raise GnoiUnavailable(message, subject=str(self._target)) from None
+        except grpc.aio.AioRpcError as error:
+            raise build_read_error(
+                error, method=method, subject=str(self._target), secrets=self._target.secrets
+            ) from None
+        assert isinstance(response, reply)
+        return response
+
+    async def _send(
+        self, method: str, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q, *, reply: type[M]
+    ) -> M | CallRejected | CallUnknown:
+        try:
+            response = await run_with_timeout(self._call(stub, request), seconds=RESPONSE_TIMEOUT_S, clock=self._clock)
+        except TimeoutError:
+            return CallUnknown(f"the reply to {method} is lost: no response within {RESPONSE_TIMEOUT_S:g} s")
+        except grpc.aio.AioRpcError as error:
+            return classify_rpc_error(error, method=method, secrets=self._target.secrets)
+        assert isinstance(response, reply)
+        return response
+
+    async def _call(self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q) -> M:
+        return await stub(request, metadata=self._target.metadata)
+
+
+@asynccontextmanager
+async def open_gnoi_session(
+    target: GnoiTarget, *, clock: Clock, connect_s: float = CONNECT_S, probe_s: float = PROBE_S
+) -> AsyncIterator[GnoiSession]:
+    """Yield a connected session.
+
+    Raises:
+        GnoiUnavailable: the connection failed; no request was sent.
+        GnoiTlsRefused: the TLS handshake failed; no request was sent.
+    """
+    async with open_gnoi_channel(target, clock=clock, connect_s=connect_s, probe_s=probe_s) as channel:
+        yield GnoiSession(channel, target, clock=clock)
+
+
+class SoftwareSession(Protocol):
+    """The calls that a worker needs. `GnoiSession` documents them."""
+
+    async def verify(self) -> VerifyResult: ...
+
+    async def install(
+        self, parameters: InstallParameters, content: ImageContent, *, limits: InstallLimits
+    ) -> CallOutcome: ...
+
+    async def activate(self, version: str, *, standby: bool, no_reboot: bool) -> CallOutcome: ...
+
+    async def get_device_time(self) -> datetime: ...
+
+    async def get_reboot_status(self) -> RebootStatus: ...
+
+    async def cancel_reboot(self, message: str) -> CallOutcome: ...
+
+
+class SoftwareSessionFactory(Protocol):
+    """Opens gNOI sessions. `GnoiClient` is the real implementation."""
+
+    def session(self, target: GnoiTarget) -> AbstractAsyncContextManager[SoftwareSession]:
+        """Open a session; see `open_gnoi_session`."""
+        ...
+
+
+@dataclass(frozen=True, slots=True)
+class GnoiClient:
+    """Opens gNOI sessions over the network."""
+
+    clock: Clock
+
+    def session(self, target: GnoiTarget) -> AbstractAsyncContextManager[SoftwareSession]:
+        """Open a session; see `open_gnoi_session`."""
+        return open_gnoi_session(target, clock=self.clock)
+
+
+def _parse_standby(response: os_pb2.VerifyStandby, *, secrets: tuple[str, ...]) -> StandbySupervisor:
+    match response.WhichOneof("state"):
+        case "verify_response":
+            standby = response.verify_response
+            texts = (
+                sanitize_text(text, secrets=secrets)
+                for text in (standby.id, standby.version, standby.activation_fail_message)
+            )
+            return StandbySupervisor(StandbyState.READY, *texts)
+        case "standby_state":
+            return StandbySupervisor(_STANDBY_STATES.get(response.standby_state.state, StandbyState.UNKNOWN))
+    return StandbySupervisor(StandbyState.UNKNOWN)
+
+
+def _build_activate_rejection(error: os_pb2.ActivateError, *, secrets: tuple[str, ...]) -> CallRejected:
+    try:
+        kind = os_pb2.ActivateError.Type.Name(error.type)
+    except ValueError:
+        kind = f"TYPE_{error.type}"
+    detail = sanitize_text(error.detail, secrets=secrets) or "no details"
+    return CallRejected(kind, f"the device rejected the activation: {kind}: {detail}")

@@ -1,0 +1,40 @@
+"""Device clients for a rehearsal. They never use the address of a device, so they cannot reach it."""
+
+import json
+from contextlib import AbstractAsyncContextManager
+from dataclasses import replace
+from pathlib import Path
+from typing import Final, NoReturn
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.devices.access.credentials import SshEndpoint
+from gitops_ctl.devices.access.gnoi.client import GnoiClient
+from gitops_ctl.devices.access.gnoi.target import GnoiTarget
+from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfSession
+
+LAB_ADDRESS: Final = "127.0.0.1"
+LAB_USERNAME: Final = "admin"
+
+
+class LabNetconfClient(NetconfClient):
+    """Connects to the simulated switch with the name of the device."""
+
+    def __init__(self, ports_file: Path) -> None:
+        """`ports_file` is a JSON object with the loopback port of each switch."""
+        super().__init__()
+        self._ports: dict[str, int] = json.loads(ports_file.read_bytes())
+
+    def session(self, endpoint: SshEndpoint) -> AbstractAsyncContextManager[NetconfSession]:  # type: ignore[override]
+        if endpoint.name not in self._ports:
+            message = "the lab has no switch of this name, because the device was added after the lab started"
+            raise Unavailable(message, code=ErrorCode.NETCONF_UNAVAILABLE, subject=endpoint.name)
+        login, port = replace(endpoint.login, username=LAB_USERNAME), self._ports[endpoint.name]
+        return super().session(replace(endpoint, address=LAB_ADDRESS, port=port, jump_host=None, login=login))
+
+
+class LabGnoiClient(GnoiClient):
+    """Opens no session."""
+
+    def session(self, target: GnoiTarget) -> NoReturn:
+        raise Unavailable("the lab does not simulate gNOI or software upgrades", subject=target.address)

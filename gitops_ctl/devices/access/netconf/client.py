@@ -1,0 +1,207 @@
+"""Asynchronous NETCONF client for the device worker.
+
+    client = NetconfClient()
+    async with client.session(endpoint) as session:
+        reply = await session.get(subtree_filter)
+
+Each session has a dedicated thread, and the number of sessions is bounded. Capabilities are read on every connect and
+never cached. After an error or a cancellation the connection is aborted; `close-session` is sent only on success. A
+lost reply says nothing about whether the request took effect; see ReplyLost.
+"""
+
+import asyncio
+import queue
+import threading
+from collections.abc import AsyncIterator, Callable
+from concurrent.futures import Future
+from contextlib import asynccontextmanager
+from typing import TypeVar
+
+import structlog
+from lxml import etree
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import ReplyLost, Unavailable
+from gitops_ctl.devices.access.credentials import Login, SshEndpoint, parse_ssh_endpoint
+from gitops_ctl.devices.access.netconf.reply import BASE, NetconfRefused, NetconfReply, RpcError, UnusableResponse
+from gitops_ctl.devices.access.netconf.session import NetconfLimits, PinnedSession, silence_library_logs
+from gitops_ctl.devices.access.netconf.unreadable import require_readable
+
+__all__ = [
+    "Login",
+    "NetconfClient",
+    "NetconfLimits",
+    "NetconfRefused",
+    "NetconfReply",
+    "NetconfSession",
+    "RpcError",
+    "SshEndpoint",
+    "UnusableResponse",
+    "parse_ssh_endpoint",
+]
+
+log = structlog.get_logger(__name__)
+
+T = TypeVar("T")
+
+
+class NetconfSession:
+    """An open NETCONF session. Concurrent calls run one after the other."""
+
+    def __init__(self, session: PinnedSession, thread: "_SessionThread", limits: NetconfLimits) -> None:
+        self._session = session
+        self._thread = thread
+        self._limits = limits
+        self.capabilities: frozenset[str] = frozenset()
+        """The full capability strings from the device's hello."""
+
+    @property
+    def name(self) -> str:
+        """The name of the device in messages."""
+        return self._session.endpoint.name
+
+    @property
+    def id(self) -> int:
+        """The session id from the hello, which identifies the holder of a lock; 0 if it is not a number."""
+        text = str(self._session.id or "").strip()
+        return int(text) if text.isdecimal() and len(text) <= 10 else 0
+
+    @property
+    def limits(self) -> NetconfLimits:
+        return self._limits
+
+    @property
+    def login_secrets(self) -> tuple[str, ...]:
+        return self._session.endpoint.login.secrets
+
+    def offers(self, module: str) -> bool:
+        """Return True if the device's hello lists this YANG module or capability."""
+        return any(entry.partition("?")[0] == module for entry in self.capabilities)
+
+    async def get(self, *filters: etree._Element) -> NetconfReply:
+        """Read the operational data and configuration that the subtree filters select.
+
+        Raises:
+            ReplyLost, Unavailable, NetconfRefused, UnusableResponse: no data was received.
+        """
+        return await self._read(etree.Element(f"{BASE}get"), filters)
+
+    async def get_config(self, store: str, *filters: etree._Element) -> NetconfReply:
+        """Read the `running` or `candidate` datastore; all of it if there are no filters.
+
+        Raises:
+            ReplyLost, Unavailable, NetconfRefused, UnusableResponse: no data was received.
+        """
+        operation = etree.Element(f"{BASE}get-config")
+        etree.SubElement(etree.SubElement(operation, f"{BASE}source"), f"{BASE}{store}")
+        return await self._read(operation, filters)
+
+    async def call(
+        self, operation: etree._Element, *, timeout_s: float | None = None, secrets: tuple[str, ...] | None = None
+    ) -> NetconfReply:
+        """Send an operation once. With `secrets`, the reply is verbatim and only errors are redacted.
+
+        Raises:
+            Unavailable: the request was not sent.
+            ReplyLost: the request was sent and may have taken effect.
+            NetconfRefused: the device replied with errors, or the request holds a value that could not be read whole.
+            UnusableResponse: the reply is not valid NETCONF.
+        """
+        require_readable(operation, subject=self.name)
+        limit = timeout_s or self._limits.rpc_s
+        timeout_error = ReplyLost(f"no reply within {limit:g} s", code=ErrorCode.NETCONF_REPLY_LOST, subject=self.name)
+        call = lambda: self._session.call(operation, timeout_s=limit, secrets=secrets)  # noqa: E731  it is run elsewhere
+        return await self._thread.run(
+            call, limit_s=limit + self._limits.close_s + self._limits.margin_s, timeout_error=timeout_error
+        )
+
+    async def _read(self, operation: etree._Element, filters: tuple[etree._Element, ...]) -> NetconfReply:
+        if filters:
+            etree.SubElement(operation, f"{BASE}filter", type="subtree").extend(filters)
+        reply = await self.call(operation)
+        if not reply.has_data:
+            raise UnusableResponse("the reply to a read has no data", subject=self.name)
+        return reply
+
+
+class NetconfClient:
+    """Opens NETCONF sessions. The limit exceeds a worker's device count, so no device waits."""
+
+    def __init__(self, *, limits: NetconfLimits | None = None, max_sessions: int = 256) -> None:
+        silence_library_logs()
+        self._limits = limits or NetconfLimits()
+        self._slots = asyncio.Semaphore(max_sessions)
+
+    @asynccontextmanager
+    async def session(self, endpoint: SshEndpoint) -> AsyncIterator[NetconfSession]:
+        """Yield an open session, and close it when the block ends.
+
+        Raises:
+            Unavailable: the connection failed or timed out, or the device has no free session.
+            BlockedError: the host key does not match, the login was rejected, or the device needs SHA-1.
+        """
+        limits, jump_host = self._limits, endpoint.jump_host
+        open_s = limits.open_s * (2 if jump_host else 1)
+        route = f" through the jump host {jump_host.address}" if jump_host else ""
+        async with self._slots:
+            pinned = PinnedSession(endpoint, limits)
+            thread = _SessionThread(f"netconf {endpoint.name}", pinned)
+            session = NetconfSession(pinned, thread, limits)
+            try:
+                timeout_error = Unavailable(
+                    f"no session within {open_s:g} s{route}", code=ErrorCode.NETCONF_UNAVAILABLE, subject=endpoint.name
+                )
+                session.capabilities = await thread.run(pinned.open, limit_s=open_s, timeout_error=timeout_error)
+                yield session
+                await thread.run(
+                    pinned.close_gracefully, limit_s=2 * limits.close_s + limits.margin_s, timeout_error=timeout_error
+                )
+            finally:
+                await thread.end(limit_s=2 * limits.close_s + limits.margin_s)
+
+
+class _SessionThread:
+    """The thread that runs the blocking calls of one session."""
+
+    def __init__(self, name: str, session: PinnedSession) -> None:
+        self._session = session
+        self._calls: queue.SimpleQueue[Callable[[], None] | None] = queue.SimpleQueue()
+        # A daemon thread, so that a hanging DNS lookup cannot keep the process from exiting.
+        threading.Thread(target=self._serve, name=name, daemon=True).start()
+
+    async def run(self, call: Callable[[], T], *, limit_s: float, timeout_error: Exception) -> T:
+        """Run `call` in the thread and return its result; raise `timeout_error` after `limit_s`."""
+        done: Future[T] = Future()
+        self._calls.put(lambda: _resolve_future(done, call))
+        try:
+            async with asyncio.timeout(limit_s):
+                return await asyncio.wrap_future(done)
+        except TimeoutError:
+            self._session.abort()
+            raise timeout_error from None
+        except asyncio.CancelledError:
+            self._session.abort()
+            raise
+
+    async def end(self, *, limit_s: float) -> None:
+        """Abort the connection in any state, and wait a bounded time for its threads to exit."""
+        timeout_error = Unavailable("session threads did not exit", subject=self._session.endpoint.name)
+        try:
+            await self.run(self._session.disconnect, limit_s=limit_s, timeout_error=timeout_error)
+        except Unavailable:
+            log.warning("session threads did not exit", device=self._session.endpoint.name)
+        finally:
+            self._calls.put(None)
+
+    def _serve(self) -> None:
+        while (call := self._calls.get()) is not None:
+            call()
+
+
+def _resolve_future(done: "Future[T]", call: Callable[[], T]) -> None:
+    if not done.set_running_or_notify_cancel():
+        return
+    try:
+        done.set_result(call())
+    except BaseException as error:  # noqa: BLE001  it is raised where somebody waits for it
+        done.set_exception(error)

@@ -1,0 +1,224 @@
+"""The blocking side of a NETCONF session over SSH. It runs in the session's dedicated thread.
+
+ncclient handles message ids, the hello and waiting for replies; this module replaces the parts that it gets wrong. The
+connection is an `SshConnection`, because ncclient's vendor handlers accept any host key. Every wait has a timeout, and
+after a timeout or an error the connection is aborted instead of closed gracefully. The reader thread blocks until data
+arrives and the session's thread writes requests, so nothing polls.
+"""
+
+import logging
+import threading
+from dataclasses import dataclass
+from typing import Final
+
+import structlog
+from lxml import etree
+from ncclient.devices.default import DefaultDeviceHandler
+from ncclient.operations.errors import TimeoutExpiredError
+from ncclient.operations.rpc import RPC, RaiseMode, RPCReply
+from ncclient.transport.errors import SessionCloseError, TransportError
+from ncclient.transport.ssh import SSHSession
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
+from gitops_ctl.devices.access.credentials import SshEndpoint
+from gitops_ctl.devices.access.netconf.framing import MAX_REPLY_BYTES, NetconfFramer
+from gitops_ctl.devices.access.netconf.reply import BASE, NetconfReply, parse_reply
+from gitops_ctl.devices.access.netconf.ssh import SSH_ERRORS, SshConnection
+
+log = structlog.get_logger(__name__)
+
+BASE_11: Final = "urn:ietf:params:netconf:base:1.1"
+_CAPABILITIES: Final = ["urn:ietf:params:netconf:base:1.0", BASE_11]
+_READ_BYTES: Final = 64 * 1024
+
+
+@dataclass(frozen=True, slots=True)
+class NetconfLimits:
+    """Timeouts in seconds, and the maximum size of a reply."""
+
+    tcp_s: float = 10.0
+    hello_s: float = 20.0
+    rpc_s: float = 30.0
+    commit_s: float = 120.0
+    write_s: float = 1800.0
+    """For an edit or a commit, which a device turns into commands one by one. Keepalives detect a dead connection."""
+    close_s: float = 5.0
+    margin_s: float = 5.0
+    """Extra time for a call, because DNS lookups and opening a subsystem have no timeout of their own."""
+    max_reply_bytes: int = MAX_REPLY_BYTES
+
+    @property
+    def open_s(self) -> float:
+        """The time for TCP, key exchange, authentication and the hello, at each hop."""
+        return self.tcp_s + 3 * self.hello_s + self.margin_s
+
+
+class _Handler(DefaultDeviceHandler):
+    """Announces both framings and no other capability."""
+
+    def get_capabilities(self) -> list[str]:
+        return _CAPABILITIES
+
+    def handle_raw_dispatch(self, raw: str) -> Exception:
+        """Turn text that is not XML into an error, so that the caller does not wait for the timeout."""
+        error: Exception = TransportError(f"{len(raw)} characters that are not XML")
+        return error
+
+
+class _RawReply(RPCReply):
+    """An unparsed reply. `parse_reply` reads it, keeping all errors and expanding no entities."""
+
+    def parse(self) -> None:
+        """Do nothing; see the class."""
+
+
+class _Call(RPC):
+    REPLY_CLS = _RawReply
+
+
+class _NotSent(TransportError):
+    """The session closed before the first byte was sent."""
+
+
+class PinnedSession(SSHSession):
+    """An ncclient session with host key pinning and its own connection, framing and shutdown."""
+
+    def __init__(self, endpoint: SshEndpoint, limits: NetconfLimits) -> None:
+        super().__init__(_Handler())
+        self.endpoint = endpoint
+        self._limits = limits
+        self._framing = NetconfFramer(max_bytes=limits.max_reply_bytes)
+        self._connection = SshConnection(endpoint, tcp_s=limits.tcp_s, step_s=limits.hello_s)
+        self._aborted = threading.Event()
+
+    def open(self) -> frozenset[str]:
+        """Connect, verify the host key, log in, exchange hellos, and return the device's capabilities.
+
+        Raises:
+            Unavailable: the connection failed or timed out.
+            BlockedError: the host key does not match, the login was rejected, or the device needs SHA-1.
+        """
+        try:
+            self._transport = self._connection.open()
+            self._start_subsystem()
+        except BaseException:
+            self.disconnect()
+            raise
+        return frozenset(entry.strip() for entry in self.server_capabilities)
+
+    def call(
+        self, operation: etree._Element, *, timeout_s: float, secrets: tuple[str, ...] | None = None
+    ) -> NetconfReply:
+        """Send one request. With `secrets`, the reply is verbatim and only errors are redacted.
+
+        Raises:
+            ReplyLost: the request was sent but no complete reply arrived; the session is closed.
+            Unavailable: the request was not sent.
+            NetconfRefused, UnusableResponse: see `parse_reply`.
+        """
+        call = _Call(self, self._device_handler, timeout=timeout_s, raise_mode=RaiseMode.NONE)
+        try:
+            raw = call._request(operation)
+        except TimeoutExpiredError as error:
+            self.disconnect()
+            raise self._build_reply_lost(f"no reply within {timeout_s:g} s") from error
+        except _NotSent as error:
+            raise self._build_unavailable("the session is closed") from error
+        except Exception as error:
+            # Any exception that ended the reader thread is re-raised here.
+            detail = self._describe_error(error)
+            self.disconnect()
+            raise self._build_reply_lost(detail) from error
+        all_secrets = (*self.endpoint.login.secrets, *(secrets or ()))
+        return parse_reply(raw.xml, subject=self.endpoint.name, secrets=all_secrets, verbatim=secrets is not None)
+
+    def close_gracefully(self) -> None:
+        """Send `close-session` if the session is healthy, then disconnect. Never raises."""
+        if self._connected and not self._aborted.is_set():
+            request = etree.Element(f"{BASE}close-session")
+            try:
+                self.call(request, timeout_s=self._limits.close_s)
+            except GitopsError:
+                # The device frees the session anyway when the connection closes.
+                log.debug("close-session failed", device=self.endpoint.name)
+        self.disconnect()
+
+    def abort(self) -> None:
+        """Close the connection immediately, from any thread. Waiting callers get an error."""
+        self._aborted.set()
+        self._closing.set()
+        self._connected = False
+        self._connection.abort()
+
+    def disconnect(self) -> None:
+        """Abort the connection, and wait a bounded time for its threads to exit."""
+        self.abort()
+        threads: tuple[threading.Thread, ...] = (*self._connection.threads, self)
+        for thread in threads:
+            if thread.is_alive() and thread is not threading.current_thread():
+                thread.join(self._limits.close_s)
+
+    def close(self) -> None:
+        """Override ncclient's `close`, which waits without a timeout."""
+        self.disconnect()
+
+    def run(self) -> None:
+        """Run the reader thread: dispatch messages until the connection closes, then dispatch the cause."""
+        try:
+            while data := self._receive():
+                for message in self._framing.feed(data):
+                    self._dispatch_message(message)
+            cause: Exception = SessionCloseError(b"")
+        except Exception as error:  # noqa: BLE001  whatever it is, somebody waits for this session
+            cause = error
+        self._connected = False
+        self._dispatch_error(cause)
+
+    def send(self, message: str) -> None:
+        """Write one message, from the session's thread."""
+        if not self._connected:
+            raise _NotSent
+        self._channel.sendall(self._framing.frame(message))
+
+    def _receive(self) -> bytes:
+        while True:
+            try:
+                return bytes(self._channel.recv(_READ_BYTES))
+            except TimeoutError:
+                # The channel's timeout is meant for writes; a read may wait as long as the caller does.
+                continue
+
+    def _start_subsystem(self) -> None:
+        try:
+            self._channel = self._transport.open_session(timeout=self._limits.hello_s)
+            self._channel.invoke_subsystem("netconf")
+        except SSH_ERRORS as error:
+            raise self._build_unavailable(
+                f"the NETCONF subsystem was rejected: {self._describe_error(error)}"
+            ) from error
+        self._channel.settimeout(self._limits.rpc_s)
+        self._connected = True
+        try:
+            self._post_connect(self._limits.hello_s)
+        except Exception as error:
+            raise self._build_unavailable(f"no NETCONF hello: {self._describe_error(error)}") from error
+        self._framing.chunked = BASE_11 in self.server_capabilities
+
+    def _build_unavailable(self, detail: str) -> Unavailable:
+        return Unavailable(detail, code=ErrorCode.NETCONF_UNAVAILABLE, subject=self.endpoint.name)
+
+    def _build_reply_lost(self, detail: str) -> ReplyLost:
+        return ReplyLost(detail, code=ErrorCode.NETCONF_REPLY_LOST, subject=self.endpoint.name)
+
+    def _describe_error(self, error: BaseException) -> str:
+        """Describe why the connection closed, without the buffer contents that ncclient adds."""
+        if isinstance(error, SessionCloseError):
+            return self._connection.describe_lost_jump_host() or "the device closed the connection"
+        return self._connection.describe_error(error)
+
+
+def silence_library_logs() -> None:
+    """Silence ncclient and paramiko, which log whole messages; our own errors cover every failure."""
+    for name in ("ncclient", "paramiko"):
+        logging.getLogger(name).setLevel(logging.CRITICAL)

@@ -1,0 +1,123 @@
+"""Parses a switch's install history and uses it to prove who added a package. No I/O.
+
+A listed package proves nothing, because an earlier attempt may have added it. The proof is exactly one successful add
+of the package's file since the request, or two if each supervisor is installed separately. History times are compared
+with the device's own clock.
+"""
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.access.operational.parser import LeafReader, XmlTrees, get_leaf, get_version_name, iter_entries
+
+CLOCK_TOLERANCE: Final = timedelta(seconds=60)
+"""Allowed error when the worker's clock is mapped to the device's."""
+_SUCCEEDED: Final = ("install-op-succ", "install-op-marked-succ")
+_VERSION: Final = "install-version-info"
+_IMAGE: Final = "install-pkg-img"
+
+
+@dataclass(frozen=True, slots=True)
+class InstallAdd:
+    """One finished `install add` and its file. The times are from the device's clock."""
+
+    file: str
+    started_at: datetime
+    ended_at: datetime
+    succeeded: bool
+
+
+@dataclass(frozen=True, slots=True)
+class InstallHistory:
+    """The finished adds, in the order in which the device lists them.
+
+    Attributes:
+        now: the device's clock, or None if it is not reported.
+        files: pairs of a version and the base name of a file that it came from.
+    """
+
+    now: datetime | None = None
+    adds: tuple[InstallAdd, ...] = ()
+    files: frozenset[tuple[str, str]] = frozenset()
+
+
+def parse_install_history(trees: XmlTrees) -> DeviceReading[InstallHistory]:
+    """Parse `install-oper-data` and the clock in `device-hardware-data`."""
+    reader = LeafReader()
+    install = reader.require_container(trees, "install-oper", "install-oper-data")
+    hardware = reader.require_container(trees, "device-hardware-oper", "device-hardware-data")
+    clocks = [get_leaf(part, "device-system-data/current-time") for part in iter_entries(hardware, "device-hardware")]
+    now = _parse_time(clocks[0]) if clocks else None
+    if hardware is not None and now is None:
+        reader.add_gap("the device does not report its time")
+    adds = [_parse_add(reader, row) for row in iter_entries(install, "install-oper-hist") if _get_added_file(row)]
+    rows = [
+        row
+        for location in iter_entries(install, "install-location-information")
+        for row in iter_entries(location, _VERSION)
+    ]
+    files = frozenset((get_version_name(row), file) for row in rows for file in _list_files(row))
+    return DeviceReading(InstallHistory(now, tuple(add for add in adds if add is not None), files), tuple(reader.gaps))
+
+
+def explain_unproven_add(
+    reading: DeviceReading[InstallHistory], version: str, *, requests: tuple[datetime, ...], now: datetime
+) -> str:
+    """Return why it is unproven that each request added the version once, or an empty string.
+
+    Args:
+        version: as the device reports it.
+        requests: when the requests were sent, by the worker's clock; at least one.
+        now: when the history was read, by the worker's clock.
+    """
+    history = reading.value
+    if not reading.is_complete or history.now is None:
+        return f"the install history cannot be read: {reading.gap_summary or 'the device does not report its time'}"
+    files = {file for name, file in history.files if name == version}
+    first, last = min(requests) + (history.now - now) - CLOCK_TOLERANCE, history.now + CLOCK_TOLERANCE
+    matching = [add for add in history.adds if add.file in files and first <= add.started_at <= add.ended_at <= last]
+    succeeded = sum(item.succeeded for item in matching)
+    if succeeded == len(matching) == len(requests):
+        return ""
+    summary = (
+        f"the install history has {len(matching)} installs of the file of {version} since the request, "
+        f"{succeeded} successful"
+    )
+    return f"{summary}, but {len(requests)} were sent"
+
+
+def _parse_add(reader: LeafReader, row: etree._Element) -> InstallAdd | None:
+    started_at, ended_at = (_parse_time(get_leaf(row, leaf)) for leaf in ("start-time", "end-time"))
+    if started_at is None or ended_at is None:
+        reader.add_gap("an entry of the install history has no times")
+        return None
+    succeeded = get_leaf(row, "op-status") in _SUCCEEDED and get_leaf(row, "op-done") == "op-complete"
+    return InstallAdd(_get_added_file(row), started_at, ended_at, succeeded)
+
+
+def _list_files(row: etree._Element) -> set[str]:
+    """Return a version's source file and image; a second add may leave a shortened source name."""
+    packages = iter_entries(row, "install-package-state-info")
+    images = (get_leaf(package, "pkg-name") for package in packages if get_leaf(package, "package-type") == _IMAGE)
+    return {_get_basename(name) for name in (get_leaf(row, "src-filename"), *images) if _get_basename(name)}
+
+
+def _get_added_file(row: etree._Element) -> str:
+    return _get_basename(get_leaf(row, "add-param/dest-filename"))
+
+
+def _get_basename(path: str) -> str:
+    """Strip the directory, or a file system prefix such as `flash:`."""
+    return path.rpartition("/")[2].rpartition(":")[2]
+
+
+def _parse_time(text: str) -> datetime | None:
+    try:
+        return from_rfc3339(text)
+    except ValueError:
+        return None

@@ -1,0 +1,118 @@
+"""Builds the network sample of a device from one reading of its interfaces and neighbours. No I/O.
+
+The field order is fixed, because the sample is hashed as written. A sample is incomplete, with a reason, if the reading
+has a gap, failed, or exceeds the size limits.
+"""
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Interface, Neighbor
+
+RATE_SOURCE: Final = "cisco-ios-xe-interfaces-oper:statistics-kbps"
+_MAX_ENTRIES: Final = 64
+_MAX_NAME_LENGTH: Final = 256
+_MAX_REASON_LENGTH: Final = 256
+
+
+@dataclass(frozen=True, slots=True)
+class SampleCollector:
+    """The source of a sample: the worker's Pod, its loaded revision, and the device's identity hash."""
+
+    pod_uid: str
+    revision: str
+    identity_hash: str
+
+
+@dataclass(frozen=True, slots=True)
+class SampleRun:
+    """One collection: its times, its per-device sequence number, and the interfaces that must be in it."""
+
+    started: datetime
+    ended: datetime
+    sequence: int
+    required: frozenset[str] = frozenset()
+
+
+def build_sample(reading: DeviceReading[Connectivity], *, collector: SampleCollector, run: SampleRun) -> JsonObject:
+    """Return the value of `healthObservation.network`."""
+    interfaces, neighbors = reading.value.interfaces, _deduplicate_neighbors(reading.value.neighbors)
+    selected, gaps = _select_interfaces(interfaces, neighbors, run.required), list(reading.gaps)
+    if run.required - {interface.name for interface in selected} and len(interfaces) > _MAX_ENTRIES:
+        gaps.append(f"more than {_MAX_ENTRIES} interfaces are required")
+    if len(neighbors) > _MAX_ENTRIES:
+        gaps.append(f"the device has {len(neighbors)} neighbours, but a sample holds at most {_MAX_ENTRIES}")
+    sample: dict[str, JsonValue] = {
+        "workerPodUID": collector.pod_uid,
+        "collectionStartedAt": to_rfc3339(run.started),
+        "collectionEndedAt": to_rfc3339(run.ended),
+        "sampleSequence": run.sequence,
+        "observedAt": to_rfc3339(run.ended),
+        "complete": not gaps,
+    }
+    if gaps:
+        sample["unknownReason"] = "; ".join(gaps)[:_MAX_REASON_LENGTH]
+    sample["producerRevision"] = collector.revision
+    sample["deviceIdentityHash"] = collector.identity_hash
+    sample["interfaces"] = [_encode_interface(interface) for interface in selected]
+    sample["neighbors"] = [_encode_neighbor(neighbor) for neighbor in neighbors[:_MAX_ENTRIES]]
+    return sample
+
+
+def build_failed_sample(detail: str, *, collector: SampleCollector, run: SampleRun) -> JsonObject:
+    """Return an incomplete sample with the reason why the device could not be read."""
+    return build_sample(
+        DeviceReading(Connectivity(), (detail or "the device was not read",)), collector=collector, run=run
+    )
+
+
+def _deduplicate_neighbors(neighbors: tuple[Neighbor, ...]) -> tuple[Neighbor, ...]:
+    """Keep one entry per device and interface, preferring CDP; two protocols are not two paths."""
+    unique: dict[tuple[str, str], Neighbor] = {}
+    for neighbor in neighbors:
+        unique.setdefault((neighbor.id.casefold(), neighbor.interface), neighbor)
+    return tuple(unique.values())
+
+
+def _select_interfaces(
+    interfaces: tuple[Interface, ...], neighbors: tuple[Neighbor, ...], required: frozenset[str]
+) -> list[Interface]:
+    """Select as many interfaces as fit: required ones, then those with a neighbour, then by name."""
+    adjacent = {neighbor.interface for neighbor in neighbors}
+    ranked = sorted(interfaces, key=lambda item: (item.name not in required, item.name not in adjacent, item.name))
+    return sorted(ranked[:_MAX_ENTRIES], key=lambda item: item.name)
+
+
+def _encode_interface(interface: Interface) -> JsonObject:
+    entry: dict[str, JsonValue] = {"name": interface.name[:_MAX_NAME_LENGTH], "operUp": interface.up}
+    headroom = _compute_headroom(interface)
+    numbers = {
+        "headroomPercent": headroom,
+        "capacityBitsPerSecond": interface.speed or None,
+        "ingressBitsPerSecond": interface.ingress,
+        "egressBitsPerSecond": interface.egress,
+        "rateSource": RATE_SOURCE if headroom is not None else None,
+    }
+    entry.update({name: value for name, value in numbers.items() if value is not None})
+    return entry
+
+
+def _compute_headroom(interface: Interface) -> int | None:
+    """Return the free capacity of the busier direction in percent, rounded down; None if unknown."""
+    if not interface.speed or interface.ingress is None or interface.egress is None:
+        return None
+    free = interface.speed - max(interface.ingress, interface.egress)
+    return max(0, free * 100 // interface.speed)
+
+
+def _encode_neighbor(neighbor: Neighbor) -> JsonObject:
+    return {
+        "identity": f"{neighbor.source}|{neighbor.id}|{neighbor.interface}|"[:512],
+        "id": neighbor.id[:_MAX_NAME_LENGTH],
+        "interface": neighbor.interface[:_MAX_NAME_LENGTH],
+        "state": neighbor.state,
+        "source": neighbor.source,
+    }

@@ -1,0 +1,361 @@
+"""Parses the XML of the Cisco-IOS-XE operational models into the types of `model`. No I/O.
+
+A list entry without its key or with an unreadable leaf is a gap, as is a missing required container. Neighbour
+containers may be absent, because a device omits empty ones; a check that needs a neighbour then finds it missing.
+"""
+
+import re
+from collections.abc import Iterator
+from typing import Final, TypeAlias, TypeVar
+
+from lxml import etree
+
+from gitops_ctl.core.redact import redact_text
+from gitops_ctl.devices.access.operational.model import (
+    BootMode,
+    Connectivity,
+    DeviceReading,
+    Flash,
+    HostedApps,
+    InstallState,
+    Interface,
+    Neighbor,
+    Platform,
+    SavedConfiguration,
+    SoftwareVersion,
+    VersionState,
+)
+
+MODELS: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
+_MAX_GAPS: Final = 8
+_MAX_NUMBER: Final = 2**63
+_VERSION_STATES: Final = {
+    "provisioned-committed": VersionState.COMMITTED,
+    "provisioned-uncommitted": VersionState.UNCOMMITTED,
+    "in-progress": VersionState.PENDING,
+    "installed": VersionState.ADDED,
+    "present": VersionState.PRESENT,
+    "invalid": VersionState.INVALID,
+}
+_RUNNING: Final = (VersionState.COMMITTED, VersionState.UNCOMMITTED)
+_MEMBER_FLASH: Final = re.compile(r"(?:boot)?flash(?:[-:][0-9]+)+:?")
+"""The flash of another stack member, such as `flash-2:`."""
+XmlTrees: TypeAlias = tuple[etree._Element, ...]
+T = TypeVar("T", str, BootMode)
+
+
+class LeafReader:
+    """Reads YANG leaves by their local names and collects the gaps."""
+
+    def __init__(self) -> None:
+        self.gaps: list[str] = []
+
+    def add_gap(self, text: str) -> None:
+        redacted = redact_text(text)
+        if len(self.gaps) < _MAX_GAPS and redacted not in self.gaps:
+            self.gaps.append(redacted)
+
+    def find_container(self, trees: XmlTrees, model: str, name: str) -> etree._Element | None:
+        """Return the top-level container of a model, or None if it is absent."""
+        matches = [container for container in trees if container.tag == f"{{{MODELS}{model}}}{name}"]
+        return matches[0] if matches else None
+
+    def require_container(self, trees: XmlTrees, model: str, name: str) -> etree._Element | None:
+        container = self.find_container(trees, model, name)
+        if container is None:
+            self.add_gap(f"{name} is missing")
+        return container
+
+    def read_str(self, entry: etree._Element, path: str, *, subject: str) -> str:
+        """Return the leaf at `path`; if it is empty, add a gap."""
+        value = get_leaf(entry, path)
+        if not value:
+            self.add_gap(f"{subject} has no {path.rpartition('/')[2]}")
+        return value
+
+    def read_int(self, entry: etree._Element, path: str, *, subject: str, required: bool = True) -> int | None:
+        """Return the non-negative number at `path`, or None. Add a gap unless it is optional and absent."""
+        value = get_leaf(entry, path)
+        if not value and not required:
+            return None
+        if value.isascii() and value.isdigit() and int(value) < _MAX_NUMBER:
+            return int(value)
+        self.add_gap(
+            f"{subject} has no {path.rpartition('/')[2]}" if not value else f"{subject}: {path} is not a number"
+        )
+        return None
+
+    def read_enum(self, entry: etree._Element, path: str, *, subject: str, known: tuple[str, ...]) -> str:
+        """Return the entry of `known` that the leaf ends with; otherwise add a gap and return nothing."""
+        value = self.read_str(entry, path, subject=subject)
+        for word in known:
+            if value.endswith(f"-{word}"):
+                return word
+        if value:
+            self.add_gap(f"{subject}: {path.rpartition('/')[2]} is {value[:60]}")
+        return ""
+
+
+def get_leaf(entry: etree._Element, path: str) -> str:
+    """Return the leaf at `path` in the entry's namespace, or an empty string."""
+    namespace = etree.QName(entry).namespace
+    value = entry.findtext("/".join(f"{{{namespace}}}{step}" for step in path.split("/")))
+    return (value or "").strip()
+
+
+def iter_entries(container: etree._Element | None, name: str) -> Iterator[etree._Element]:
+    """Yield the children called `name` in the same namespace."""
+    if container is not None:
+        yield from container.iterfind(f"{{{etree.QName(container).namespace}}}{name}")
+
+
+def parse_connectivity(trees: XmlTrees) -> DeviceReading[Connectivity]:
+    """Parse the interfaces with their rates, and the CDP and LLDP neighbours."""
+    reader = LeafReader()
+    interfaces = reader.require_container(trees, "interfaces-oper", "interfaces")
+    parsed = [_parse_interface(reader, entry) for entry in iter_entries(interfaces, "interface")]
+    if interfaces is not None and not parsed:
+        reader.add_gap("interfaces is empty")
+    neighbors = [*_parse_cdp_neighbors(reader, trees), *_parse_lldp_neighbors(reader, trees)]
+    return DeviceReading(
+        Connectivity(
+            tuple(sorted((item for item in parsed if item is not None), key=lambda item: item.name)),
+            tuple(sorted(set(neighbors), key=lambda item: (item.source, item.id, item.interface))),
+        ),
+        tuple(reader.gaps),
+    )
+
+
+def _parse_interface(reader: LeafReader, entry: etree._Element) -> Interface | None:
+    name = reader.read_str(entry, "name", subject="an interface")
+    state = reader.read_str(entry, "oper-status", subject=name or "an interface")
+    if not name or not state:
+        return None
+    ingress, egress = (_read_rate(reader, entry, f"statistics/{leaf}", name) for leaf in ("rx-kbps", "tx-kbps"))
+    return Interface(
+        name,
+        state == "if-oper-state-ready",
+        reader.read_int(entry, "speed", subject=name, required=False),
+        ingress,
+        egress,
+    )
+
+
+def _read_rate(reader: LeafReader, entry: etree._Element, path: str, name: str) -> int | None:
+    rate = reader.read_int(entry, path, subject=name, required=False)
+    return None if rate is None else rate * 1000
+
+
+def _parse_cdp_neighbors(reader: LeafReader, trees: XmlTrees) -> Iterator[Neighbor]:
+    container = reader.find_container(trees, "cdp-oper", "cdp-neighbor-details")
+    for entry in iter_entries(container, "cdp-neighbor-detail"):
+        name = reader.read_str(entry, "device-name", subject="a CDP neighbour")
+        interface = reader.read_str(entry, "local-intf-name", subject=f"CDP neighbour {name}")
+        if name and interface:
+            yield Neighbor("cdp", name, interface)
+
+
+def _parse_lldp_neighbors(reader: LeafReader, trees: XmlTrees) -> Iterator[Neighbor]:
+    container = reader.find_container(trees, "lldp-oper", "lldp-entries")
+    for details in iter_entries(container, "lldp-intf-details"):
+        interface = reader.read_str(details, "if-name", subject="an LLDP entry")
+        for entry in iter_entries(details, "lldp-neighbor-details"):
+            name = get_leaf(entry, "system-name") or reader.read_str(entry, "chassis-id", subject="an LLDP neighbour")
+            if name and interface:
+                yield Neighbor("lldp", name, interface)
+
+
+def parse_install_state(trees: XmlTrees) -> DeviceReading[InstallState]:
+    """Parse the install state. Any disagreement between supervisors is a gap."""
+    reader = LeafReader()
+    container = reader.require_container(trees, "install-oper", "install-oper-data")
+    locations = [
+        _parse_location(reader, entry)
+        for entry in iter_entries(container, "install-location-information")
+        if _is_supervisor(reader, entry, subject="a location of install-oper-data")
+    ]
+    if container is not None and not locations:
+        reader.add_gap("install-oper-data has no location")
+    if not locations:
+        return DeviceReading(InstallState(), tuple(reader.gaps))
+    members = _list_serials(reader.find_container(trees, "device-hardware-oper", "device-hardware-data"))
+    if len(locations) < len(members):
+        reader.add_gap(f"install-oper-data covers {len(locations)} of {len(members)} stack members")
+    running = _get_common_value(reader, "running version", [location.running for location in locations], "")
+    mode = _get_common_value(reader, "boot mode", [location.mode for location in locations], BootMode.UNKNOWN)
+    listed = [{version.name for version in location.versions} for location in locations]
+    everywhere = frozenset[str].intersection(*map(frozenset, listed))
+    # The source file of a package may differ between supervisors.
+    versions = {
+        (version.name, version.state): version for location in reversed(locations) for version in location.versions
+    }
+    if len({name for name, _ in versions}) != len(versions):
+        reader.add_gap("the supervisors disagree about the state of a version")
+    state = InstallState(
+        running=running,
+        committed=bool(running) and all(location.committed for location in locations),
+        versions=tuple(versions[key] for key in sorted(versions)),
+        operation=any(location.operation for location in locations),
+        timer=any(location.timer for location in locations),
+        mode=mode,
+        supervisors=len(locations),
+        partial=frozenset().union(*listed) - everywhere,
+        members=members,
+    )
+    return DeviceReading(state, tuple(reader.gaps))
+
+
+def _parse_location(reader: LeafReader, entry: etree._Element) -> InstallState:
+    subject = _describe_location(entry)
+    activity = reader.read_enum(
+        entry,
+        "oper-state/sys-activity",
+        subject=subject,
+        known=("no-activity", "install-in-progress", "issu-in-progress"),
+    )
+    versions = [
+        _parse_version(reader, row, subject, is_idle=activity == "no-activity")
+        for row in iter_entries(entry, "install-version-info")
+    ]
+    known = tuple(version for version in versions if version is not None)
+    running = [version for version in known if version.state in _RUNNING]
+    if len(running) != 1:
+        reader.add_gap(f"{subject} reports {len(running)} running versions")
+    timer = reader.read_enum(entry, "oper-state/auto-abort-timer/state", subject=subject, known=("inactive", "active"))
+    mode = reader.read_enum(entry, "oper-state/boot-mode", subject=subject, known=("install", "bundle"))
+    return InstallState(
+        running=running[0].name if len(running) == 1 else "",
+        committed=len(running) == 1 and running[0].state is VersionState.COMMITTED,
+        versions=known,
+        operation=activity not in ("", "no-activity"),
+        timer=timer == "active",
+        mode=BootMode(mode) if mode else BootMode.UNKNOWN,
+    )
+
+
+def _parse_version(reader: LeafReader, row: etree._Element, subject: str, *, is_idle: bool) -> SoftwareVersion | None:
+    base = reader.read_str(row, "version", subject=f"a version of {subject}")
+    word = get_leaf(row, "current").removeprefix("install-version-state-")
+    if next(iter_entries(row, "version-extension"), None) is None:
+        # This is a list key: it may be empty, but is always present.
+        reader.add_gap(f"version {base} of {subject} has no version-extension")
+    name = get_version_name(row)
+    state = _VERSION_STATES.get(word)
+    if state is None:
+        reader.add_gap(f"the state of version {name} is {word[:60] or 'missing'}")
+    packages = {get_leaf(package, "package-state") for package in iter_entries(row, "install-package-state-info")}
+    if state is VersionState.PENDING and is_idle and packages == {"install-state-added"}:
+        # IOS-XE lists an added image as in-progress until it is activated; only its packages tell the two apart.
+        state = VersionState.ADDED
+    return SoftwareVersion(name, state, get_leaf(row, "src-filename")) if base and state is not None else None
+
+
+def get_version_name(row: etree._Element) -> str:
+    """Return the full name of a version, including its extension, which is a separate leaf."""
+    base, extension = get_leaf(row, "version"), get_leaf(row, "version-extension")
+    return base if not extension or base.endswith(f".{extension}") else f"{base}.{extension}"
+
+
+def parse_platform(trees: XmlTrees, declared: str = "") -> DeviceReading[Platform]:
+    """Parse the serial number (see `parse_serial`) and the flash of each supervisor and stack member."""
+    reader = LeafReader()
+    serial = _choose_serial(reader, trees, declared)
+    software = reader.require_container(trees, "platform-software-oper", "cisco-platform-software")
+    locations = [
+        location
+        for location in iter_entries(software, "q-filesystem")
+        if _is_supervisor(reader, location, subject="a file system")
+    ]
+    if software is not None and not locations:
+        reader.add_gap("cisco-platform-software has no file system")
+    flash = tuple(item for location in locations for item in _list_flash(reader, location))
+    return DeviceReading(Platform(serial, flash), tuple(reader.gaps))
+
+
+def parse_serial(trees: XmlTrees, declared: str = "") -> DeviceReading[str]:
+    """Return the declared serial number if a chassis has it, and otherwise that of the first chassis.
+
+    Any member identifies a stack, because the active role and the order of the inventory can change with a reload.
+    """
+    reader = LeafReader()
+    return DeviceReading(_choose_serial(reader, trees, declared), tuple(reader.gaps))
+
+
+def _choose_serial(reader: LeafReader, trees: XmlTrees, declared: str) -> str:
+    hardware = reader.require_container(trees, "device-hardware-oper", "device-hardware-data")
+    serials = _list_serials(hardware)
+    if hardware is not None and not serials:
+        reader.add_gap("the inventory has no chassis with a serial-number")
+    return next((serial for serial in serials if serial.lower() == declared.lower()), serials[0] if serials else "")
+
+
+def _list_serials(hardware: etree._Element | None) -> tuple[str, ...]:
+    inventory = [
+        item for part in iter_entries(hardware, "device-hardware") for item in iter_entries(part, "device-inventory")
+    ]
+    serials = {get_leaf(item, "serial-number") for item in inventory if get_leaf(item, "hw-type") == "hw-type-chassis"}
+    return tuple(sorted(serials - {""}))
+
+
+def _list_flash(reader: LeafReader, location: etree._Element) -> Iterator[Flash]:
+    """Yield the primary file system of a location, and those of other stack members mounted there."""
+    subject = _describe_location(location)
+    writable = [part for part in iter_entries(location, "partitions") if get_leaf(part, "is-writable") == "true"]
+    member_partitions = [part for part in writable if _MEMBER_FLASH.fullmatch(get_leaf(part, "name"))]
+    primary = [part for part in writable if get_leaf(part, "is-primary") == "true" and part not in member_partitions]
+    if len(primary) > 1 or not (primary or member_partitions):
+        reader.add_gap(f"{subject} has {len(primary)} primary writable file systems")
+        return
+    for part in (*primary, *member_partitions):
+        name = subject if part in primary else get_leaf(part, "name").rstrip(":")
+        # The model reports kilobytes.
+        total, used = (reader.read_int(part, leaf, subject=name) for leaf in ("total-size", "used-size"))
+        if total is None or used is None:
+            continue
+        if used > total:
+            reader.add_gap(f"{name} uses more flash than it has")
+        else:
+            yield Flash(name, total * 1024, (total - used) * 1024)
+
+
+def parse_saved_configuration(trees: XmlTrees) -> DeviceReading[SavedConfiguration]:
+    """Parse the flag behind a reload's "save?" prompt; IOS-XE has no startup datastore to compare."""
+    reader = LeafReader()
+    hardware = reader.require_container(trees, "device-hardware-oper", "device-hardware-data")
+    unsaved = "" if hardware is None else get_leaf(hardware, "device-hardware/device-system-data/unsaved-config")
+    if hardware is not None and unsaved not in ("true", "false"):
+        reader.add_gap("device-system-data has no unsaved-config")
+    return DeviceReading(SavedConfiguration(saved=unsaved == "false"), tuple(reader.gaps))
+
+
+def parse_apps(operational: XmlTrees, configuration: XmlTrees) -> DeviceReading[HostedApps]:
+    """Parse the applications. The container is required, since an empty list lets an upgrade proceed."""
+    reader = LeafReader()
+    present = reader.require_container(operational, "app-hosting-oper", "app-hosting-oper-data")
+    states = [
+        (reader.read_str(app, "name", subject="an application"), get_leaf(app, "details/state"))
+        for app in iter_entries(present, "app")
+    ]
+    configured = reader.find_container(configuration, "app-hosting-cfg", "app-hosting-cfg-data")
+    names = [
+        reader.read_str(app, "application-name", subject="a configured application")
+        for apps in iter_entries(configured, "apps")
+        for app in iter_entries(apps, "app")
+    ]
+    return DeviceReading(HostedApps(tuple(sorted(names)), tuple(sorted(states))), tuple(reader.gaps))
+
+
+def _is_supervisor(reader: LeafReader, entry: etree._Element, *, subject: str) -> bool:
+    """Line cards and forwarding processors have entries too, but get no separate install."""
+    return reader.read_enum(entry, "fru", subject=subject, known=("rp", "fp", "cc", "fc", "bp")) == "rp"
+
+
+def _describe_location(entry: etree._Element) -> str:
+    return f"supervisor {get_leaf(entry, 'chassis') or '?'}/{get_leaf(entry, 'slot') or '?'}"
+
+
+def _get_common_value(reader: LeafReader, label: str, values: list[T], default: T) -> T:
+    if len(set(values)) == 1:
+        return values[0]
+    reader.add_gap(f"the supervisors disagree about the {label}")
+    return default

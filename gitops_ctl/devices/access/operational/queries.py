@@ -1,0 +1,140 @@
+"""The NETCONF queries of an upgrade.
+
+Every query uses a subtree filter, so that replies stay small. A subtree that the device rejects, or returns in an
+unusable form, gives a reading with a gap. A closed session raises, and the caller opens a new one.
+"""
+
+from collections.abc import Awaitable
+from typing import Final, TypeVar
+
+from lxml import etree
+
+from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfReply, NetconfSession, UnusableResponse
+from gitops_ctl.devices.access.operational.install_history import InstallHistory, parse_install_history
+from gitops_ctl.devices.access.operational.model import (
+    Connectivity,
+    DeviceReading,
+    HostedApps,
+    InstallState,
+    Platform,
+    SavedConfiguration,
+)
+from gitops_ctl.devices.access.operational.parser import (
+    MODELS,
+    XmlTrees,
+    parse_apps,
+    parse_connectivity,
+    parse_install_state,
+    parse_platform,
+    parse_saved_configuration,
+    parse_serial,
+)
+
+T = TypeVar("T")
+_FILTERS: Final = {
+    "interfaces-oper": "<interfaces{ns}><interface><name/><oper-status/><speed/>"
+    "<statistics><rx-kbps/><tx-kbps/></statistics></interface></interfaces>",
+    "cdp-oper": "<cdp-neighbor-details{ns}><cdp-neighbor-detail><device-id/><device-name/><local-intf-name/>"
+    "</cdp-neighbor-detail></cdp-neighbor-details>",
+    "lldp-oper": "<lldp-entries{ns}><lldp-intf-details><if-name/><lldp-neighbor-details/></lldp-intf-details></lldp-entries>",
+    "install-oper": "<install-oper-data{ns}><install-location-information><fru/><slot/><bay/><chassis/>"
+    "<install-version-info><version/><version-extension/><current/><src-filename/><install-package-state-info>"
+    "<package-type/><pkg-dir/><pkg-name/><package-state/></install-package-state-info></install-version-info>"
+    "<oper-state/></install-location-information></install-oper-data>",
+    "platform-software-oper": "<cisco-platform-software{ns}><q-filesystem><fru/><slot/><bay/><chassis/>"
+    "<partitions><name/><total-size/><used-size/><is-primary/><is-writable/></partitions></q-filesystem>"
+    "</cisco-platform-software>",
+    "device-hardware-oper": "<device-hardware-data{ns}><device-hardware><device-inventory><hw-type/><hw-dev-index/>"
+    "<serial-number/></device-inventory></device-hardware></device-hardware-data>",
+    "app-hosting-oper": "<app-hosting-oper-data{ns}/>",
+    "app-hosting-cfg": "<app-hosting-cfg-data{ns}/>",
+}
+_UNSAVED_FILTER: Final = (
+    "<device-hardware-data{ns}><device-hardware><device-system-data><unsaved-config/></device-system-data>"
+    "</device-hardware></device-hardware-data>"
+)
+_HISTORY_FILTERS: Final = (
+    (
+        "install-oper",
+        "<install-oper-data{ns}><install-location-information><fru/><slot/><bay/><chassis/><install-version-info><version/>"
+        "<version-extension/><src-filename/><install-package-state-info><package-type/><pkg-dir/><pkg-name/>"
+        "</install-package-state-info></install-version-info></install-location-information><install-oper-hist><op-uuid/>"
+        "<op-status/><op-done/><start-time/><end-time/><add-param><dest-filename/></add-param></install-oper-hist>"
+        "</install-oper-data>",
+    ),
+    (
+        "device-hardware-oper",
+        "<device-hardware-data{ns}><device-hardware><device-system-data><current-time/></device-system-data>"
+        "</device-hardware></device-hardware-data>",
+    ),
+)
+
+
+async def read_connectivity(session: NetconfSession) -> DeviceReading[Connectivity]:
+    """Read the interfaces with their rates, and the CDP and LLDP neighbours."""
+    trees, error_text = await _try_read(session.get(*_build_filters("interfaces-oper", "cdp-oper", "lldp-oper")))
+    return _add_gap(parse_connectivity(trees), error_text)
+
+
+async def read_install_state(session: NetconfSession) -> DeviceReading[InstallState]:
+    """Read the state of the install manager and the present stack members."""
+    trees, error_text = await _try_read(session.get(*_build_filters("install-oper", "device-hardware-oper")))
+    return _add_gap(parse_install_state(trees), error_text)
+
+
+async def read_install_history(session: NetconfSession) -> DeviceReading[InstallHistory]:
+    """Read the install history and the device's clock."""
+    filters = [_build_filter(model, text) for model, text in _HISTORY_FILTERS]
+    trees, error_text = await _try_read(session.get(*filters))
+    return _add_gap(parse_install_history(trees), error_text)
+
+
+async def read_platform_info(session: NetconfSession, declared: str = "") -> DeviceReading[Platform]:
+    """Read the serial number (see `read_chassis_serial`) and the flash."""
+    trees, error_text = await _try_read(session.get(*_build_filters("device-hardware-oper", "platform-software-oper")))
+    return _add_gap(parse_platform(trees, declared), error_text)
+
+
+async def read_chassis_serial(session: NetconfSession, declared: str = "") -> DeviceReading[str]:
+    """Read the chassis serial number; for a stack, that of the declared member if it is present."""
+    trees, error_text = await _try_read(session.get(*_build_filters("device-hardware-oper")))
+    return _add_gap(parse_serial(trees, declared), error_text)
+
+
+async def read_hosted_apps(session: NetconfSession) -> DeviceReading[HostedApps]:
+    """Read the applications that are present or configured on the device."""
+    present, configured, error_text = await read_app_trees(session)
+    return _add_gap(parse_apps(present, configured), error_text)
+
+
+async def read_app_trees(session: NetconfSession) -> tuple[XmlTrees, XmlTrees, str]:
+    """Return the operational data and the configuration of app hosting, and the error if a read failed."""
+    present, error_text = await _try_read(session.get(*_build_filters("app-hosting-oper")))
+    configured, config_error_text = await _try_read(session.get_config("running", *_build_filters("app-hosting-cfg")))
+    return present, configured, error_text or config_error_text
+
+
+async def read_saved_configuration(session: NetconfSession) -> DeviceReading[SavedConfiguration]:
+    """Read whether the running configuration is saved. An unreadable flag is a gap and means unsaved."""
+    trees, error_text = await _try_read(session.get(_build_filter("device-hardware-oper", _UNSAVED_FILTER)))
+    return _add_gap(parse_saved_configuration(trees), error_text)
+
+
+def _build_filters(*models: str) -> list[etree._Element]:
+    return [_build_filter(model, _FILTERS[model]) for model in models]
+
+
+def _build_filter(model: str, text: str) -> etree._Element:
+    return etree.fromstring(text.replace("{ns}", f' xmlns="{MODELS}{model}"'))
+
+
+async def _try_read(request: Awaitable[NetconfReply]) -> tuple[XmlTrees, str]:
+    """Return the data of a reply, or no data and an error message."""
+    try:
+        return (await request).data, ""
+    except (NetconfRefused, UnusableResponse) as error:
+        return (), error.message
+
+
+def _add_gap(reading: DeviceReading[T], error_text: str) -> DeviceReading[T]:
+    return DeviceReading(reading.value, (error_text, *reading.gaps)) if error_text else reading

@@ -1,0 +1,141 @@
+"""Values of app hosting: what a Pod asks for, what a device has, and the steps between the two."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from enum import StrEnum
+from typing import Final, NamedTuple
+
+from gitops_ctl.core.json_value import EMPTY, JsonObject
+from gitops_ctl.devices.model.apps import is_app_name
+
+STEP_TIMEOUT_S: Final = 180
+"""How long a step may take to show its effect, unless the Pod asks for more."""
+NODE_LABEL: Final = "gitops-ctl.dev/node"
+"""Docker label in an application's configuration that marks it as ours."""
+
+
+class Step(StrEnum):
+    """One request that changes the device."""
+
+    CONFIGURE = "Configure"
+    CONFIGURE_WITHOUT_SAVE = "ConfigureWithoutSave"
+    """The device had unsaved changes of someone else, which a save would make permanent."""
+    INSTALL = "Install"
+    ACTIVATE = "Activate"
+    START = "Start"
+    STOP = "Stop"
+    DEACTIVATE = "Deactivate"
+    UNINSTALL = "Uninstall"
+    UNCONFIGURE = "Unconfigure"
+    UNCONFIGURE_WITHOUT_SAVE = "UnconfigureWithoutSave"
+    SAVE = "Save"
+
+
+CONFIGURING: Final = frozenset({Step.CONFIGURE, Step.CONFIGURE_WITHOUT_SAVE})
+UNCONFIGURING: Final = frozenset({Step.UNCONFIGURE, Step.UNCONFIGURE_WITHOUT_SAVE})
+
+
+class StepOutcome(StrEnum):
+    """What is known about a step. The values are those of a condition's status."""
+
+    SENT = "Unknown"
+    REJECTED = "False"
+    RUNNING = "True"
+    """The application was seen running after the step."""
+
+
+@dataclass(frozen=True, slots=True)
+class StepRecord:
+    """The latest step of an application. It is stored before the step is sent."""
+
+    step: Step
+    outcome: StepOutcome
+    at: datetime
+    message: str = ""
+
+
+class Problem(NamedTuple):
+    """Why an application does not run."""
+
+    reason: str
+    message: str
+
+
+class Resources(NamedTuple):
+    """CPU units, and megabytes of memory and disk. One CPU unit counts as one millicore."""
+
+    cpu: int = 0
+    memory: int = 0
+    disk: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AppSpec:
+    """The application for one Pod. `options` are the lines of Docker run options."""
+
+    package: str
+    resources: Resources
+    vcpus: int
+    options: tuple[str, ...]
+    interface: str
+    vlan: int
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Workload:
+    """An application that should exist or be removed.
+
+    Attributes:
+        pod: empty if the application has outlived its Pod.
+        spec: a Problem if the device must not run the Pod.
+        failure: why the Pod was given up. It fails once its application is removed.
+        is_ending: the application is to be removed.
+    """
+
+    name: str
+    pod: JsonObject = field(default_factory=lambda: EMPTY)
+    spec: AppSpec | Problem | None = None
+    record: StepRecord | None = None
+    failure: Problem | None = None
+    is_ending: bool = True
+    restarts: int = 0
+    timeout_s: int = STEP_TIMEOUT_S
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DeviceApp:
+    """An application on the device. `state` is empty unless it is installed; `node` is the value of `NODE_LABEL`."""
+
+    state: str = ""
+    is_configured: bool = False
+    node: str = ""
+    address: str = ""
+    reserved: Resources = field(default_factory=Resources)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AppInventory:
+    """The applications and resources of a device.
+
+    Attributes:
+        quota, available: None unless IOx is enabled and reports its resources.
+        failed_installs: the device's message by application, from its latest notifications.
+    """
+
+    apps: Mapping[str, DeviceApp]
+    is_saved: bool = False
+    quota: Resources | None = None
+    available: Resources | None = None
+    failed_installs: Mapping[str, str] = field(default_factory=dict)
+
+    def list_late_installs(self) -> set[str]:
+        """Return our applications whose install ended after their configuration, and with it the label, was removed.
+
+        Only the name marks them, so one that someone has configured or activated since is left alone.
+        """
+        return {
+            name
+            for name, app in self.apps.items()
+            if is_app_name(name) and not app.is_configured and app.state == "DEPLOYED"
+        }

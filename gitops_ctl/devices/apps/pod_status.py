@@ -1,0 +1,110 @@
+"""Reads a workload from its Pod, and builds the Pod's status. No I/O."""
+
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.apps.model import STEP_TIMEOUT_S, Problem, Step, StepOutcome, StepRecord, Workload
+from gitops_ctl.devices.apps.plan import Removed, Running
+from gitops_ctl.devices.apps.translate import get_container, parse_timeout, translate_pod
+from gitops_ctl.devices.model.apps import DEVICE_CLEAN, get_app_name, get_container_id
+from gitops_ctl.devices.model.json_fields import get_time
+
+APP_STEP: Final = "cisco.vk/AppStep"
+"""Pod condition that stores a `StepRecord`."""
+APP_FAILED: Final = "cisco.vk/AppFailed"
+"""Pod condition that says why the Pod was given up."""
+_ENDED: Final = ("Succeeded", "Failed")
+
+
+def read_workload(pod: JsonObject, hosting: JsonObject) -> Workload:
+    """Return the workload of a Pod on a device with this `spec.appHosting`."""
+    status = get_object(pod, "status")
+    failed = get_condition(status, APP_FAILED)
+    return Workload(
+        name=get_app_name(get_str(pod, "metadata", "uid")),
+        pod=pod,
+        spec=translate_pod(pod, hosting),
+        record=_parse_record(get_condition(status, APP_STEP) or EMPTY),
+        failure=Problem(get_str(failed, "reason"), get_str(failed, "message")) if failed else None,
+        is_ending=bool(failed or get_str(pod, "metadata", "deletionTimestamp")) or get_str(status, "phase") in _ENDED,
+        restarts=get_int(_get_container_status(pod), "restartCount"),
+        timeout_s=parse_timeout(pod) or STEP_TIMEOUT_S,
+    )
+
+
+def _parse_record(condition: JsonObject) -> StepRecord | None:
+    at, step = get_time(condition, "lastTransitionTime"), get_str(condition, "reason")
+    if at is None or step not in tuple(Step):
+        return None
+    return StepRecord(Step(step), StepOutcome(get_str(condition, "status")), at, get_str(condition, "message"))
+
+
+def build_pod_status(workload: Workload, state: Problem | Running | Removed, *, now: datetime) -> JsonObject:
+    """Return the merge patch for the status of the workload's Pod."""
+    old = get_object(workload.pod, "status")
+    status: dict[str, JsonValue] = {
+        "phase": "Running" if isinstance(state, Running) else get_str(old, "phase", default="Pending"),
+        "startTime": get_str(old, "startTime") or to_rfc3339(now),
+        "conditions": _build_conditions(workload, state, now=now),
+        "containerStatuses": [_build_container_status(workload, state, now=now)],
+    }
+    if isinstance(state, Running) and state.address:
+        status |= {"podIP": state.address, "podIPs": [{"ip": state.address}]}
+    if isinstance(state, Removed) and status["phase"] not in _ENDED:
+        status |= {"phase": "Failed", **workload.failure._asdict()} if workload.failure else {"phase": "Succeeded"}
+    return status
+
+
+def _build_conditions(workload: Workload, state: Problem | Running | Removed, *, now: datetime) -> list[JsonValue]:
+    conditions = {get_str(item, "type"): item for item in get_objects(workload.pod, "status", "conditions")}
+
+    def put(kind: str, status: str, reason: str = "", message: str = "", at: datetime | None = None) -> None:
+        old = conditions.get(kind, EMPTY)
+        since = get_str(old, "lastTransitionTime") if at is None and get_str(old, "status") == status else ""
+        fields = {"type": kind, "status": status, "reason": reason, "message": message}
+        conditions[kind] = {name: text for name, text in fields.items() if text} | {
+            "lastTransitionTime": since or to_rfc3339(at or now)
+        }
+
+    put("Initialized", "True")
+    for kind in ("ContainersReady", "Ready"):
+        put(kind, str(isinstance(state, Running)), state.reason if isinstance(state, Problem) else "")
+    if record := workload.record:
+        put(APP_STEP, record.outcome.value, record.step.value, record.message, record.at)
+    else:
+        conditions.pop(APP_STEP, None)
+    if workload.failure:
+        put(APP_FAILED, "True", *workload.failure)
+    if isinstance(state, Removed):
+        put(DEVICE_CLEAN, "True", "Removed" if workload.record else "NeverInstalled")
+    return list(conditions.values())
+
+
+def _build_container_status(workload: Workload, state: Problem | Running | Removed, *, now: datetime) -> JsonObject:
+    old, container = _get_container_status(workload.pod), get_container(workload.pod)
+    details: JsonObject
+    if isinstance(state, Running):
+        details = {"running": {"startedAt": to_rfc3339(workload.record.at if workload.record else now)}}
+    elif isinstance(state, Removed):
+        reason = workload.failure.reason if workload.failure else "Completed"
+        details = {"terminated": {"exitCode": int(workload.failure is not None), "reason": reason}}
+    else:
+        details = {"waiting": state._asdict()}
+    return {
+        "name": get_str(container, "name"),
+        # Once a step was sent, this is the package on the device, whatever the spec says later.
+        "image": (workload.record and get_str(old, "image")) or get_str(container, "image"),
+        "imageID": "",
+        "containerID": get_container_id(workload.name),
+        "ready": isinstance(state, Running),
+        "started": isinstance(state, Running),
+        "restartCount": workload.restarts,
+        "state": details,
+    }
+
+
+def _get_container_status(pod: JsonObject) -> JsonObject:
+    return next(iter(get_objects(pod, "status", "containerStatuses")), EMPTY)

@@ -1,0 +1,157 @@
+"""Compares live IOSXEConfigs and device opt-ins with the accepted revision, so that only Git can cause a write."""
+
+import asyncio
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.api.base import parse
+from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
+from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
+from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_APPLY, CISCO_GROUP, CONFIG_GROUP
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import get_bool, get_object, get_objects, get_str
+from gitops_ctl.devices.config.cached import CachedConfig, digest_spec
+from gitops_ctl.devices.config.model import HALTED_CHANGE, Declaration
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.trust.attribution import declared as attribution
+from gitops_ctl.trust.attribution.declared import DeclarationReader, OwnedObject, get_hold_message
+from gitops_ctl.trust.attribution.restored import predates_restore
+from gitops_ctl.trust.authority.needs import digest_device_access
+from gitops_ctl.trust.provenance import Provenance
+
+_SPEC: Final = "/spec"
+_HALT_CONSENT: Final = ("metadata", "annotations", ANNOTATION_ALLOW_HALTED_CHANGE)
+
+
+class ConfigAuthorizer:
+    """Checks objects against Git, and caches each result until the spec changes or `invalidate`."""
+
+    def __init__(self, reader: DeclarationReader) -> None:
+        self._reader = reader
+        self._declarations: dict[NamespacedName, tuple[tuple[OwnedObject, str], Declaration | None]] = {}
+        self._opt_ins: dict[tuple[NamespacedName, OwnedObject], bool] = {}
+        self._spec_digests: dict[NamespacedName, tuple[str, str]] = {}
+        self.epoch = 0
+        """Incremented by `invalidate`. Results from an earlier epoch must not be acted on."""
+
+    def invalidate(self) -> None:
+        """Drop all cached results."""
+        self._declarations, self._opt_ins = {}, {}
+        self.epoch += 1
+
+    async def read_declarations(
+        self, configs: Mapping[NamespacedName, CachedConfig]
+    ) -> dict[NamespacedName, Declaration]:
+        """Return the declaration of each object, leaving out those whose source has not been read yet.
+
+        Raises:
+            TransientError, BlockedError: a Sync cannot be read.
+        """
+        known = self._declarations  # an invalidation during the awaits below drops what is added here
+        stale = {
+            ObjectId(CONFIG_GROUP, "IOSXEConfig", *key): config
+            for key, config in configs.items()
+            if key not in known or known[key][0] != (config.marked, config.spec_digest)
+        }
+        if stale:
+            declared = await self._reader.read_all({identity: config.marked for identity, config in stale.items()})
+            for identity, config in stale.items():
+                declaration = await self._compare(config, declared[identity])
+                known[config.state.key] = ((config.marked, config.spec_digest), declaration)
+        for key in self._spec_digests.keys() - configs.keys():
+            del self._spec_digests[key]
+        return {key: declaration for key in configs if (declaration := known[key][1]) is not None}
+
+    async def confirm_opt_ins(self, devices: Mapping[NamespacedName, OwnedObject]) -> frozenset[NamespacedName]:
+        """Return the devices whose `allowUnconfirmedWrites` is also set in Git.
+
+        Raises:
+            TransientError, BlockedError: a Sync cannot be read.
+        """
+        known = self._opt_ins
+        stale = {
+            ObjectId(CISCO_GROUP, "CiscoDevice", *key): marked
+            for key, marked in devices.items()
+            if (key, marked) not in known
+        }
+        for identity, declared in (await self._reader.read_all(stale)).items():
+            is_declared = declared.document is not None and get_bool(
+                declared.document.tree, "spec", "allowUnconfirmedWrites"
+            )
+            known[NamespacedName(identity.namespace, identity.name), stale[identity]] = is_declared
+        return frozenset(key for key, marked in devices.items() if known[key, marked])
+
+    async def _compare(self, config: CachedConfig, declared: attribution.Declaration) -> Declaration | None:
+        document, revision = declared.document, declared.revision
+        if document is None or revision is None:
+            return (
+                Declaration(problem=f"{declared.message}; only a signed commit can change a device")
+                if declared.message
+                else None
+            )
+        declaration = _describe_document(document, revision.provenance)
+        declared_digest = await self._digest_declared_spec(config, document)
+        if not declared_digest:
+            problem = f"the spec in {document.file} is invalid; run `gitops-ctl check`"
+            return Declaration(problem=problem, is_outdated=True, file=document.file)
+        if config.spec_digest != declared_digest:
+            held = get_hold_message(declared.sync, document.tree)
+            fix = (
+                f"the Sync holds it back: {held}" if held else "only what a Sync applies from Git can reach the device"
+            )
+            return replace(declaration, problem=f"the spec differs from {document.file}; {fix}", is_outdated=True)
+        if (document.place, _SPEC) in revision.provenance.lost:
+            detail = revision.provenance.get_void_reason(document.place, _SPEC)
+            return replace(declaration, problem=f"{detail}; review the spec and commit a change to it", secrets=())
+        return replace(declaration, predates_restore=await predates_restore(revision, declaration.commit))
+
+    async def _digest_declared_spec(self, config: CachedConfig, document: Document) -> str:
+        key, known = config.state.key, self._spec_digests.get(config.state.key)
+        if known is None or known[0] != document.digest:
+            known = self._spec_digests[key] = (document.digest, await asyncio.to_thread(digest_spec, document.tree))
+        return known[1]
+
+
+def _list_device_access(config: Document, provenance: Provenance) -> frozenset[str]:
+    """A held document, or one that is applied at most once, does not say what the cluster must have."""
+    devices = provenance.authority.writes.list_devices(config)
+    modes = {get_str(device.tree, "metadata", "annotations", ANNOTATION_APPLY) for device in devices}
+    if modes & {"Ignore", "IfNotPresent"} or any(device.place in provenance.authority.held for device in devices):
+        return frozenset()
+    return frozenset(digest_device_access(device.tree) for device in devices)
+
+
+def _describe_document(document: Document, provenance: Provenance) -> Declaration:
+    introduced = provenance.get(document.place, _SPEC)
+    consents: list[GrantedConsent] = []
+    void: dict[str, str] = {}
+    for consent, annotation in CONSENT_ANNOTATION_BY_TYPE.items():
+        pointer = format_pointer(("metadata", "annotations", annotation))
+        if (given := provenance.get(document.place, pointer)) is not None:
+            digest = get_str(document.tree, "metadata", "annotations", annotation)
+            try:
+                consents.append(parse(GrantedConsent, {"type": consent, "digest": digest, "signer": given.person}))
+            except Refused:
+                void[consent] = f"{annotation} is not a plan digest"
+        elif detail := provenance.get_void_reason(document.place, pointer):
+            void[consent] = detail
+    is_halt_signed = provenance.get(document.place, format_pointer(_HALT_CONSENT)) is not None
+    if detail := provenance.get_void_reason(document.place, format_pointer(_HALT_CONSENT)):
+        void[HALTED_CHANGE] = detail
+    return Declaration(
+        file=document.file,
+        # The operator vouched for the pinned root, so its content needs no signer.
+        commit=introduced.commit if introduced is not None else provenance.root or None,
+        signer=introduced.person if introduced is not None else "",
+        device=get_str(document.tree, "spec", "deviceRef", "name"),
+        device_access=_list_device_access(document, provenance),
+        drift_policy=get_str(document.tree, "spec", "driftPolicy", default="report"),
+        keys=frozenset(get_object(document.tree, "spec", "source", "inline")),
+        secrets=tuple(sorted({get_str(ref, "name") for ref in get_objects(document.tree, "spec", "secretRefs")})),
+        consents=tuple(consents),
+        allowed_halt=get_str(document.tree, *_HALT_CONSENT) if is_halt_signed else "",
+        void_consents=void,
+    )

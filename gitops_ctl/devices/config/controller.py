@@ -1,0 +1,109 @@
+"""Controller that grants the network workers permission to write IOSXEConfigs to devices.
+
+The whole fleet is one key of the queue. It is enqueued when an object changes in a way that can affect a grant, when a
+source accepts a revision, and when a device or the fleet policy changes. If the CRD is not installed, the informer keeps
+retrying and nothing else happens.
+"""
+
+from collections import Counter
+from collections.abc import Callable
+from typing import Final
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.cached import CachedConfig, trim_config
+from gitops_ctl.devices.config.dependencies import ConfigDependencies
+from gitops_ctl.devices.config.plan.fleet import holds_slot
+from gitops_ctl.devices.config.reconciler import GrantReconciler
+from gitops_ctl.kube.resources import IOSXE_CONFIG
+from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
+from gitops_ctl.kube.runtime.cache import CacheChange
+from gitops_ctl.kube.runtime.controller import RetryIntervals
+from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
+from gitops_ctl.kube.runtime.workqueue import Lane
+
+_FLEET: Final = NamespacedName("", "fleet")
+_PAGE_SIZE: Final = 50
+"""An object can be as large as a megabyte, and a page is held in memory untrimmed."""
+_DEBOUNCE_S_PER_OBJECT: Final = 0.0005
+"""A reconcile costs time in proportion to the fleet; a delay in the same proportion bounds its share of the CPU."""
+_RETRY_INTERVALS: Final = RetryIntervals(blocked_s=30.0, terminal_s=60.0)
+
+
+class ConfigController(ManagedController):
+    """Watches IOSXEConfigs and keeps their `status.grant` up to date until `stop` is called."""
+
+    def __init__(self, deps: ConfigDependencies, *, timing: InformerTiming | None = None) -> None:
+        client = deps.client
+        self.informer: Informer[CachedConfig] = Informer(
+            client, IOSXE_CONFIG, trim=self._trim, namespace=deps.namespace, timing=timing, page_size=_PAGE_SIZE
+        )
+        builder = ControllerBuilder("iosxeconfig", client, workers=1, intervals=_RETRY_INTERVALS)
+        self.queue = builder.queue
+        self._reconciler = GrantReconciler(deps, self.informer)
+        self._is_started = False
+        builder.watches(self.informer, self._on_config_change)
+        super().__init__(builder.build(self._reconciler.reconcile))
+        deps.revisions.subscribe(self._on_revision_change)
+        deps.inventory.subscribe(self._enqueue)
+
+    async def run(self) -> None:
+        """Work until `stop` is called."""
+        self._is_started = True
+        await super().run()
+
+    def list_secrets(self, namespace: str) -> frozenset[str] | None:
+        """Return the Secrets that grants in a namespace name, or None while the first list is outstanding."""
+        if self._is_started and not self.informer.settled.is_set():
+            return None
+        configs = (config for key, config in self.informer.cache.items() if key.namespace == namespace)
+        return frozenset(name for config in configs for name in _get_secrets(config))
+
+    def list_busy_devices(self) -> frozenset[NamespacedName] | None:
+        """Return the devices that rollouts count as unavailable, or None while the first list is outstanding."""
+        if self._is_started and not self.informer.settled.is_set():
+            return None
+        states = [config.state for _, config in self.informer.cache.items()]
+        reserved = self._reconciler.reserved if states else frozenset()
+        return reserved | {state.device for state in states if holds_slot(state)}
+
+    def subscribe_to_secrets(self, callback: Callable[[str], None]) -> None:
+        """Call `callback` with a namespace whenever `list_secrets` may have changed for it."""
+
+        def on_change(change: CacheChange[CachedConfig]) -> None:
+            old, new = change.values
+            if _get_secrets(old) != _get_secrets(new):
+                callback(change.key.namespace)
+
+        self.informer.add_handler(on_change)
+
+    def count_phases(self) -> Counter[str]:
+        """Count the objects by phase, for metrics."""
+        return Counter(config.phase for _, config in self.informer.cache.items())
+
+    def count_grants(self) -> Counter[str]:
+        """Count the objects by the reason of their grant, for metrics."""
+        grants = (config.state.current_grant for _, config in self.informer.cache.items())
+        return Counter(grant.reason for grant in grants if grant is not None)
+
+    def _trim(self, obj: JsonObject) -> CachedConfig:
+        return trim_config(obj, self.informer.cache.get(NamespacedName.from_object(obj)))
+
+    def _on_config_change(self, change: CacheChange[CachedConfig]) -> None:
+        old, new = change.values
+        if old is not None and (new is None or new.marked.uid != old.marked.uid):
+            self._reconciler.note_deletion(old.state)
+        if old != new:
+            self._enqueue()
+
+    def _on_revision_change(self, _source: NamespacedName) -> None:
+        self._reconciler.authorizer.invalidate()
+        self._enqueue()
+
+    def _enqueue(self) -> None:
+        if self.informer.cache:
+            self.queue.add_after(_FLEET, len(self.informer.cache) * _DEBOUNCE_S_PER_OBJECT, lane=Lane.FRESH)
+
+
+def _get_secrets(config: CachedConfig | None) -> tuple[str, ...]:
+    return config.state.grant.secrets if config is not None and config.state.grant is not None else ()

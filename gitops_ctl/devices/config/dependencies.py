@@ -1,0 +1,48 @@
+"""The dependencies that the manager injects into the IOSXEConfig controller."""
+
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass
+from typing import Protocol
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.model import DeviceState
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.runtime.events import Emit
+from gitops_ctl.trust.attribution.declared import OwnedObject, ReadDocuments
+from gitops_ctl.trust.provenance import AcceptedRevisions
+
+
+class DeviceInventory(Protocol):
+    """The CiscoDevices and the fleet policy, from caches that another controller maintains."""
+
+    @property
+    def is_synced(self) -> bool: ...
+
+    def get_policy(self) -> FleetPolicy | None: ...
+
+    def list_devices(self) -> Mapping[NamespacedName, DeviceState]: ...
+
+    def get_ownership(self, device: NamespacedName) -> OwnedObject: ...
+
+    def subscribe(self, callback: Callable[[], None]) -> None:
+        """Call `callback` whenever a result of the methods above may have changed."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ConfigDependencies:
+    """Clients and callbacks of the controller.
+
+    Attributes:
+        read: loads the documents of an accepted revision.
+        require_crd: raises unless the cluster's IOSXEConfig CRD has every field of this release.
+        namespace: only objects of this namespace are reconciled; empty for all.
+    """
+
+    client: KubeClient
+    revisions: AcceptedRevisions
+    read: ReadDocuments
+    inventory: DeviceInventory
+    emit: Emit
+    require_crd: Callable[[], Awaitable[None]]
+    namespace: str = ""

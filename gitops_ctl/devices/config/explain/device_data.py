@@ -1,0 +1,149 @@
+"""Reads the YANG paths and values of a status back into data, with the tables that `nac import` uses."""
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from functools import cache, lru_cache
+from typing import Any, Final, TypeAlias
+
+from gitops_ctl.devices.config.explain.data_tree import DataKey, DataNode, build_data_tree
+from gitops_ctl.devices.config.mapping.facts import YangNode, load_facts
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.mapping.reverse import TableReader
+from gitops_ctl.devices.config.mapping.table import Group, Row, list_table_keys, load_table
+from gitops_ctl.devices.config.mapping.tree import ConfigNode, build_node_id
+
+Trail: TypeAlias = tuple[ConfigNode, ...]
+"""The nodes of a path, without their children."""
+
+_INTERFACES: Final = ("interface",)
+_OWNERS: Final = {("vlan", "configuration-entry"): "vlan-list", ("ntp", "trusted-key"): "authentication-key"}
+"""Lists that the data has in the entries of a sibling list with the same key."""
+
+
+@lru_cache(maxsize=4096)
+def parse_trail(path: str, profile: Profile) -> Trail:
+    """Return the nodes of a path such as `/vlan/vlan-list[id=10]/name`; none if the model lacks one of them."""
+    return _parse_below(path, load_facts(profile)) or ()
+
+
+def _parse_below(path: str, parent: YangNode) -> Trail | None:
+    if not path:
+        return ()
+    for name, schema in parent.children.items():
+        if not path.startswith(f"/{schema.name}"):
+            continue
+        keys = "".join(rf"\[{re.escape('.' if leaf is schema else leaf.name)}=(.*?)\]" for leaf in schema.key_nodes)
+        matched = re.match(rf"/{re.escape(schema.name)}{keys}(?=/|\Z)", path, re.DOTALL)
+        if matched and (below := _parse_below(path[matched.end() :], schema)) is not None:
+            return (ConfigNode(schema, build_node_id(name, schema, matched.groups()), matched.groups()), *below)
+    return None
+
+
+def set_node(root: ConfigNode, trail: Trail, value: str) -> None:
+    """Create the nodes of a path, and give the last one a value."""
+    node = root
+    for step in trail:
+        node = node.children.setdefault(step.node_id, replace(step, children={}))
+        node.exists = True
+    node.value = value if node.schema.has_value else ""
+
+
+def remove_node(root: ConfigNode, trail: Trail) -> None:
+    """Remove the last node of a path, and those that hold nothing else. Defaults do not count: they are not listed."""
+    if (child := root.children.get(trail[0].node_id)) is None:
+        return
+    if trail[1:]:
+        remove_node(child, trail[1:])
+    if not trail[1:] or not _has_settings(child):
+        del root.children[trail[0].node_id]
+
+
+def _has_settings(node: ConfigNode) -> bool:
+    return any(
+        child.exists and (_has_settings(child) if child.schema.kind == "container" else not child.is_default)
+        for child in node.children.values()
+    )
+
+
+def copy_tree(node: ConfigNode) -> ConfigNode:
+    """Return a copy with only the nodes that exist."""
+    children = {node_id: copy_tree(child) for node_id, child in node.children.items() if child.exists}
+    return ConfigNode(node.schema, node.node_id, node.keys, node.value, children, pointer=node.pointer)
+
+
+def read_data(root: ConfigNode, table_keys: Iterable[str]) -> dict[str, Any]:
+    """Return the data of these top-level keys."""
+    reader, tables = TableReader(), map(load_table, table_keys)
+    values = {table.key: reader.read(table.variants, table.shape, (), (root,)) for table in tables}
+    return {key: value for key, value in values.items() if value is not None}
+
+
+def keep_interfaces(root: ConfigNode, trails: Iterable[Trail]) -> None:
+    """Drop the interfaces that no path leads through: reading all ports of a switch would take most of the time.
+
+    The port of a subinterface is added before it, because the data has a subinterface in the entry of its port.
+    """
+    paths = [trail for trail in trails if trail[0].node_id == _INTERFACES and trail[1:]]
+    present = root.children.pop(_INTERFACES, None)
+    for top, *below in paths:
+        port = next((node for node in below if node.keys), None)
+        if port is not None and "." in port.keys[0]:
+            name, keys = port.node_id[0], (port.keys[0].partition(".")[0],)
+            schema = top.schema.children[name]
+            set_node(root, (top, ConfigNode(schema, build_node_id(name, schema, keys), keys)), "")
+    for top, child, *_ in paths:
+        set_node(root, (top,), "")
+        if present is not None and child.node_id in present.children:
+            root.children[_INTERFACES].children[child.node_id] = present.children[child.node_id]
+
+
+@lru_cache(maxsize=4096)
+def list_path_keys(path: str, value: str, profile: Profile) -> tuple[DataKey, ...]:
+    """Return the keys of the data that write a node: those that only select it, such as `action`, and then its own."""
+    if not (trail := parse_trail(path, profile)):
+        return ()
+    root = ConfigNode(load_facts(profile))
+    keep_interfaces(root, [trail])
+    if trail[1:] and (owner := _OWNERS.get((trail[0].node_id[0], trail[1].node_id[0]))):
+        schema = trail[0].schema.children[owner]
+        set_node(root, (trail[0], ConfigNode(schema, build_node_id(owner, schema, trail[1].keys), trail[1].keys)), "")
+    set_node(root, trail, value)
+    try:
+        tree = build_data_tree(read_data(root, find_table_keys(trail)))
+    except ValueError:
+        return ()  # a set of VLANs that was truncated
+    # A flag whose default is true reads as false from a tree that has nothing else.
+    values = [node for node in tree.walk() if node.is_value and not node.is_name]
+    nodes = [node for node in values if node.items != ("false",) or value == "false"] or _list_last_entry(tree)
+    return tuple(node.key for node in nodes)
+
+
+def _list_last_entry(tree: DataNode) -> list[DataNode]:
+    return [node for node in tree.walk() if node.kind == "entry"][-1:]
+
+
+def find_table_keys(trail: Trail) -> tuple[str, ...]:
+    """Return the top-level keys whose tables may write a path."""
+    return _index_tables().get(trail[0].node_id[0], ())
+
+
+@cache
+def _index_tables() -> dict[str, tuple[str, ...]]:
+    index: dict[str, tuple[str, ...]] = {}
+    for key in list_table_keys():
+        for name in set(_list_roots(load_table(key).variants, 0)):
+            index[name] = (*index.get(name, ()), key)
+    return index
+
+
+def _list_roots(variants: Iterable[Row | Group], depth: int) -> Iterator[str]:
+    """Yield the children of `native` that rows write to, if their base is `depth` nodes below it."""
+    for variant in variants:
+        path = variant.path
+        start = 0 if path.absolute else depth - path.up
+        if start == 0 and path.steps:
+            yield path.steps[0].name.text
+        if isinstance(variant, Group):
+            for children in (*variant.children.values(), variant.also):
+                yield from _list_roots(children, start + len(path.steps))

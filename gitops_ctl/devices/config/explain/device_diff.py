@@ -1,0 +1,187 @@
+"""Compares the device configurations of two revisions. No result holds a secret or CLI text."""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Final
+
+from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.devices.config.explain.data_diff import DataChange, DataDiff, chain_changes, diff_data
+from gitops_ctl.devices.config.explain.data_tree import build_data_tree
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_spec
+from gitops_ctl.devices.config.mapping.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.mapping.tree import DesiredConfig
+from gitops_ctl.devices.config.plan.diff import Change, diff_trees
+
+UNKNOWN_WRITE_NOTE: Final = (
+    "this also writes whatever differs on the device, which is not known offline; see `gitops-ctl nac diff --observed`"
+)
+_NOTHING: Final = read_device_spec({})
+_POLICY_EFFECTS: Final = {
+    "revert": "the configuration is written to the device",
+    "report": "nothing is written to the device",
+    "pause": "the device is not contacted",
+}
+_PAIRING_KEYS: Final[tuple[Callable[[DeviceSpec], object], ...]] = (
+    lambda spec: (spec.id, spec.file),
+    lambda spec: spec.id,
+    lambda spec: spec.id.name,
+)
+"""Each Sync may declare the same identity, a file may move, and raw data that was never resolved has no namespace."""
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceDiff:
+    """The differences of one IOSXEConfig.
+
+    Attributes:
+        notes: what changes besides the configuration, such as the drift policy and CLI blocks.
+        changes: the YANG leaves that differ.
+        error: why the configurations cannot be compared; `changes` is then empty.
+        data: the same changes in the keys of the data.
+        enforced: if the change turns on enforcing, the content digests of the specs before and after it.
+        pending: what differed on the device before, which that also writes; see `enforcing.add_comparison`.
+    """
+
+    namespace: str
+    name: str
+    device: str
+    notes: tuple[str, ...] = ()
+    changes: tuple[Change, ...] = ()
+    error: str = ""
+    data: DataDiff = field(default_factory=DataDiff)
+    enforced: tuple[str, ...] = ()
+    pending: "DeviceDiff | None" = None
+
+    @property
+    def data_changes(self) -> Sequence[DataChange]:
+        """The changes in the keys of the data, with the pending ones."""
+        return chain_changes(self.pending.data.changes, self.data.changes) if self.pending else self.data.changes
+
+    @property
+    def is_empty(self) -> bool:
+        return not (self.notes or self.changes or self.error)
+
+
+def compare_fleets(before: Sequence[DeviceSpec], after: Sequence[DeviceSpec]) -> list[DeviceDiff]:
+    """Return the objects that differ, by namespace and name."""
+    diffs = (compare_specs(old, new) for old, new in _pair_specs(before, after))
+    return sorted(
+        (diff for diff in diffs if not diff.is_empty),
+        key=lambda diff: (diff.namespace, diff.name),
+    )
+
+
+def _pair_specs(
+    before: Sequence[DeviceSpec], after: Sequence[DeviceSpec]
+) -> Iterator[tuple[DeviceSpec | None, DeviceSpec | None]]:
+    for find_key in _PAIRING_KEYS:
+        waiting: dict[object, list[DeviceSpec]] = {}
+        for old in before:
+            waiting.setdefault(find_key(old), []).append(old)
+        unpaired = []
+        for new in after:
+            candidates = waiting.get(find_key(new))
+            if candidates and (candidates[0].id == new.id or not (candidates[0].file and new.file)):
+                yield candidates.pop(0), new
+            else:
+                unpaired.append(new)
+        before, after = [old for candidates in waiting.values() for old in candidates], unpaired
+    yield from ((old, None) for old in before)
+    yield from ((None, new) for new in after)
+
+
+def compare_specs(old: DeviceSpec | None, new: DeviceSpec | None) -> DeviceDiff:
+    """Compare two versions of one object; None stands for one that does not exist."""
+    spec = new or old
+    assert spec is not None
+    names = spec.id.namespace, spec.id.name, spec.device
+    if new is None:
+        return DeviceDiff(*names, ("the IOSXEConfig is removed; the device keeps its configuration",))
+    diff = DeviceDiff(*names, (*_describe_settings(old, new), *_describe_cli(old or _NOTHING, new)))
+    # Of a new object, everything is listed anyway.
+    if old is not None and new.settings["driftPolicy"] == "revert" != old.settings["driftPolicy"]:
+        diff = replace(diff, notes=(*diff.notes, UNKNOWN_WRITE_NOTE), enforced=(old.content_digest, new.content_digest))
+    old = old or _NOTHING
+    try:
+        trees = _render_both(old, new)
+    except InvalidConfiguration as error:
+        return replace(diff, error=error.message)
+    if trees is None or not (changes := diff_trees(*trees)):
+        return diff
+    return replace(diff, changes=changes, data=_describe_data(old, new, changes, diff_trees(*reversed(trees))))
+
+
+def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], undone: Sequence[Change]) -> DataDiff:
+    """Compare the data of the top-level keys whose YANG nodes differ. `undone` has the pointers into the old data."""
+    names = {change.key for change in (*changes, *undone)}
+    before, after = (
+        build_data_tree({name: value for name, value in spec.configuration.items() if name in names}, spec.secrets)
+        for spec in (old, new)
+    )
+    lost, gained = ({change.pointer for change in side} for side in (undone, changes))
+    found = list(diff_data(before, after, lost=lost, gained=gained))
+    listed = {change.steps for change in found}
+    for change in (change for change in changes if change.operation == "move"):
+        if (key := after.find_by_pointer(change.pointer).key) not in listed:
+            found.append(DataChange("move", key, note="moves within its list"))
+            listed.add(key)
+    return DataDiff(before, after, tuple(found))
+
+
+def _render_both(old: DeviceSpec, new: DeviceSpec) -> list[DesiredConfig] | None:
+    """Return None if the two cannot differ. A secret from a Secret differs if it comes from another Secret or key.
+
+    Raises:
+        InvalidConfiguration: one of the two cannot be mapped.
+    """
+    # Compared as JSON, because for Python `true` equals 1.
+    is_same = old.secrets == new.secrets and canonical_json(old.configuration) == canonical_json(new.configuration)
+    if is_same and old.profile == new.profile:
+        return None
+    try:
+        return _render_for(old, new, new.profile)
+    except InvalidConfiguration:
+        _render(new, new.profile, secret_pointers=new.secrets)
+        # The change may be the one that removes what this release does not take.
+        return _render_for(old, new, Profile())
+
+
+def _render_for(old: DeviceSpec, new: DeviceSpec, profile: Profile) -> list[DesiredConfig]:
+    try:
+        return [_render(spec, profile, secrets=spec.secrets) for spec in (old, new)]
+    except InvalidConfiguration:
+        # A key name is not a valid placeholder for every leaf, for example for an address.
+        return [_render(spec, profile, secret_pointers=spec.secrets) for spec in (old, new)]
+
+
+def _render(spec: DeviceSpec, profile: Profile, **secrets: Any) -> DesiredConfig:
+    return render_configuration(spec.configuration, release=profile.release, platform=profile.platform, **secrets)
+
+
+def _describe_settings(old: DeviceSpec | None, new: DeviceSpec) -> Iterator[str]:
+    policy = new.settings["driftPolicy"]
+    effect = _POLICY_EFFECTS.get(policy, "this is not a valid policy")
+    if old is None:
+        yield f"the IOSXEConfig is new, with driftPolicy {policy}: {effect}"
+    elif old.settings["driftPolicy"] != policy:
+        yield f"driftPolicy: {old.settings['driftPolicy']} -> {policy}: {effect}"
+    before = {"deviceRef": new.device} if old is None else old.settings
+    for name in sorted({*before, *new.settings} - {"driftPolicy"}):
+        if before.get(name) != new.settings.get(name):
+            yield f"{name}: {before.get(name, '(not set)')} -> {new.settings.get(name, '(not set)')}"
+    if old is not None and old.profile != new.profile:
+        yield f"yangProfile: {old.profile} -> {new.profile}"
+    for secret in sorted(set(new.secrets.values()) - set((old or _NOTHING).secrets.values())):
+        name, _, key = secret.partition("/")
+        yield f"a value is read from the key {key} of the Secret {name}"
+
+
+def _describe_cli(old: DeviceSpec, new: DeviceSpec) -> Iterable[str]:
+    for name, content in new.cli.items():
+        if old.cli.get(name) != content:
+            action = "changed" if name in old.cli else "added"
+            yield f"CLI block {name} is {action}: it is sent as text and never compared"
+    for name in old.cli:
+        if name not in new.cli:
+            yield f"CLI block {name} is removed: its commands stay on the device"

@@ -1,0 +1,117 @@
+"""The desired state of one device in one revision, from an IOSXEConfig or from resolved raw data."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from gitops_ctl.api.names import (
+    ANNOTATION_ALLOW_HALTED_CHANGE,
+    ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+    ANNOTATION_ALLOW_MASS_REMOVAL,
+    CONFIG_GROUP,
+)
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.config.mapping.profile import Profile, read_profile
+from gitops_ctl.devices.config.validation.discovery import DiscoveredProject
+from gitops_ctl.documents.document_set import DocumentSet
+from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
+from gitops_ctl.documents.nac.model import ResolvedDevice
+
+_KIND: Final = "IOSXEConfig"
+_SETTINGS: Final = ("driftPolicy", "driftDetectInterval", "confirmTimeoutSeconds", "writeStartup")
+_CONSENTS: Final = (ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL)
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceSpec:
+    """The parts of an IOSXEConfig that a reviewer needs to see.
+
+    Attributes:
+        device: the name of the CiscoDevice.
+        secrets: `secret/key` by pointer into the configuration.
+        cli: the content of each block by name, in order.
+        settings: fields of the spec and consent annotations that are set, as text.
+    """
+
+    id: ObjectId
+    device: str
+    file: str
+    configuration: JsonObject = field(repr=False)
+    secrets: Mapping[str, str] = field(default_factory=dict)
+    cli: Mapping[str, str] = field(default_factory=dict, repr=False)
+    settings: Mapping[str, str] = field(default_factory=dict)
+    profile: Profile = field(default_factory=Profile)
+
+    @property
+    def namespace(self) -> str:
+        return self.id.namespace
+
+    @property
+    def name(self) -> str:
+        return self.id.name
+
+    @property
+    def content_digest(self) -> str:
+        """Identifies what a comparison with the device depends on."""
+        return digest(
+            [self.device, self.configuration, dict(self.secrets), [list(block) for block in self.cli.items()]]
+        )
+
+
+def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
+    """Read an IOSXEConfig, which need not be valid."""
+    spec, annotations = get_object(obj, "spec"), get_object(obj, "metadata", "annotations")
+    values = {"driftPolicy": "report", "deviceRef": get_str(spec, "deviceRef", "name")}
+    values |= {name: str(spec[name]).lower() for name in _SETTINGS if name in spec}
+    if accepted := get_list(spec, "acceptUnverified"):
+        values["acceptUnverified"] = ", ".join(map(str, accepted))
+    values |= {name: get_str(annotations, name) for name in _CONSENTS if name in annotations}
+    return DeviceSpec(
+        id=ObjectId(CONFIG_GROUP, _KIND, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")),
+        device=get_str(spec, "deviceRef", "name"),
+        file=file,
+        configuration=get_object(spec, "source", "inline"),
+        secrets={
+            get_str(ref, "pointer"): f"{get_str(ref, 'name')}/{get_str(ref, 'key')}"
+            for ref in get_objects(spec, "secretRefs")
+        },
+        cli={get_str(block, "name"): get_str(block, "content") for block in get_objects(spec, "cli")},
+        settings=values,
+        profile=read_profile(get_object(spec, "yangProfile")),
+    )
+
+
+def read_device_specs(documents: DocumentSet) -> list[DeviceSpec]:
+    """Read every IOSXEConfig of a revision."""
+    return [
+        read_device_spec(document.tree, file=document.file)
+        for document in (*documents.documents, *documents.duplicates)
+        if (document.id.group, document.id.kind) == (CONFIG_GROUP, _KIND)
+    ]
+
+
+def apply_raw_data(specs: Iterable[DeviceSpec], discovered: DiscoveredProject) -> list[DeviceSpec]:
+    """Return the specs as they would be after `nac resolve` has written the files of a project."""
+    written = {document.file for document in discovered.documents}
+    result: list[DeviceSpec] = []
+    own: dict[str, list[DeviceSpec]] = {}
+    for spec in specs:
+        (own.setdefault(spec.id.name, []) if spec.file in written else result).append(spec)
+    for device in discovered.project.devices:
+        name = device.object_name
+        new = read_device_spec({"metadata": {"name": name}, "spec": {"deviceRef": {"name": name}}})
+        result += [_replace_content(spec, device) for spec in own.get(name, [new])]
+    return result
+
+
+def _replace_content(spec: DeviceSpec, device: ResolvedDevice) -> DeviceSpec:
+    secret_name = next((value.partition("/")[0] for value in spec.secrets.values()), DEFAULT_SECRET_NAME)
+    return replace(
+        spec,
+        configuration=device.configuration,
+        secrets={secret.pointer: f"{secret_name}/{secret.key}" for secret in device.secrets},
+        cli={block.name: block.content for block in device.cli},
+        profile=read_profile(device.declared_profile),
+    )

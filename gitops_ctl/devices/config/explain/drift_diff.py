@@ -1,0 +1,190 @@
+"""Describes the differences in the status of an IOSXEConfig in the keys of the data.
+
+The status has YANG leaves. They are applied to the rendered spec, which gives the configuration before and after a
+write. Both are read back into data, so that keys without a leaf of their own, such as `action`, are right too.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Final, cast
+
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_VALUE_LENGTH, RESEND_CAUSES
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.config.explain import device_data
+from gitops_ctl.devices.config.explain.data_diff import (
+    SECRET_NOTES,
+    DataChange,
+    DataDiff,
+    Operation,
+    diff_data,
+    format_text,
+)
+from gitops_ctl.devices.config.explain.data_tree import DataKey, DataNode, Step, build_data_tree, format_key
+from gitops_ctl.devices.config.explain.device_data import Trail, list_path_keys, parse_trail
+from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.config.mapping.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.mapping.tree import ConfigNode
+from gitops_ctl.documents.nac.model import KEPT_SECRET
+
+RESTORED_NOTE: Final = "restored: the device had this before"
+UNVERIFIED_NOTE: Final = "unverified: it was written and did not come back, and is not sent again"
+
+
+@dataclass(frozen=True)
+class DriftReader:
+    """Reads entries of `status.drift` and `status.rewritten`.
+
+    Attributes:
+        secrets: `secret/key` by pointer.
+    """
+
+    configuration: JsonObject
+    secrets: Mapping[str, str]
+    profile: Profile
+
+    @classmethod
+    def from_object(cls, obj: JsonObject) -> "DriftReader":
+        spec, status = read_device_spec(obj), get_object(obj, "status")
+        profile = Profile(get_str(status, "deviceRelease"), get_str(status, "devicePlatform"))
+        return cls(spec.configuration, spec.secrets, profile)
+
+    @cached_property
+    def _declared(self) -> DataNode:
+        return build_data_tree(self.configuration, self.secrets)
+
+    def name_place(self, path: str, pointer: str = "", value: str = "") -> DataKey:
+        """Return the key of a YANG node or a pointer; the path itself if the data has no key for it."""
+        node = self._declared.find_by_pointer(pointer) if pointer else None
+        if node is not None and node.is_value:
+            return node.key
+        if keys := list_path_keys(path, value, self.profile):
+            return keys[-1]
+        if node is not None and node.key and node.pointer == pointer:
+            return node.key
+        text = path or pointer
+        return (Step(text if text.isprintable() else format_text(text)),)
+
+    def describe_entry(self, entry: JsonObject) -> DataChange:
+        """Return one entry as it is, with its key."""
+        operation = cast("Operation", get_str(entry, "operation"))
+        old, new = get_str(entry, "observed"), get_str(entry, "desired")
+        key = self.name_place(get_str(entry, "path"), get_str(entry, "pointer"), new or old)
+        declared = self._declared.find(key)
+        is_secret = get_bool(entry, "secret") or REDACTED in (old, new)
+        if get_bool(entry, "unverified"):
+            note = UNVERIFIED_NOTE
+        elif cause := get_str(entry, "resent"):
+            operation, note = "create", RESEND_CAUSES.get(cause, cause)
+        else:
+            note = RESTORED_NOTE if get_bool(entry, "restores") else SECRET_NOTES.get(operation, "") * is_secret
+        note = "; ".join(filter(None, (note, get_str(entry, "location"))))
+        if new == REDACTED and declared is not None and declared.hidden and not get_bool(entry, "restores"):
+            new = declared.items[0] if declared.kind == "value" else new
+        if operation == "move":
+            return DataChange(operation, key, note=note or f"moves {new}")
+        is_flag = not (declared and declared.kind == "entry") and "[" not in key[-1].text
+        old, new = ("true" * is_flag if text == "present" else text and format_text(text) for text in (old, new))
+        return DataChange(operation, key, old, new, note)
+
+    def compare(self, entries: Sequence[JsonObject]) -> DataDiff:
+        """Return what a write changes. Every entry is part of a change, or is one."""
+        trails = [self._find_trail(entry) for entry in entries]
+        applied = [(entry, trail) for entry, trail in zip(entries, trails, strict=True) if trail]
+        try:
+            before, after = self._read_sides(applied) if applied else (DataNode("mapping"), DataNode("mapping"))
+        except (InvalidConfiguration, ValueError):
+            return DataDiff(changes=tuple(map(self.describe_entry, entries)))
+        changes = {change.steps: self._show_declared(change) for change in diff_data(before, after)}
+        by_key = {change.key: change for change in changes.values()}
+        others = []
+        for entry, trail in zip(entries, trails, strict=True):
+            found = self._find_change(entry, by_key) if trail else None
+            if found is None:
+                others.append(self.describe_entry(entry))
+            elif get_bool(entry, "restores"):
+                changes[found.steps] = replace(found, note=RESTORED_NOTE)
+        return DataDiff(before, after, (*changes.values(), *others))
+
+    def _find_trail(self, entry: JsonObject) -> Trail:
+        """Return the nodes of an entry; none if it is no difference, or if it does not tell its place and values."""
+        path, values = get_str(entry, "path"), (get_str(entry, "observed"), get_str(entry, "desired"))
+        if get_bool(entry, "unverified") or get_str(entry, "resent") or get_str(entry, "operation") == "move":
+            return ()
+        is_truncated = any(len(value) >= MAX_DRIFT_VALUE_LENGTH for value in values)
+        return (
+            ()
+            if is_truncated or (REDACTED in path and not get_str(entry, "pointer"))
+            else parse_trail(path, self.profile)
+        )
+
+    def _find_change(self, entry: JsonObject, changes: Mapping[str, DataChange]) -> DataChange | None:
+        path, value = get_str(entry, "path"), get_str(entry, "desired") or get_str(entry, "observed")
+        own = format_key(self.name_place(path, get_str(entry, "pointer"), value))
+        if own in changes:
+            return changes[own]
+        keys = map(format_key, reversed(list_path_keys(path, value, self.profile)))
+        return next((changes[key] for key in keys if key in changes), None)
+
+    def _show_declared(self, change: DataChange) -> DataChange:
+        """A flag that the data turns off has no node after the write."""
+        declared = self._declared.find(change.steps)
+        is_off = change.operation == "remove" and declared is not None and declared.items == ("false",)
+        return replace(change, operation="update", new="false") if is_off else change
+
+    def _read_sides(self, entries: Sequence[tuple[JsonObject, Trail]]) -> tuple[DataNode, DataNode]:
+        names = sorted({key for _, trail in entries for key in device_data.find_table_keys(trail)})
+        after, labels = self._render(names, [trail for _, trail in entries])
+        entries = [(entry, _find_secret_keys(after, trail, get_str(entry, "pointer"))) for entry, trail in entries]
+        device_data.keep_interfaces(after, [trail for _, trail in entries])
+        for entry, trail in entries:
+            if kept := trail[: get_int(entry, "keptSteps")]:
+                device_data.set_node(after, kept, "")
+        for entry, trail in entries:
+            value = get_str(entry, "desired")
+            if value and (value != REDACTED or get_bool(entry, "restores")):
+                device_data.set_node(after, trail, value)
+        before = device_data.copy_tree(after)
+        for entry, trail in entries:
+            if get_str(entry, "operation") == "create":
+                device_data.remove_node(before, trail)
+        for entry, trail in entries:
+            if get_str(entry, "operation") != "create":
+                device_data.set_node(before, trail, get_str(entry, "observed"))
+        old, new = (build_data_tree(device_data.read_data(tree, names), labels) for tree in (before, after))
+        return old, new
+
+    def _render(self, names: Sequence[str], trails: Sequence[Trail]) -> tuple[ConfigNode, dict[str, str]]:
+        """Return the tree of some top-level keys, and the source of each secret. No secret value gets into the tree."""
+        configuration = {name: self.configuration[name] for name in names if name in self.configuration}
+        if ports := get_objects(configuration, "interfaces", "ethernets"):
+            # Most of a switch is ports. None keeps the positions, which the pointers have.
+            wanted = {node.keys[0].partition(".")[0] for trail in trails for node in trail if node.keys}
+            kept = [port if str(port.get("id")).partition(".")[0] in wanted else None for port in ports]
+            configuration["interfaces"] = {**get_object(configuration, "interfaces"), "ethernets": kept}
+        labels = {}
+        for node in (node for node in build_data_tree(configuration, self.secrets).walk() if node.hidden):
+            if node.kind == "value":
+                labels[node.pointer] = self.secrets.get(node.pointer, KEPT_SECRET * (node.items == (KEPT_SECRET,)))
+            else:
+                labels |= {key: name for key, name in self.secrets.items() if key.startswith(f"{node.pointer}/")}
+        release, platform = self.profile.release, self.profile.platform
+        tree = render_configuration(configuration, secret_pointers=labels, release=release, platform=platform)
+        return device_data.copy_tree(tree), labels
+
+
+def _find_secret_keys(root: ConfigNode, trail: Trail, pointer: str) -> Trail:
+    """Replace the redacted keys of a path with those of the entry that the pointer leads through."""
+    result: list[ConfigNode] = []
+    node: ConfigNode | None = root
+    for step in trail:
+        children = node.children if node else {}
+        if REDACTED in step.keys:
+            siblings = (child for child in children.values() if child.schema is step.schema)
+            node = next((child for child in siblings if f"{pointer}/".startswith(f"{child.pointer}/")), None)
+        else:
+            node = children.get(step.node_id)
+        result.append(node or step)
+    return tuple(result)

@@ -1,0 +1,97 @@
+"""Foresee from Git and the last status what a change of an enforced device will wait for. No I/O.
+
+The worker decides on the device's running configuration. Git holds only a part of that, so consents are forecast as
+likely, and never as certain.
+"""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_objects, get_str
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.config.mapping.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.devices.config.mapping.native_xml import build_native
+from gitops_ctl.devices.config.mapping.tree import ConfigNode
+from gitops_ctl.devices.config.plan.management import (
+    find_management_path,
+    is_login_change,
+    is_management_change,
+    is_management_cli,
+)
+from gitops_ctl.devices.config.plan.model import MASS_REMOVAL_ENTRIES, MASS_REMOVAL_SHARE, Change
+from gitops_ctl.devices.config.worker.blockers import find_write_blocker
+from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+
+
+@dataclass(frozen=True, slots=True)
+class Obstacle:
+    """What a write will wait for: the reason of a blocker, or the type of a consent."""
+
+    reason: str
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedWrite:
+    """A change of one device. `config` is the live IOSXEConfig and `device` its CiscoDevice; both may be empty."""
+
+    old: DeviceSpec | None
+    new: DeviceSpec
+    diff: DeviceDiff
+    config: JsonObject
+    device: JsonObject
+
+
+def forecast_obstacles(write: PlannedWrite) -> Iterator[Obstacle]:
+    """Yield the obstacles of the change itself. Those of earlier differences are in the notes of the diff."""
+    old, new, changes = write.old, write.new, write.diff.changes
+    blocks = [text for name, text in new.cli.items() if old is None or old.cli.get(name) != text]
+    if not changes and not blocks:
+        return
+    mode = next((item for item in TransactionMode if item == get_str(write.config, "status", "transactionMode")), None)
+    lacks_rollback = bool(blocks) or (mode is not None and not mode.has_rollback_timer)
+    allows_unconfirmed = get_bool(write.device, "spec", "allowUnconfirmedWrites")
+    blocker = find_write_blocker(mode or TransactionMode.CONFIRMED_COMMIT, allows_unconfirmed=allows_unconfirmed)
+    listed = get_objects(write.config, "status", "plan", "blockers") if write.diff.pending else ()
+    if lacks_rollback and blocker and all(get_str(item, "reason") != blocker.reason for item in listed):
+        yield Obstacle(blocker.reason, f"nothing will be written ({blocker.reason}): {blocker.message}")
+    if old is None:
+        return
+    consent = "so it will probably wait for a signed consent; `gitops-ctl follow` then gives the command"
+    if any(change.operation != "create" and is_login_change(change) for change in changes):
+        yield Obstacle("ManagementChange", f"this replaces or removes a login, {consent}")
+    elif lacks_rollback and _risks_access(write, changes, blocks):
+        yield Obstacle("ManagementChange", f"this changes management access without a rollback, {consent}")
+    removals = sum(change.operation == "remove" for change in changes)
+    if old.settings["driftPolicy"] == "revert" and removals > MASS_REMOVAL_ENTRIES:
+        before, after = _list_entries(_render(old)), _list_entries(_render(new))
+        if (removed := len(before - after)) > max(MASS_REMOVAL_ENTRIES, len(before) * MASS_REMOVAL_SHARE):
+            yield Obstacle("MassRemoval", f"this removes {removed} of {len(before)} entries, {consent}")
+
+
+def _risks_access(write: PlannedWrite, changes: tuple[Change, ...], blocks: list[str]) -> bool:
+    tree = _render(write.old or write.new)
+    management = find_management_path(
+        None if tree is None else build_native(tree), get_str(write.device, "spec", "address")
+    )
+    return any(is_management_change(change.path, management) for change in changes) or any(
+        is_management_cli(text, management) for text in blocks
+    )
+
+
+def _render(spec: DeviceSpec) -> ConfigNode | None:
+    release, platform = spec.profile.release, spec.profile.platform
+    try:
+        return render_configuration(
+            spec.configuration, release=release, platform=platform, secret_pointers=spec.secrets
+        )
+    except InvalidConfiguration:
+        return None
+
+
+def _list_entries(node: ConfigNode | None, path: tuple[object, ...] = ()) -> set[tuple[object, ...]]:
+    entries = {path} if node is not None and node.keys else set()
+    for node_id, child in node.children.items() if node is not None else ():
+        entries |= _list_entries(child, (*path, node_id))
+    return entries

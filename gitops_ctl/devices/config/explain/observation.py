@@ -1,0 +1,121 @@
+"""Turns the status of an IOSXEConfig into the differences between its spec and its device."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    REASON_PROGRESSING,
+    REASON_SLOT_PENDING,
+    DriftEntry,
+    DriftStatus,
+    IOSXEConfigStatus,
+)
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.config.explain.data_tree import format_key
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.explain.drift_diff import DriftReader
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.plan.diff import Change
+from gitops_ctl.devices.config.plan.notes import list_plan_notes
+
+_CHECK_RECORD_PERIOD_S: Final = 3600
+"""While nothing changes, a worker stores the time of its last check only this often."""
+_WAITING_REASONS: Final = frozenset(
+    {
+        REASON_PROGRESSING,
+        REASON_SLOT_PENDING,
+        "GrantPending",
+        "ConsentRequired",
+        "RepairBackoff",
+        "WorkerReadOnly",
+        "Restored",
+    }
+)
+"""With these the condition Ready is False after a successful comparison."""
+
+
+def read_observation(
+    config: IOSXEConfig, locate: Callable[[str], str] = lambda _pointer: "", *, now: datetime | None = None
+) -> DeviceDiff:
+    """Return what a write would send, as of the last read. Without a current read of this spec, that is an error."""
+    empty = DeviceDiff(config.metadata.namespace, config.metadata.name, config.spec.device_ref.name)
+    status, drift = config.status, config.status.drift or DriftStatus()
+    if config.spec.drift_policy == "pause":
+        return replace(empty, error="driftPolicy is pause, so the device is not read")
+    if status.plan is None or status.plan.generation != config.metadata.generation:
+        suffix = next((f" ({condition.reason})" for condition in status.conditions if condition.type == "Ready"), "")
+        return replace(empty, error=f"the device has not been read for this spec{suffix}")
+    notes = list_status_notes(status)
+    if doubt := _find_silence(config, now) or _find_obstacle(status):
+        if not (notes or drift.entries):
+            return replace(empty, error=doubt)
+        notes.insert(0, doubt)
+    if not drift.entries:
+        return replace(empty, notes=tuple(notes))
+    secrets = {ref.pointer: f"{ref.name}/{ref.key}" for ref in config.spec.secret_refs}
+    profile = Profile(status.device_release or "", status.device_platform or "")
+    reader = DriftReader(config.spec.source.inline, secrets, profile)  # type: ignore[arg-type]
+    for entry in (entry for entry in drift.entries if entry.unverified):
+        location = entry.pointer and locate(entry.pointer)
+        name = format_key(reader.name_place(entry.path, entry.pointer)) + (location and f" ({location})")
+        notes.append(f"{name} was written and did not come back; it is not sent again")
+    sent = [entry for entry in drift.entries if not entry.unverified]
+    data = reader.compare([entry.to_dict() for entry in sent])
+    return replace(empty, notes=tuple(notes), changes=tuple(map(_build_change, sent)), data=data)
+
+
+def list_status_notes(status: IOSXEConfigStatus) -> list[str]:
+    """Return what a write sends or waits for besides the listed differences."""
+    notes = [
+        f"CLI block {block.name} is {block.state}" for block in status.cli if block.state in ("Sending", "Unknown")
+    ]
+    drift, plan = status.drift or DriftStatus(), status.plan
+    is_due = (
+        drift.total or (plan and plan.saves_startup and status.unsaved) or any(b.state != "Sent" for b in status.cli)
+    )
+    if plan is None or (status.phase == "InSync" and not is_due):
+        return notes  # the plan of a finished write stays until the next check
+    notes += list_plan_notes(status)
+    if plan.counts.total > plan.counts.cli and not drift.total:
+        notes.append(f"the plan has {plan.counts.total} changes that the status does not list")
+    return notes
+
+
+def _find_silence(config: IOSXEConfig, now: datetime | None) -> str:
+    checked = config.status.last_device_check
+    if now is None or checked is None:
+        return ""
+    limit_s = _CHECK_RECORD_PERIOD_S + 2 * to_seconds(config.spec.drift_detect_interval)
+    if (now - from_rfc3339(checked)).total_seconds() <= limit_s:
+        return ""
+    return f"the last comparison is from {checked}, and the worker has reported none since"
+
+
+def _find_obstacle(status: IOSXEConfigStatus) -> str:
+    """Say what has gone wrong since the last comparison, such as a device that cannot be reached."""
+    ready = next((condition for condition in status.conditions if condition.type == "Ready"), None)
+    if ready is None or ready.status == "True" or ready.reason in _WAITING_REASONS:
+        return ""
+    known = [blocker.reason for blocker in (status.plan and status.plan.blockers) or ()]
+    if ready.reason in (*known, *((status.grant.reason, status.grant.state) if status.grant else ())):
+        return ""
+    since = f" of {status.last_device_check}" if status.last_device_check else ""
+    return f"the comparison{since} may be out of date ({ready.reason}): {ready.message}"
+
+
+def _build_change(entry: DriftEntry) -> Change:
+    key = entry.pointer[1:].partition("/")[0]
+    steps = (entry.path.removeprefix("/"),)
+    return Change(
+        entry.operation,
+        steps,
+        entry.pointer,
+        key,
+        entry.desired or "",
+        entry.observed or "",
+        restores=bool(entry.restores),
+    )

@@ -1,0 +1,175 @@
+"""Decide from the status of an IOSXEConfig how far a commit got on its device. No I/O."""
+
+import enum
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from typing import Final, NamedTuple
+
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.devices.config.model import WARNING_REASONS, GrantReason
+
+
+class Stage(enum.StrEnum):
+    """How far a commit got on one device, worst first."""
+
+    FAILED = "Failed"
+    ROLLED_BACK = "RolledBack"
+    UNVERIFIED = "Unverified"
+    """It was written, and the device does not show all of it."""
+    HALTED = "Halted"
+    """It was not written, because it failed on another device."""
+    BLOCKED = "Blocked"
+    """A person has to act first, for example to give a consent or to restore access."""
+    WRITING = "Writing"
+    WAITING = "Waiting"
+    PAUSED = "Paused"
+    COMPARED = "Compared"
+    """The drift policy is `report`: the device was read, and not written to."""
+    SUPERSEDED = "Superseded"
+    APPLIED = "Applied"
+    UNCHANGED = "Unchanged"
+
+    @property
+    def is_final(self) -> bool:
+        """True if nothing more happens without a person."""
+        return self not in (Stage.WRITING, Stage.WAITING)
+
+    @property
+    def is_failure(self) -> bool:
+        return self in (Stage.FAILED, Stage.ROLLED_BACK, Stage.UNVERIFIED, Stage.HALTED, Stage.BLOCKED)
+
+
+_BY_RESULT: Final = {stage.value: stage for stage in (Stage.APPLIED, Stage.UNCHANGED, Stage.FAILED, Stage.ROLLED_BACK)}
+_PASSING_REASONS: Final = frozenset(
+    {"SecretForbidden", "DeviceSyncing", "Interrupted", "LeaseUnavailable", "LockHeld", "UpgradeInProgress"}
+)
+"""The worker tries again, and these usually clear by themselves."""
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceProgress:
+    """The stage of one IOSXEConfig. `reason`, `message` and the time `at` are empty where the status has none."""
+
+    namespace: str
+    name: str
+    device: str
+    stage: Stage
+    reason: str = ""
+    message: str = ""
+    at: str = ""
+
+
+class _Finding(NamedTuple):
+    stage: Stage
+    reason: str = ""
+    message: str = ""
+    at: str = ""
+
+
+def list_commits(config: JsonObject) -> set[str]:
+    """Return the commits that the status of an IOSXEConfig has a record of."""
+    status = get_object(config, "status")
+    records = (get_object(status, "grant"), get_object(status, "grant", "halt"), *get_objects(status, "history"))
+    return {get_str(status, "lastAppliedCommit"), *(get_str(record, "commit") for record in records)} - {""}
+
+
+def assess_progress(
+    config: JsonObject, *, commits: Collection[str], later: Collection[str] = (), keeps_spec: bool = False
+) -> DeviceProgress:
+    """Return how far a commit got on the device of an IOSXEConfig that it changed.
+
+    Args:
+        config: the live object.
+        commits: the commit with those that it merges, or any range.
+        later: the commits after them.
+        keeps_spec: they changed only the metadata, such as a consent, so the spec of an earlier commit is followed.
+    """
+    grant = get_object(config, "status", "grant")
+    origin = get_str(grant, "commit")
+    is_live = origin in commits or (keeps_spec and origin not in later)
+    if is_live and _is_current(config, grant):
+        finding = _assess_live_spec(config, grant)
+    elif (recorded := _find_record(get_object(config, "status"), commits)) is not None:
+        finding = recorded
+    elif origin in later:
+        finding = _Finding(Stage.SUPERSEDED, message="a later commit replaced it, and no write of it is recorded")
+    elif _is_current(config, grant) and get_str(grant, "state") == "Denied":
+        finding = _describe(Stage.BLOCKED, grant)
+    else:
+        finding = _Finding(Stage.WAITING, message="the commit has not reached this IOSXEConfig yet")
+    namespace, name = get_str(config, "metadata", "namespace"), get_str(config, "metadata", "name")
+    return DeviceProgress(namespace, name, get_str(config, "spec", "deviceRef", "name"), *finding)
+
+
+def summarize_progress(items: Iterable[DeviceProgress]) -> Stage | None:
+    """Return the worst stage, or None without devices."""
+    return min((item.stage for item in items), key=list(Stage).index, default=None)
+
+
+def _is_current(config: JsonObject, part: JsonObject, field: str = "generation") -> bool:
+    return bool(part) and get_int(part, field) == get_int(config, "metadata", "generation")
+
+
+def _describe(stage: Stage, part: JsonObject) -> _Finding:
+    at = get_str(part, "at") or get_str(part, "since") or get_str(part, "lastTransitionTime")
+    return _Finding(stage, get_str(part, "reason"), get_str(part, "message"), at)
+
+
+def _describe_obstacle(part: JsonObject) -> _Finding:
+    return _describe(Stage.WAITING if get_str(part, "reason") in _PASSING_REASONS else Stage.BLOCKED, part)
+
+
+def _assess_live_spec(config: JsonObject, grant: JsonObject) -> _Finding:
+    status, policy = get_object(config, "status"), get_str(config, "spec", "driftPolicy")
+    ready = (get_condition(status, "Ready") or EMPTY) if _is_current(config, status, "observedGeneration") else EMPTY
+    phase, outcome = get_str(status, "phase") if ready else "", get_object(status, "outcome")
+    if policy == "pause":
+        return _describe(Stage.PAUSED, grant)
+    if policy == "revert" and _is_current(config, outcome):
+        return _assess_outcome(config, outcome, ready, phase)
+    if get_str(grant, "reason") in WARNING_REASONS:
+        return _describe(Stage.HALTED if get_str(grant, "state") == "Halted" else Stage.BLOCKED, grant)
+    if get_str(grant, "reason") == GrantReason.SUPERSEDED:
+        return _describe(Stage.SUPERSEDED, grant)
+    if policy != "revert":
+        return _assess_comparison(status, ready, phase)
+    is_writing = phase in ("Planning", "Applying", "Verifying")
+    return _describe(Stage.WRITING, ready) if is_writing else _describe(Stage.WAITING, grant)
+
+
+def _assess_comparison(status: JsonObject, ready: JsonObject, phase: str) -> _Finding:
+    if not ready:
+        return _Finding(Stage.WAITING, message="waiting for the network worker to read the device")
+    if phase in ("InSync", "Drifted"):
+        return _describe(Stage.COMPARED, {**ready, "at": get_str(status, "lastDeviceCheck")})
+    return _describe(Stage.FAILED, ready) if phase == "Failed" else _describe_obstacle(ready)
+
+
+def _assess_outcome(config: JsonObject, outcome: JsonObject, ready: JsonObject, phase: str) -> _Finding:
+    if phase in ("Planning", "Applying", "Verifying"):  # a retry, or the read that tells what came back
+        return _describe(Stage.WRITING, ready)
+    stage = _BY_RESULT.get(get_str(outcome, "result"))
+    if stage is None:
+        return _describe_obstacle(outcome)
+    if stage.is_failure:
+        return _describe(stage, outcome)
+    if get_str(ready, "reason") == "ValueUnverified":
+        return _describe(Stage.UNVERIFIED, ready)
+    if get_bool(config, "status", "unsaved") and get_object(config, "spec").get("writeStartup", True):
+        return _describe(Stage.BLOCKED, ready)
+    return _Finding(stage, at=get_str(outcome, "at"))
+
+
+def _find_record(status: JsonObject, commits: Collection[str]) -> _Finding | None:
+    """Return what the status still says about commits whose spec has been replaced."""
+    for write in get_objects(status, "history"):
+        stage = _BY_RESULT.get(get_str(write, "result"), Stage.FAILED)
+        # A repair that fails does not take back the change before it.
+        if get_str(write, "commit") in commits and not (stage.is_failure and get_str(write, "trigger") == "Drift"):
+            return _describe(stage, write) if stage.is_failure else _Finding(stage, at=get_str(write, "at"))
+    halt = get_object(status, "grant", "halt")
+    if get_str(halt, "commit") in commits:
+        message = f"it was not written, because it failed on {get_str(halt, 'config')}"
+        return _Finding(Stage.HALTED, GrantReason.COMMIT_FAILED.value, message, get_str(halt, "at"))
+    return _Finding(Stage.UNCHANGED) if get_str(status, "lastAppliedCommit") in commits else None

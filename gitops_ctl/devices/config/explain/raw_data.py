@@ -1,0 +1,111 @@
+"""Turns the configuration of a device into a raw data file."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass, replace
+from typing import Any
+
+from gitops_ctl.core.unreadable_text import is_unreadable
+from gitops_ctl.devices.config.mapping.engine import render_configuration
+from gitops_ctl.devices.config.mapping.importer import ImportResult, import_configuration
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.mapping.tree import ConfigNode
+from gitops_ctl.devices.config.validation.resolved import find_unresolved_values, is_unresolved
+from gitops_ctl.documents.nac.model import KEPT_SECRET
+from gitops_ctl.documents.nac.writer import format_yaml
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class _EnvTag:
+    """`format_yaml` writes the repr of a value that is not a string."""
+
+    key: str
+
+    def __repr__(self) -> str:
+        return f"!env {self.key}"
+
+
+def import_resolvable(observed: ConfigNode, profile: Profile, *, env_secrets: bool = False) -> ImportResult:
+    """Import a tree. Nodes with text that is unreadable, or not for a resolved file, are removed and listed as unmapped.
+
+    Secrets stay on the device, and so do the entries that a secret names. With `env_secrets`, both get placeholders.
+    """
+    if env_secrets:
+        return _import_readable(observed, profile)
+    named = tuple(_remove_secret_entries(observed, ""))
+    imported = _import_readable(observed, profile)
+    configuration = _keep_secrets(imported.configuration, "", frozenset(imported.secret_pointers))
+    return ImportResult(configuration, (), (*imported.unmapped, *named), imported.secret_pointers)
+
+
+def _remove_secret_entries(observed: ConfigNode, path: str) -> Iterator[str]:
+    for node_id, child in list(observed.children.items()):
+        if child.secret and child.keys:
+            del observed.children[node_id]
+            yield f"{path}/{child.format_step()}"
+        elif child.children:
+            yield from _remove_secret_entries(child, f"{path}/{child.format_step()}")
+
+
+def _keep_secrets(value: Any, pointer: str, secrets: frozenset[str]) -> Any:
+    if isinstance(value, dict):
+        return {key: _keep_secrets(child, f"{pointer}/{key}", secrets) for key, child in value.items()}
+    if isinstance(value, list):
+        return [_keep_secrets(item, f"{pointer}/{position}", secrets) for position, item in enumerate(value)]
+    return KEPT_SECRET if pointer in secrets else value
+
+
+def _import_readable(observed: ConfigNode, profile: Profile) -> ImportResult:
+    target = asdict(profile)
+    imported = import_configuration(observed, **target)
+    if not any(find_unresolved_values(imported.configuration)) and not is_unreadable(str(imported.configuration)):
+        return imported
+    # Only the desired tree knows which entries are replaced as a whole, and so must be left out as a whole.
+    configuration = import_configuration(observed, **target, keep_secrets=True).configuration
+    removed = tuple(_remove_unresolved(observed, render_configuration(configuration, **target), ""))
+    imported = import_configuration(observed, **target)
+    return replace(imported, unmapped=(*imported.unmapped, *removed))
+
+
+def _remove_unresolved(observed: ConfigNode, desired: ConfigNode, path: str) -> Iterator[str]:
+    for node_id in [node_id for node_id in desired.children if node_id in observed.children]:
+        child = desired.children[node_id]
+        below = f"{path}/{child.format_step()}"
+        if _holds_unresolved(child, deep=child.atomic):
+            del observed.children[node_id]
+            yield below
+        else:
+            yield from _remove_unresolved(observed.children[node_id], child, below)
+
+
+def _holds_unresolved(node: ConfigNode, *, deep: bool) -> bool:
+    if not node.secret and any(is_unresolved(text) or is_unreadable(text) for text in (node.value, *node.keys)):
+        return True
+    return deep and any(_holds_unresolved(child, deep=True) for child in node.children.values())
+
+
+def name_secret_keys(device: str, imported: ImportResult) -> dict[str, str]:
+    """Return the key in the Secret for each secret pointer. All devices of a project may share one Secret."""
+    return {
+        pointer: re.sub(r"[^A-Z0-9]+", "_", f"{device[:64]}{pointer}".upper()).strip("_")
+        for pointer in imported.secret_pointers
+    }
+
+
+def format_raw_data(device: str, imported: ImportResult, profile: Profile) -> str:
+    """Return a data file with one device, in which every placeholder of a secret is an `!env` reference."""
+    configuration = _convert(imported.configuration, "", name_secret_keys(device, imported))
+    declared = {key: value for key, value in asdict(profile).items() if value}
+    item = {"name": device, **({"yang_profile": declared} if declared else {}), "configuration": configuration}
+    return format_yaml({"iosxe": {"devices": [item]}})
+
+
+def _convert(value: Any, pointer: str, secret_keys: dict[str, str]) -> Any:
+    if pointer in secret_keys:
+        return _EnvTag(secret_keys[pointer])
+    if isinstance(value, dict):
+        return {key: _convert(child, f"{pointer}/{key}", secret_keys) for key, child in value.items()}
+    if isinstance(value, list):
+        return [_convert(item, f"{pointer}/{position}", secret_keys) for position, item in enumerate(value)]
+    # Text from a device must never be evaluated as a template.
+    return value.replace("${", "$${").replace("%{", "%%{") if isinstance(value, str) else value

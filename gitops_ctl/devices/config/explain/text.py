@@ -1,0 +1,85 @@
+"""Formats device differences as text, and groups those that several devices share."""
+
+import json
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Literal, TypeAlias
+
+from gitops_ctl.devices.config.explain.commands import format_commands
+from gitops_ctl.devices.config.explain.data_diff import format_data_changes
+from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.plan.diff import Change
+
+DiffForm: TypeAlias = Literal["data", "yang", "cli"]
+
+
+def format_yang_change(change: Change) -> str:
+    """Return one line with the YANG path that starts with `+`, `-` or `~`."""
+    if change.restores:
+        return f"{format_yang_change(replace(change, restores=False))} (restored: the device had this before)"
+    desired, observed = _format_value(change.desired), _format_value(change.observed)
+    match change.operation:
+        case "create":
+            return f"+ {change.path}{desired and f': {desired}'}"
+        case "remove":
+            return f"- {change.path}{observed and f': {observed}'}"
+        case "move":
+            return f"~ {change.path}: moves {change.desired}"
+        case _:
+            return f"~ {change.path}: {observed or '(none)'} -> {desired or '(none)'}"
+
+
+def _format_value(value: str) -> str:
+    """Quote what would be ambiguous; a node without a value shows none."""
+    if value in ("", "present"):
+        return ""
+    is_plain = value.isprintable() and value == value.strip() and "->" not in value and not value.startswith('"')
+    return value if is_plain else json.dumps(value, ensure_ascii=False)
+
+
+def format_diff(diff: DeviceDiff, form: DiffForm = "data") -> list[str]:
+    """Return the lines of one device. Notes start with `!` and come first, so that no limit cuts them off."""
+    notes = [*diff.notes, f"not compared: {diff.error}"] if diff.error else diff.notes
+    if form == "yang":
+        lines = [
+            format_yang_change(change) for change in (*(diff.pending.changes if diff.pending else ()), *diff.changes)
+        ]
+    elif form == "cli":
+        lines = [*(format_commands(diff.pending.data) if diff.pending else ()), *format_commands(diff.data)]
+    else:
+        lines = format_data_changes(diff.data_changes)
+    return [*(f"! {' '.join(note.split())}" for note in notes), *lines]
+
+
+def fold_diffs(diffs: Sequence[DeviceDiff], form: DiffForm = "data") -> list[tuple[list[str], list[str]]]:
+    """Return (devices, lines) with each line in one group only. Groups with notes come first, then larger ones."""
+    names = name_devices(diffs)
+    if form == "cli":
+        # A command has its meaning from the lines above it, so only equal results are folded.
+        devices: dict[tuple[str, ...], list[str]] = {}
+        for name, diff in zip(names, diffs, strict=True):
+            devices.setdefault(tuple(format_diff(diff, form)), []).append(name)
+        return [(group, list(lines)) for lines, group in devices.items()]
+    devices_by_line: dict[tuple[str, int], list[int]] = {}
+    for position, diff in enumerate(diffs):
+        # Entries with a redacted key give equal lines, which must not merge.
+        seen: Counter[str] = Counter()
+        for line in format_diff(diff, form):
+            seen[line] += 1
+            devices_by_line.setdefault((line, seen[line]), []).append(position)
+    groups: dict[tuple[int, ...], list[str]] = {}
+    for (line, _), positions in devices_by_line.items():
+        groups.setdefault(tuple(positions), []).append(line)
+    ordered = sorted(groups.items(), key=lambda group: (not group[1][0].startswith("!"), -len(group[0])))
+    return [([names[position] for position in positions], lines) for positions, lines in ordered]
+
+
+def name_devices(diffs: Sequence[DeviceDiff]) -> list[str]:
+    """Name each device, adding the namespace and the object's name only where they are needed."""
+    has_namespaces = len({diff.namespace for diff in diffs} - {""}) > 1
+    return [
+        (f"{diff.namespace}/" if has_namespaces and diff.namespace else "")
+        + (diff.name if diff.device in ("", diff.name) else f"{diff.device} ({diff.name})")
+        for diff in diffs
+    ]

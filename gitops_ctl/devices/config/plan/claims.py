@@ -1,0 +1,72 @@
+"""Decides which of the IOSXEConfigs of a device has each top-level key.
+
+Only what Git declares counts. An object that merely reports has no say about one that is enforced, because anyone with
+`edit` on any path can point it at the device.
+"""
+
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.model import ConfigState, Declaration, GrantReason
+
+
+class _Claim(NamedTuple):
+    config: ConfigState
+    device: NamespacedName
+    keys: frozenset[str]
+    is_enforced: bool
+    commit: str | None
+
+    @property
+    def rank(self) -> tuple[object, ...]:
+        """Enforced objects come first, then those that already have their keys, then the older ones."""
+        grant = self.config.grant
+        has_lost = grant is not None and grant.reason == GrantReason.CONFLICT
+        return not self.is_enforced, has_lost, self.config.current_grant is None, self.config.created, self.config.key
+
+
+class KeyClaims:
+    """The keys of every device. `conflicts` has a message for each object that must wait for one."""
+
+    def __init__(self, configs: Iterable[ConfigState], declarations: Mapping[NamespacedName, Declaration]) -> None:
+        claims = filter(None, (_find_claim(config, declarations.get(config.key)) for config in configs))
+        self.conflicts: dict[NamespacedName, str] = {}
+        self._claims = {claim.config.key: claim for claim in claims}
+        self._by_device: dict[NamespacedName, list[_Claim]] = {}
+        by_key: dict[NamespacedName, dict[str, _Claim]] = {}
+        for claim in sorted(self._claims.values(), key=lambda claim: claim.rank):
+            self._by_device.setdefault(claim.device, []).append(claim)
+            holders = by_key.setdefault(claim.device, {})
+            if taken := sorted(claim.keys & holders.keys()):
+                self.conflicts[claim.config.key] = (
+                    f"IOSXEConfig {holders[taken[0]].config.key} also configures {format_list(taken)} on this device, "
+                    "and comes first; keep each key in one object"
+                )
+            else:
+                holders |= dict.fromkeys(claim.keys, claim)
+
+    def list_sibling_keys(self, config: ConfigState) -> tuple[str, ...]:
+        """Return the keys that the object leaves to others instead of removing them from the device.
+
+        One that reports takes a key only in the commit that moves it.
+        """
+        own = self._claims.get(config.key)
+        if own is None:
+            return ()
+        others = (other for other in self._by_device[own.device] if other.is_enforced or other.commit == own.commit)
+        return tuple(sorted({key for other in others for key in other.keys} - own.keys))
+
+
+def _find_claim(config: ConfigState, declaration: Declaration | None) -> _Claim | None:
+    is_enforced = config.drift_policy == "revert"
+    if declaration is None:  # its source has not been read yet, so the last grant tells whether it came from Git
+        commit = config.grant.commit if config.grant is not None else None
+        return _Claim(config, config.device, config.keys, is_enforced, commit) if commit else None
+    if not declaration.file:
+        return None
+    if not declaration.problem:
+        return _Claim(config, config.device, config.keys, is_enforced, declaration.commit)
+    device = NamespacedName(config.key.namespace, declaration.device or config.device.name)
+    return _Claim(config, device, declaration.keys, declaration.drift_policy == "revert", declaration.commit)

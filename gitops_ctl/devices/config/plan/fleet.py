@@ -1,0 +1,482 @@
+"""Decides which IOSXEConfigs may be written to their devices now.
+
+Objects whose spec was introduced by the same commit form a wave. One device of a wave goes first. Once it reports
+`Applied`, the others follow within the fleet policy's budgets, until one of them fails. An object that the Sync applies
+late simply joins its wave, so the planner never needs to know how many devices a commit changes. Repairs and retries
+need no canary, but take their slots from the same budgets.
+
+Everything is derived from the objects' status. The message of a waiting object does not name whichever device is being
+written to, because every step would then rewrite the status of all the others.
+"""
+
+import shlex
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+from typing import Final, NamedTuple
+
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    REASON_OPT_IN_MISSING,
+    ConsentType,
+    Grant,
+    GrantState,
+    Halt,
+    Outcome,
+    PublishedPlan,
+)
+from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.devices.config.model import (
+    HALTED_CHANGE,
+    ROLLBACK_ADVICE,
+    SETTLED_REASONS,
+    SLOT_REASONS,
+    ConfigState,
+    Declaration,
+    DeviceState,
+    GrantReason,
+)
+from gitops_ctl.devices.config.plan.budgets import Budgets
+from gitops_ctl.devices.config.plan.claims import KeyClaims
+from gitops_ctl.devices.config.plan.halts import Halts, build_halt
+from gitops_ctl.devices.config.plan.restore import decide_restore_state, describe_restore_hold
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_protection, get_risk_groups, matches_fleet
+
+START_TIMEOUT: Final = timedelta(minutes=10)
+"""A slot that the worker has not used within this time goes to another device."""
+
+_MESSAGE_LIMIT: Final = 1000
+_UNKNOWN_DEVICE: Final = DeviceState()
+_WAITS_FOR_UPGRADES: Final = frozenset({GrantReason.BUDGET_EXHAUSTED, GrantReason.UPGRADE_IN_PROGRESS})
+_CONSENT_COMMANDS: Final = {
+    "MassRemoval": "mass-removal",
+    "ManagementChange": "management-change",
+    HALTED_CHANGE: "halted-change",
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FleetState:
+    """Everything that grants are decided from.
+
+    Attributes:
+        declarations: an object without an entry keeps its grant, because its source has not been read yet.
+        overdue: objects whose write has been in progress for too long.
+        deleted: the halts of objects that were deleted since the grants were last written.
+    """
+
+    configs: Collection[ConfigState]
+    declarations: Mapping[NamespacedName, Declaration]
+    devices: Mapping[NamespacedName, DeviceState]
+    policy: FleetPolicy | None
+    now: datetime
+    overdue: Collection[NamespacedName] = ()
+    deleted: Collection[Halt] = ()
+
+
+class _Decision(NamedTuple):
+    state: GrantState
+    reason: str
+    message: str = ""
+
+
+@dataclass(slots=True)
+class _Wave:
+    """Progress of the objects of one commit.
+
+    Attributes:
+        is_proven_after_halt: the commit succeeded on a device that an earlier commit left halted.
+        retried: the failed object to retry: the first that has a grant, or else the first.
+    """
+
+    is_proven: bool = False
+    is_proven_after_halt: bool = False
+    has_active_write: bool = False
+    retried: ConfigState | None = None
+
+
+def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
+    """Return the grants that differ from the stored ones."""
+    return _Planner(fleet).plan()
+
+
+def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Grant]) -> frozenset[NamespacedName]:
+    """Return the devices that rollouts have to count as unavailable until the next plan.
+
+    These are the devices that have a slot before or after `grants` are written. While a write waits, so are the
+    devices under upgrade: the slot that one of them frees is then offered to that write before the next upgrade.
+    """
+    reserved, is_waiting = set(), False
+    for config in fleet.configs:
+        if config.key in fleet.declarations:
+            stored = config.current_grant
+            reasons = [grant.reason for grant in (stored, grants.get(config.key)) if grant is not None]
+            if not SLOT_REASONS.isdisjoint(reasons):
+                reserved.add(config.device)
+            elif config.wants_slot or not _WAITS_FOR_UPGRADES.isdisjoint(reasons[-1:]):
+                is_waiting = True
+    return frozenset(reserved | {key for key, device in fleet.devices.items() if is_waiting and device.is_upgrading})
+
+
+def holds_slot(config: ConfigState) -> bool:
+    """Return True if the object's device is being written to, or has been granted a write that is still to come."""
+    grant, is_due = config.current_grant, config.outcome is None or config.wants_slot
+    return config.is_writing or (grant is not None and grant.reason in SLOT_REASONS and is_due)
+
+
+class _Planner:
+    def __init__(self, fleet: FleetState) -> None:
+        self._fleet = fleet
+        self._configs = sorted(map(self._restore_failure, fleet.configs), key=lambda config: config.key)
+        self._claims = KeyClaims(self._configs, fleet.declarations)
+        self._budgets = Budgets(fleet.policy)
+        self._waves: dict[str | None, _Wave] = {}
+        self._halts = Halts(self._configs, self._list_failures())
+        self._overdue_note = _describe_overdue(fleet.overdue)
+
+    def plan(self) -> dict[NamespacedName, Grant]:
+        policy = self._fleet.policy
+        for key, device in self._fleet.devices.items():
+            if device.is_upgrading and (policy is None or matches_fleet(policy, device.labels)):
+                self._budgets.occupy(key, device.labels)
+        for config in self._configs:
+            self._record_outcome(config)
+        decisions: dict[NamespacedName, _Decision] = {}
+        queued: list[ConfigState] = []
+        for config in self._configs:
+            is_frozen = config.key not in self._fleet.declarations or _is_writing_under_grant(config)
+            decision = None if is_frozen else self._decide(config)
+            if decision is not None:
+                decisions[config.key] = decision
+            elif not is_frozen:
+                queued.append(config)
+            if config.is_writing or _has_slot(decision) or (is_frozen and holds_slot(config)):
+                self._occupy(config)
+        for config in self._sort_queue(queued):
+            decisions[config.key] = self._admit(config) if config.outcome is None else self._admit_again(config)
+        grants = (
+            (config, self._build_grant(config, decisions[config.key]))
+            for config in self._configs
+            if config.key in decisions
+        )
+        return {config.key: grant for config, grant in grants if grant != config.grant}
+
+    def _find_failed_commit(self, config: ConfigState) -> str | None:
+        """Return the commit of the last write, if that failed and Git still declares the same spec."""
+        write, declaration = config.failed_write, self._fleet.declarations.get(config.key)
+        is_same = write is not None and declaration is not None and write.commit == declaration.commit
+        return write.commit if write is not None and is_same else None
+
+    def _restore_failure(self, config: ConfigState) -> ConfigState:
+        """An edit outside Git starts a new generation, which has no outcome. That must not release the other devices."""
+        write, has_result = config.failed_write, config.outcome is not None and config.outcome.result != "Blocked"
+        if write is None or has_result or self._find_failed_commit(config) is None:
+            return config
+        outcome = Outcome(generation=config.generation, result=write.result, reason=write.reason, at=write.at)
+        return replace(config, outcome=outcome, content=None)
+
+    def _find_origin(self, config: ConfigState) -> tuple[str | None, str]:
+        """Return the commit and signer of the live spec. A generation stays in the wave that it first joined."""
+        grant, declaration = config.current_grant, self._fleet.declarations.get(config.key)
+        if grant is not None and grant.commit is not None:
+            return grant.commit, grant.signer
+        if declaration is None or declaration.problem:
+            return None, ""
+        return declaration.commit, declaration.signer
+
+    def _get_wave(self, config: ConfigState) -> _Wave:
+        return self._waves.setdefault(self._find_origin(config)[0], _Wave())
+
+    def _get_device(self, config: ConfigState) -> DeviceState:
+        return self._fleet.devices.get(config.device, _UNKNOWN_DEVICE)
+
+    def _find_outcome_commit(self, config: ConfigState) -> str | None:
+        """Return the commit that the object's outcome counts for."""
+        commit = self._find_origin(config)[0] if config.drift_policy == "revert" else None
+        return commit or self._find_failed_commit(config)
+
+    def _list_failures(self) -> Iterator[Halt]:
+        yield from self._fleet.deleted
+        for config in self._configs:
+            if config.outcome is not None and config.has_failed and (commit := self._find_outcome_commit(config)):
+                yield build_halt(config, config.outcome, commit)
+
+    def _record_outcome(self, config: ConfigState) -> None:
+        commit = self._find_outcome_commit(config)
+        if config.outcome is None or commit is None:
+            return
+        wave = self._waves.setdefault(commit, _Wave())
+        if config.outcome.result == "Applied":
+            wave.is_proven = True
+            wave.is_proven_after_halt |= self._halts.was_halted(config, commit)
+        elif config.has_failed and (wave.retried is None or _is_granted(config) > _is_granted(wave.retried)):
+            wave.retried = config
+
+    def _occupy(self, config: ConfigState) -> None:
+        self._budgets.occupy(config.device, self._get_device(config).labels)
+        if config.grant is not None and config.grant.state == "Granted" and config.outcome is None:
+            self._waves.setdefault(config.grant.commit, _Wave()).has_active_write = True
+
+    def _decide(self, config: ConfigState) -> _Decision | None:
+        """Decide everything that does not depend on a free slot; None if the object only needs one."""
+        declaration = self._fleet.declarations[config.key]
+        if problem := self._check_declaration(config, declaration):
+            return problem
+        if config.drift_policy == "pause":
+            return _Decision("ReadOnly", GrantReason.PAUSED, "driftPolicy is pause: the device is not contacted")
+        if problem := self._check_device(config):
+            return problem
+        if config.drift_policy != "revert":
+            return _Decision("ReadOnly", GrantReason.REPORT_ONLY, "driftPolicy is report: the device is not written to")
+        return self._check_restore(config, declaration) or self._decide_write(config, declaration)
+
+    def _check_restore(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if config.plan is None or decide_restore_state(config, declaration) != "Held":
+            return None  # without a plan there is no slot, and so no write
+        if blocker := self._describe_blocker(config):
+            return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
+        return _Decision("Waiting", GrantReason.RESTORED, describe_restore_hold(config, declaration))
+
+    def _decide_write(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if config.outcome is None:
+            return self._decide_by_plan(config, declaration)
+        decision = self._decide_by_outcome(config, config.outcome, declaration)
+        return self._decide_by_slot(config) if config.wants_slot and decision.state == "Granted" else decision
+
+    def _check_declaration(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if declaration.is_outdated and self._find_origin(config)[0] is not None:
+            return _Decision("Waiting", GrantReason.SUPERSEDED, f"Git has a newer spec: {declaration.problem}")
+        if declaration.problem:
+            return _Decision("Denied", GrantReason.NOT_DECLARED, declaration.problem)
+        if config.key in self._claims.conflicts:
+            return _Decision("Waiting", GrantReason.CONFLICT, self._claims.conflicts[config.key])
+        return None
+
+    def _check_device(self, config: ConfigState) -> _Decision | None:
+        device, policy = self._fleet.devices.get(config.device), self._fleet.policy
+        if device is None:
+            return _Decision("Waiting", GrantReason.DEVICE_NOT_FOUND, f"CiscoDevice {config.device} does not exist")
+        if policy is not None and not matches_fleet(policy, device.labels):
+            message = f"the labels of CiscoDevice {config.device} do not match the fleet policy's fleetSelector"
+            return _Decision("Waiting", GrantReason.DEVICE_NOT_MANAGED, message)
+        declared = self._fleet.declarations[config.key].device_access
+        if declared and device.access not in declared and config.drift_policy == "revert":
+            message = f"the identity, address or credentials of CiscoDevice {config.device} differ from those in Git"
+            return _Decision("Waiting", GrantReason.DEVICE_DIFFERS, message)
+        return None
+
+    def _decide_by_outcome(self, config: ConfigState, outcome: Outcome, declaration: Declaration) -> _Decision:
+        wave = self._get_wave(config)
+        consent = "" if self._describe_blocker(config) else _describe_missing_consents(config, declaration)
+        if config.is_settled:
+            return _Decision("Granted", GrantReason.COMPLETED, consent)
+        if outcome.result == "Blocked":
+            message = f"{outcome.reason}: {outcome.message}"
+            return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, f"{consent}; {message}" if consent else message)
+        # A failure can precede any grant (invalid data). If a whole wave fails that way, only one device may retry.
+        halt = self._find_halt(config, declaration)
+        if halt is None or _is_granted(config) or wave.retried is config:
+            return _Decision(
+                "Granted", GrantReason.RETRY_ALLOWED, consent or f"to try again, run {_format_retry(config)}"
+            )
+        return self._describe_halt(halt, config, declaration)
+
+    def _describe_blocker(self, config: ConfigState) -> str:
+        """Return what would refuse the plan even with its consents, which are not asked for until it is gone."""
+        is_opted_in = self._get_device(config).allows_unconfirmed_writes
+        blockers = config.plan.blockers or () if config.plan else ()
+        found = (item for item in blockers if not (is_opted_in and item.reason == REASON_OPT_IN_MISSING))
+        return next((f"{item.reason}: {item.message}" for item in found), "")
+
+    def _find_halt(self, config: ConfigState, declaration: Declaration) -> Halt | None:
+        """Return the halt of the object's commit, unless a consent lets the object through."""
+        halt = self._halts.get(self._find_origin(config)[0])
+        return halt if halt is not None and halt.digest != declaration.allowed_halt else None
+
+    def _describe_halt(self, halt: Halt, config: ConfigState, declaration: Declaration) -> _Decision:
+        result = "rolled back" if halt.result == "RolledBack" else "failed"
+        retried = self._get_wave(config).retried
+        retry = f", or retry with {_format_retry(retried)}" if retried is not None else ""
+        message = (
+            f"IOSXEConfig {halt.config} {result} on this commit ({halt.reason}); commit a fix or a revert for this "
+            f"device too{retry}. To write it as it is, {_format_consent(HALTED_CHANGE, halt.digest, config, declaration)}"
+        )
+        return _Decision("Halted", GrantReason.COMMIT_FAILED, message)
+
+    def _decide_by_plan(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if config.plan is not None and config.plan.counts.total == 0:
+            return _Decision("Granted", GrantReason.NO_CHANGES)
+        # The device that failed may always try again, for example after its object was created anew.
+        if (halt := self._find_halt(config, declaration)) is not None and halt.config != str(config.key):
+            return self._describe_halt(halt, config, declaration)
+        if config.plan is None:
+            hint = "" if self._fleet.policy is not None else "; workers are started once there is a valid fleet policy"
+            return _Decision(
+                "Waiting", GrantReason.PLAN_PENDING, f"waiting for the network worker to read the device{hint}"
+            )
+        return self._find_obstacle(config, declaration) or self._decide_by_slot(config)
+
+    def _find_obstacle(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if blocker := self._describe_blocker(config):
+            return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
+        if consent := _describe_missing_consents(config, declaration):
+            return _Decision("Waiting", GrantReason.CONSENT_REQUIRED, consent)
+        if self._get_device(config).is_upgrading:
+            return _Decision("Waiting", GrantReason.UPGRADE_IN_PROGRESS, "a software rollout holds the device")
+        return None
+
+    def _decide_by_slot(self, config: ConfigState) -> _Decision | None:
+        grant = config.current_grant
+        if grant is None:
+            return None
+        if grant.reason in SLOT_REASONS and not _has_expired(grant, self._fleet.now):
+            return _Decision("Granted", grant.reason, grant.message)
+        if grant.reason in SLOT_REASONS or (
+            grant.reason == GrantReason.NOT_STARTED and not config.is_checked_since_grant
+        ):
+            message = "the network worker did not start the granted write; other devices go first until it responds"
+            return _Decision("Waiting", GrantReason.NOT_STARTED, message)
+        return None
+
+    def _is_proven(self, config: ConfigState) -> bool:
+        """Return True if the object needs no canary of its own."""
+        wave, commit = self._get_wave(config), self._find_origin(config)[0]
+        if self._halts.get(commit) is not None:
+            return False
+        return wave.is_proven_after_halt if self._halts.was_halted(config, commit) else wave.is_proven
+
+    def _sort_queue(self, queued: Sequence[ConfigState]) -> list[ConfigState]:
+        """Put canaries first, so that a long wave does not starve them.
+
+        Repairs and retries follow, the device that was written to longest ago first. One that has had a slot since
+        the waiting changes were queued comes after them, so neither kind of write can starve the other.
+        """
+        changes = sorted((config for config in queued if config.outcome is None), key=self._rank)
+        canaries = sum(not self._is_proven(config) for config in changes)
+        queued_at = min(map(self._get_since, changes[canaries:]), default="")
+        repairs = sorted((config for config in queued if config.outcome is not None), key=self._get_since)
+        early = sum(self._get_since(config) < queued_at for config in repairs)
+        return [*changes[:canaries], *repairs[:early], *changes[canaries:], *repairs[early:]]
+
+    def _get_since(self, config: ConfigState) -> str:
+        grant = config.current_grant
+        return grant.since if grant is not None and grant.since else to_rfc3339(self._fleet.now)
+
+    def _rank(self, config: ConfigState) -> tuple[bool, bool, int]:
+        """Order changes: canaries, then the least critical devices."""
+        policy, labels = self._fleet.policy, self._get_device(config).labels
+        is_protected = policy is not None and bool(get_protection(policy, labels))
+        risk_groups = len(get_risk_groups(policy, labels)) if policy is not None else 0
+        return self._is_proven(config), is_protected, risk_groups
+
+    def _admit(self, config: ConfigState) -> _Decision:
+        wave, is_proven = self._get_wave(config), self._is_proven(config)
+        if not is_proven and wave.has_active_write:
+            message = "waiting for the first device of this commit to succeed"
+            return _Decision("Waiting", GrantReason.CANARY_PENDING, message + self._overdue_note)
+        if shortage := self._take_slot(config):
+            return _Decision("Waiting", GrantReason.BUDGET_EXHAUSTED, shortage)
+        wave.has_active_write = True
+        if is_proven:
+            return _Decision("Granted", GrantReason.ADMITTED, "the canary succeeded, and the budgets have capacity")
+        return _Decision("Granted", GrantReason.CANARY, "this device goes first; the others of its commit wait for it")
+
+    def _admit_again(self, config: ConfigState) -> _Decision:
+        """Admit a repair or a retry. Without a slot it stays Granted, so that the worker keeps asking."""
+        if shortage := self._take_slot(config):
+            return _Decision(
+                "Granted", GrantReason.COMPLETED if config.is_settled else GrantReason.RETRY_ALLOWED, shortage
+            )
+        return _Decision(
+            "Granted", GrantReason.REPAIR if config.is_settled else GrantReason.RETRY, "the budgets have capacity"
+        )
+
+    def _take_slot(self, config: ConfigState) -> str:
+        """Count the device in the budgets, or return why it has to wait."""
+        labels = self._get_device(config).labels
+        if self._budgets.has_capacity(config.device, labels):
+            self._budgets.occupy(config.device, labels)
+            return ""
+        limits = self._budgets.describe_limits(labels)
+        return f"waiting for other writes or upgrades to finish; the limits are {limits}{self._overdue_note}"
+
+    def _build_grant(self, config: ConfigState, decision: _Decision) -> Grant:
+        declaration, stored = self._fleet.declarations[config.key], config.current_grant
+        commit, signer = self._find_origin(config)
+        # `since` times a slot and a worker's silence, so it restarts when either begins.
+        is_same_state = stored is not None and (stored.state, stored.reason) == (decision.state, decision.reason)
+        # A success keeps its halt only under a grant that says so; the next generation must not inherit it.
+        keeps_halt = not config.is_settled or decision.reason in SETTLED_REASONS
+        return Grant(
+            generation=config.generation,
+            state=decision.state,
+            reason=str(decision.reason),
+            message=truncate(decision.message, limit=_MESSAGE_LIMIT),
+            commit=commit,
+            signer=signer,
+            since=stored.since if stored is not None and is_same_state else to_rfc3339(self._fleet.now),
+            consents=declaration.consents,
+            secrets=declaration.secrets,
+            allow_unconfirmed_writes=self._get_device(config).allows_unconfirmed_writes,
+            sibling_keys=self._claims.list_sibling_keys(config) or None,
+            needs_slot=(decision.state == "Granted" and not _has_slot(decision)) or None,
+            halt=self._halts.select(config, commit) if keeps_halt else None,
+            restore=decide_restore_state(config, declaration),
+        )
+
+
+def _has_slot(decision: _Decision | None) -> bool:
+    return decision is not None and decision.reason in SLOT_REASONS
+
+
+def _is_granted(config: ConfigState) -> bool:
+    return config.grant is not None and config.grant.permits_write(config.generation)
+
+
+def _is_writing_under_grant(config: ConfigState) -> bool:
+    """A grant is never changed during its write, even if the spec is: the write has to end in a known state first."""
+    return config.is_writing and config.grant is not None and config.grant.state == "Granted"
+
+
+def _has_expired(grant: Grant, now: datetime) -> bool:
+    return grant.since is not None and now - from_rfc3339(grant.since) >= START_TIMEOUT
+
+
+def _describe_missing_consents(config: ConfigState, declaration: Declaration) -> str:
+    plan = config.plan
+    if plan is None:
+        return ""
+    given = {consent.type for consent in declaration.consents if consent.digest == plan.digest}
+    missing = [consent for consent in plan.consents_needed if consent not in given]
+    return "; ".join(_describe_consent(consent, plan, config, declaration) for consent in missing)
+
+
+def _describe_consent(consent: ConsentType, plan: PublishedPlan, config: ConfigState, declaration: Declaration) -> str:
+    if consent == "MassRemoval":
+        risk = f"removes {plan.removed_entries} of {plan.owned_entries} owned entries"
+    elif config.lacks_timer:
+        risk = f"changes management access, and the device offers no confirmed commit ({ROLLBACK_ADVICE})"
+    else:
+        risk = "changes a login, or sends commands for management access, which no rollback covers"
+    return f"the plan {risk}: {_format_consent(consent, plan.digest, config, declaration)}"
+
+
+def _format_consent(consent: str, digest: str, config: ConfigState, declaration: Declaration) -> str:
+    command = f"gitops-ctl consent {_CONSENT_COMMANDS[consent]} {digest} {shlex.quote(declaration.file)}"
+    void = declaration.void_consents.get(consent)
+    note = f" (the consent in Git does not count: {void})" if void else ""
+    return f"run `{command} --name {config.key.name}` and sign the change{note}"
+
+
+def _format_retry(config: ConfigState) -> str:
+    return f"`gitops-ctl reconcile iosxeconfig/{config.key.name} -n {config.key.namespace}`"
+
+
+def _describe_overdue(overdue: Collection[NamespacedName]) -> str:
+    if not overdue:
+        return ""
+    return (
+        f"; the write of IOSXEConfig {min(overdue)} is overdue and keeps its slot until its result is known: "
+        "restore access to that device, or delete the object to give the write up"
+    )

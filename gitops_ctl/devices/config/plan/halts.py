@@ -1,0 +1,117 @@
+"""Finds the commits that are halted by a failed write.
+
+A halt is stored in the grant of every object that it stops, so it outlasts a change or the deletion of the object that
+failed. It ends when the change succeeds under a grant that named the halt: in a retry, or on a device that a consent let
+through. A write that was already running when the failure came has no such grant, so its success ends nothing.
+"""
+
+from collections.abc import Collection, Iterable
+
+from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Halt, Outcome
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.devices.config.model import SETTLED_REASONS, ConfigState
+
+
+def build_halt(config: ConfigState, failure: Outcome | ApplyRecord, commit: str) -> Halt:
+    """Describe a failure of this object on a commit."""
+    return Halt(
+        digest=digest([commit, str(config.key), failure.at]),
+        commit=commit,
+        config=str(config.key),
+        result=failure.result,
+        reason=failure.reason,
+        at=failure.at,
+        content=config.content if failure.generation == config.generation else None,
+    )
+
+
+def build_deletion_halt(config: ConfigState, at: str) -> Halt | None:
+    """Return the halt that a deleted object leaves behind, in case no grant has recorded it yet.
+
+    A change that was still being written counts as failed: it may be the reason why the device did not answer.
+    """
+    grant = config.grant
+    if grant is None or grant.commit is None or config.is_settled:
+        return None
+    if config.outcome is not None and config.has_failed:
+        return build_halt(config, config.outcome, grant.commit)
+    if not config.is_writing:
+        return _find_unrecorded(config)
+    unknown = Outcome(generation=grant.generation, result="Failed", reason="DeletedDuringWrite", at=at)
+    return build_halt(config, unknown, grant.commit)
+
+
+class Halts:
+    """The newest failure of each commit that no success has followed."""
+
+    def __init__(self, configs: Collection[ConfigState], failures: Iterable[Halt]) -> None:
+        """`failures` are those that the objects report now."""
+        held = [halt for config in configs if (halt := _get_held(config)) is not None]
+        ended = [halt for config in configs if (halt := _get_ended(config)) is not None]
+        last_ended = {halt.commit: halt for halt in sorted(ended, key=_order_by_time)}
+        # A stored halt comes last: it still knows the content of a spec that has changed since.
+        known = {halt.digest: halt for halt in (*_list_unrecorded(configs), *failures, *held)}
+        self._held_commits = {halt.commit for halt in held}
+        self._active = {
+            halt.commit: halt
+            for halt in sorted(known.values(), key=_order_by_time)
+            if (end := last_ended.get(halt.commit)) is None or (halt.digest != end.digest and halt.at >= end.at)
+        }
+
+    def get(self, commit: str | None) -> Halt | None:
+        """Return the halt of a commit."""
+        return self._active.get(commit) if commit else None
+
+    def select(self, config: ConfigState, commit: str | None) -> Halt | None:
+        """Return the halt to store in the next grant of an object whose spec is from `commit`."""
+        if config.is_settled:
+            # The success is evidence for as long as another object still has the halt.
+            halt = config.grant.halt if config.grant is not None else None
+            return halt if halt is not None and halt.commit in self._held_commits else None
+        own = self.get(commit) if config.drift_policy == "revert" else None
+        held = _find_unrecorded(config) or _get_held(config)
+        if own is not None or held is None:
+            return own
+        # A failed object keeps a halt that has ended, because it goes on reporting that failure.
+        return held if config.has_failed and held.commit == commit else self.get(held.commit)
+
+    def was_halted(self, config: ConfigState, commit: str | None) -> bool:
+        """Return True if the spec replaces one that was halted, so that it may still contain the change that failed."""
+        halt = self.select(config, commit)
+        if halt is None or halt.commit == commit:
+            return False
+        return halt.config != str(config.key) and halt.commit not in config.failed_commits
+
+
+def _order_by_time(halt: Halt) -> tuple[str, str]:
+    return halt.at, halt.digest
+
+
+def _get_held(config: ConfigState) -> Halt | None:
+    """Return the stored halt of an object that has not had a successful write since."""
+    grant = config.grant
+    return None if grant is None or config.is_settled or grant.reason in SETTLED_REASONS else grant.halt
+
+
+def _get_ended(config: ConfigState) -> Halt | None:
+    """Return the stored halt of an object that now has the change that failed."""
+    grant, outcome = config.current_grant, config.outcome
+    if grant is None or grant.halt is None or outcome is None or not config.is_settled:
+        return None
+    halt = grant.halt
+    is_same_change = grant.commit == halt.commit or (halt.content is not None and config.content == halt.content)
+    # Another device may need no write because its part of the commit is a different one.
+    return halt if is_same_change and (outcome.result == "Applied" or halt.config == str(config.key)) else None
+
+
+def _list_unrecorded(configs: Iterable[ConfigState]) -> Iterable[Halt]:
+    return (halt for config in configs if (halt := _find_unrecorded(config)) is not None)
+
+
+def _find_unrecorded(config: ConfigState) -> Halt | None:
+    """Return a failure whose spec was replaced before any grant could follow it, for example during the rollback."""
+    write, grant = config.failed_write, config.grant
+    if write is None or write.commit is None or grant is None or grant.reason in SETTLED_REASONS:
+        return None
+    is_unrecorded = grant.generation == write.generation != config.generation
+    return build_halt(config, write, write.commit) if is_unrecorded else None

@@ -1,0 +1,183 @@
+"""Reconciles the grants of all IOSXEConfigs together, because canaries and budgets span objects and namespaces."""
+
+import asyncio
+from collections.abc import Hashable, Mapping, Sequence
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt
+from gitops_ctl.api.names import FIELD_MANAGER_CONFIG
+from gitops_ctl.core.errors import Conflict, NotFound
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.authorization import ConfigAuthorizer
+from gitops_ctl.devices.config.cached import CachedConfig
+from gitops_ctl.devices.config.dependencies import ConfigDependencies
+from gitops_ctl.devices.config.events import emit_grant_event
+from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, DeviceState
+from gitops_ctl.devices.config.plan.fleet import FleetState, holds_slot, list_reserved_devices, plan_grants
+from gitops_ctl.devices.config.plan.halts import build_deletion_halt
+from gitops_ctl.kube.resources import IOSXE_CONFIG
+from gitops_ctl.kube.runtime.cache import CacheEntry
+from gitops_ctl.kube.runtime.expectations import Expectations, ExpectedWrite
+from gitops_ctl.kube.runtime.informer import Informer
+from gitops_ctl.trust.attribution.declared import DeclarationReader
+
+OVERDUE_AFTER_S: Final = 600.0
+"""A write that takes longer than this is named in the status of the objects that wait for it."""
+
+_RESYNC_S: Final = 300.0
+_BUSY_RESYNC_S: Final = 30.0
+_RETRY_S: Final = 0.2
+_CONCURRENT_WRITES: Final = 16
+
+_Entries = Mapping[NamespacedName, CacheEntry[CachedConfig]]
+
+
+class GrantReconciler:
+    """Plans the fleet's grants from the caches and writes those that changed."""
+
+    def __init__(self, deps: ConfigDependencies, informer: Informer[CachedConfig]) -> None:
+        self._deps = deps
+        self._informer = informer
+        self.authorizer = ConfigAuthorizer(DeclarationReader(deps.client, revisions=deps.revisions, read=deps.read))
+        self._expectations: Expectations[NamespacedName] = Expectations()
+        self._is_crd_checked = False
+        self._authorized_at_s = 0.0
+        self._has_denials = False
+        self._writing_since_s: dict[NamespacedName, float] = {}
+        self._deleted: set[Halt] = set()
+        self.reserved: frozenset[NamespacedName] = frozenset()
+        """The devices whose slots the last plan relies on. It is set before the grants are written."""
+
+    def note_deletion(self, config: ConfigState) -> None:
+        """Keep the failure of a deleted object until the grants of its commit have it."""
+        if (halt := build_deletion_halt(config, to_rfc3339(self._deps.client.clock.wall()))) is not None:
+            self._deleted.add(halt)
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Bring all grants up to date, and return the seconds until the next reconcile."""
+        if not self._informer.cache:
+            return None
+        try:
+            return await self._reconcile(key)
+        except Exception:
+            self.reserved = frozenset()  # a failure that lasts must not hold up rollouts
+            raise
+
+    async def _reconcile(self, key: NamespacedName) -> float:
+        if not self._informer.usable or not self._deps.inventory.is_synced:
+            return 1.0
+        if not self._is_crd_checked:
+            await self._deps.require_crd()
+            self._is_crd_checked = True
+        now_s = self._deps.client.clock.boot_s()
+        if self._expectations.is_pending(
+            key, now_s=now_s, get_cached=self._get_entry, listed_s=self._informer.listed_s
+        ):
+            return _RETRY_S
+        # Syncs and inventories are not watched, so what was concluded from them expires.
+        if now_s - self._authorized_at_s >= (_BUSY_RESYNC_S if self._has_denials else _RESYNC_S):
+            self.authorizer.invalidate()
+            self._authorized_at_s = now_s
+        epoch, entries = self.authorizer.epoch, dict(self._informer.cache.entries())
+        fleet = await self._read_fleet(entries, now_s)
+        self._has_denials = any(declaration.problem for declaration in fleet.declarations.values())
+        grants = plan_grants(fleet)
+        self.reserved = list_reserved_devices(fleet, grants)
+        if not await self._write_grants(key, grants, entries, epoch):
+            return _RETRY_S
+        unread = {
+            config.grant.commit for config in fleet.configs if config.grant and config.key not in fleet.declarations
+        }
+        self._deleted -= {halt for halt in fleet.deleted if halt.commit not in unread}
+        return _BUSY_RESYNC_S if self._has_denials or any(map(holds_slot, fleet.configs)) else _RESYNC_S
+
+    def _get_entry(self, key: Hashable) -> CacheEntry[object] | None:
+        assert isinstance(key, NamespacedName)
+        entry = self._informer.cache.get_entry(key)
+        # A deleted object will never show our write; an entry with another UID ends the wait for it.
+        return CacheEntry("", "", None) if entry is None else CacheEntry(entry.uid, entry.version, None)
+
+    async def _read_fleet(self, entries: _Entries, now_s: float) -> FleetState:
+        configs = {key: entry.value for key, entry in entries.items()}
+        since = self._writing_since_s
+        self._writing_since_s = {
+            key: since.get(key, now_s) for key, config in configs.items() if config.state.is_writing
+        }
+        return FleetState(
+            deleted=tuple(self._deleted),  # before any await, so that it matches `entries`
+            configs=[config.state for config in configs.values()],
+            declarations=await self.authorizer.read_declarations(configs),
+            devices=await self._read_devices(),
+            policy=self._deps.inventory.get_policy(),
+            now=self._deps.client.clock.wall(),
+            overdue=[key for key, since_s in self._writing_since_s.items() if now_s - since_s >= OVERDUE_AFTER_S],
+        )
+
+    async def _read_devices(self) -> dict[NamespacedName, DeviceState]:
+        inventory = self._deps.inventory
+        devices = dict(inventory.list_devices())
+        opted_in = {
+            key: inventory.get_ownership(key) for key, device in devices.items() if device.allows_unconfirmed_writes
+        }
+        for key in opted_in.keys() - await self.authorizer.confirm_opt_ins(opted_in):
+            devices[key] = replace(devices[key], allows_unconfirmed_writes=False)
+        return devices
+
+    async def _write_grants(
+        self, fleet_key: NamespacedName, grants: Mapping[NamespacedName, Grant], entries: _Entries, epoch: int
+    ) -> bool:
+        """Write the grants, and return False if the plan became outdated on the way."""
+        # A slot is given away only after its previous holder is known to have lost it, and messages can wait for both.
+        withdrawn: list[NamespacedName] = []
+        admitted: list[NamespacedName] = []
+        others: list[NamespacedName] = []
+        for key, grant in grants.items():
+            stored = entries[key].value.state.current_grant
+            if grant.reason in SLOT_REASONS:
+                admitted.append(key)
+            elif stored is not None and stored.state == "Granted":
+                withdrawn.append(key)
+            else:
+                others.append(key)
+        is_complete = True
+        for keys in (withdrawn, admitted, others):
+            for batch in _split_into_batches(keys):
+                if epoch != self.authorizer.epoch:
+                    return False
+                writes = (self._write_grant(fleet_key, entries[key], grants[key]) for key in batch)
+                is_complete &= _raise_or_combine(await asyncio.gather(*writes, return_exceptions=True))
+            if not is_complete:
+                break
+        return is_complete
+
+    async def _write_grant(self, fleet_key: NamespacedName, entry: CacheEntry[CachedConfig], grant: Grant) -> bool:
+        client, state = self._deps.client, entry.value.state
+        patch: JsonObject = {
+            "metadata": {"uid": entry.uid, "resourceVersion": entry.version},
+            # Absent fields are sent as null, because a merge patch would keep their old values.
+            "status": {"grant": grant.model_dump(mode="json", by_alias=True)},
+        }
+        try:
+            written = await client.patch_merge(
+                IOSXE_CONFIG.path(*state.key), patch, manager=FIELD_MANAGER_CONFIG, subresource="status"
+            )
+        except (Conflict, NotFound):
+            return False
+        version = ExpectedWrite(entry.uid, get_str(written, "metadata", "resourceVersion"), client.clock.boot_s())
+        self._expectations.record_write(fleet_key, target=state.key, written=version)
+        emit_grant_event(self._deps.emit, written, before=state.grant, after=grant)
+        return True
+
+
+def _split_into_batches(keys: Sequence[NamespacedName]) -> list[Sequence[NamespacedName]]:
+    return [keys[start : start + _CONCURRENT_WRITES] for start in range(0, len(keys), _CONCURRENT_WRITES)]
+
+
+def _raise_or_combine(results: Sequence[bool | BaseException]) -> bool:
+    for result in results:
+        if isinstance(result, BaseException):
+            raise result
+    return all(results)

@@ -1,0 +1,62 @@
+"""Registers the rules for IOSXEConfig documents. Import it in every process that checks or compares documents.
+
+The mapping engine is imported with the first IOSXEConfig, so that other repositories do not pay for it.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final
+
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.documents.rules.references import Reference
+from gitops_ctl.documents.rules.set_rules import SetRule
+from gitops_ctl.documents.shape import ObjectDiagnostic
+
+IOSXE_CONFIG: Final = GroupKind(CONFIG_GROUP, "IOSXEConfig")
+
+
+def check_config(document: Document) -> Iterable[ObjectDiagnostic]:
+    """Validate an IOSXEConfig document."""
+    from gitops_ctl.devices.config.validation.spec import check_spec  # noqa: PLC0415
+
+    return check_spec(document)
+
+
+def compare_specs(live: JsonObject, desired: JsonObject) -> Iterable[tuple[str, JsonValue, JsonValue]]:
+    """Yield the differences between two IOSXEConfig specs, with secrets redacted."""
+    from gitops_ctl.devices.config.explain.spec_diff import list_spec_differences  # noqa: PLC0415
+
+    return list_spec_differences(live, desired)
+
+
+def find_device_reference(obj: JsonObject) -> Iterator[Reference]:
+    """Yield the CiscoDevice that an IOSXEConfig refers to."""
+    if name := get_str(obj, "spec", "deviceRef", "name"):
+        device = ObjectId(CISCO_GROUP, "CiscoDevice", get_str(obj, "metadata", "namespace"), name)
+        yield Reference(device, "/spec/deviceRef/name")
+
+
+def _find_overlaps(documents: Sequence[Document], namespace: str) -> Iterator[Diagnostic]:
+    """Two objects may configure one device only if their top-level keys are disjoint."""
+    owners: dict[tuple[str, str, str], Document] = {}
+    for document in sorted(documents, key=lambda item: get_str(item.tree, "spec", "driftPolicy") != "revert"):
+        device = get_str(document.tree, "spec", "deviceRef", "name")
+        if document.id.group_kind != IOSXE_CONFIG or not device:
+            continue
+        for key in get_object(document.tree, "spec", "source", "inline"):
+            owner = owners.setdefault((document.id.namespace or namespace, device, key), document)
+            if owner.id != document.id:
+                message = f"{owner.id} in {owner.file} also configures {key} of the device {device}"
+                pointer = format_pointer(("spec", "source", "inline", key))
+                yield document.to_diagnostic(
+                    ObjectDiagnostic(ErrorCode.RULE, message, pointer, f"keep {key} in one of the two objects")
+                )
+
+
+OVERLAP_RULE = SetRule(IOSXE_CONFIG, lambda _documents: frozenset(), _find_overlaps, holds=False)
+"""In a cluster, the grants decide who keeps a key. A hold would go by the order of the files."""

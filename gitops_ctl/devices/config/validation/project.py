@@ -1,0 +1,81 @@
+"""Validates resolved raw data and reports each diagnostic at its position in the raw files."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.devices.config.mapping.profile import read_profile
+from gitops_ctl.devices.config.validation.addresses import check_addresses
+from gitops_ctl.devices.config.validation.configuration import (
+    check_literal_secrets,
+    check_mapping,
+    check_references,
+    check_release,
+)
+from gitops_ctl.devices.config.validation.resolved import find_unresolved_values
+from gitops_ctl.devices.config.validation.routed_ports import check_routed_ports
+from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
+from gitops_ctl.documents.nac.model import Origin, ResolvedDevice, ResolvedProject, build_problem
+from gitops_ctl.documents.shape import ObjectDiagnostic
+
+_SECRET_HINT: Final = "write `!env NAME` instead, and put the value into the Secret under the key NAME"  # noqa: S105
+_NAMED_DEVICES: Final = 3
+_RELEASE: Final = "/yang_profile/release"
+
+
+def validate_project(project: ResolvedProject) -> list[Diagnostic]:
+    """Return the resolver's problems and those of each device's configuration, in reading order.
+
+    A line of a group or template is reported once, with the devices that it affects.
+    """
+    by_origin: dict[tuple[object, ...], tuple[Diagnostic, dict[str, None]]] = {}
+    for device in project.devices:
+        for diagnostic in _validate_device(device):
+            origin = _find_origin(device, diagnostic.pointer)
+            # Messages may quote values that differ by device; the last step distinguishes diagnostics on one line.
+            key = (origin, diagnostic.code, diagnostic.severity, _find_last_key(diagnostic.pointer))
+            if key not in by_origin:
+                problem = build_problem(
+                    diagnostic.message,
+                    origin,
+                    code=diagnostic.code,
+                    hint=diagnostic.hint,
+                    severity=diagnostic.severity,
+                    pointer=diagnostic.pointer,
+                )
+                by_origin[key] = problem, {}
+            by_origin[key][1][device.name] = None
+    problems = [_name_devices(problem, list(devices)) for problem, devices in by_origin.values()]
+    return list(sort_diagnostics([*project.problems, *problems]))
+
+
+def _validate_device(device: ResolvedDevice) -> Iterator[ObjectDiagnostic]:
+    configuration, secrets = device.configuration, frozenset(device.secret_pointers)
+    profile = read_profile(device.declared_profile)
+    # A Sync rejects a literal `${`, so no file with one may be written.
+    diagnostics = [
+        *find_unresolved_values(configuration),
+        *check_mapping(configuration, secret_pointers=secrets, profile=profile),
+    ]
+    yield from diagnostics
+    yield from check_release(profile, _RELEASE)
+    yield from check_literal_secrets(configuration, secret_pointers=secrets, hint=_SECRET_HINT)
+    # A definition with an error would make each of its uses look dangling.
+    if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
+        yield from check_addresses(configuration)
+        yield from check_references(configuration, secret_pointers=secrets)
+        yield from check_routed_ports(configuration, profile)
+
+
+def _find_origin(device: ResolvedDevice, pointer: str) -> Origin:
+    return device.yang_profile["release"].origin if pointer == _RELEASE else device.find_origin(pointer)
+
+
+def _find_last_key(pointer: str) -> str:
+    return next((step for step in reversed(pointer.split("/")) if not step.isdecimal()), "")
+
+
+def _name_devices(problem: Diagnostic, devices: list[str]) -> Diagnostic:
+    noun = "device" if len(devices) == 1 else "devices"
+    return replace(problem, message=f"{problem.message} ({noun} {format_list(devices, limit=_NAMED_DEVICES)})")

@@ -1,0 +1,77 @@
+"""Checks the raw data of a repository, and that its resolved files are up to date."""
+
+import posixpath
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.devices.config.validation.discovery import DiscoveredProject, Resolve, find_projects
+from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.nac.export import find_stale_files, report_lost_source
+from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.model import ProjectReport
+
+MAX_STALE_DIAGNOSTICS: Final = 10
+"""Per directory. One changed group makes the file of every device stale, and one command fixes them all."""
+
+
+def check_projects(
+    files: ProjectFiles,
+    *,
+    documents: Iterable[Document],
+    data_files: Collection[str],
+    resolve: Resolve,
+    needs_resolved_files: bool,
+) -> list[ProjectReport]:
+    """Check every project.
+
+    A project without any resolved file is an error if `needs_resolved_files`, and otherwise a warning: a repository
+    that is still deployed by Terraform can be checked too.
+    """
+    reports = []
+    for discovered in find_projects(files, documents=documents, data_files=data_files, resolve=resolve):
+        problems = tuple(_check_project(discovered, files, needs_resolved_files=needs_resolved_files))
+        paths = (
+            *discovered.project.input_files,
+            *discovered.unread_files,
+            *(document.file for document in discovered.documents),
+        )
+        reports.append(ProjectReport(paths, problems))
+    return reports
+
+
+def _check_project(
+    discovered: DiscoveredProject, files: ProjectFiles, *, needs_resolved_files: bool
+) -> Iterator[Diagnostic]:
+    project, root = discovered.project, discovered.project.root
+    if lost := [problem for item in discovered.documents if (problem := report_lost_source(files, item.file, root))]:
+        yield from _fold(lost)
+        return
+    problems = validate_project(project)
+    yield from problems
+    for path in discovered.unread_files:
+        message = f"the project in {root or '.'} does not read this file"
+        hint = "move it into the project's data, or list it in .gitops-ctlignore"
+        yield Diagnostic(ErrorCode.NAC_DATA_INVALID, message, path, hint=hint, severity="warning")
+    if any(problem.is_error for problem in problems):
+        return
+    for directory in sorted({posixpath.dirname(document.file) for document in discovered.documents}):
+        yield from _fold(find_stale_files(project, files, directory))
+    if project.devices and not discovered.documents:
+        yield Diagnostic(
+            ErrorCode.NAC_RESOLVED_STALE,
+            "no resolved file was written from this data, so none of it reaches a device",
+            *project.devices[0].origin,
+            hint=f"run gitops-ctl nac resolve {root or '.'} --write DIR, with a DIR that a Sync reads",
+            severity="error" if needs_resolved_files else "warning",
+        )
+
+
+def _fold(problems: Sequence[Diagnostic]) -> list[Diagnostic]:
+    shown = list(problems[:MAX_STALE_DIAGNOSTICS])
+    if more := len(problems) - len(shown):
+        shown[-1] = replace(shown[-1], message=f"{shown[-1].message}; {more} more files are not up to date")
+    return shown

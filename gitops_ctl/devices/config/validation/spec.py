@@ -1,0 +1,81 @@
+"""Checks the spec of one IOSXEConfig document beyond its schema."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.devices.config.mapping.profile import read_profile
+from gitops_ctl.devices.config.validation.addresses import check_addresses
+from gitops_ctl.devices.config.validation.configuration import (
+    check_literal_secrets,
+    check_mapping,
+    check_references,
+    check_release,
+)
+from gitops_ctl.devices.config.validation.leaves import walk_leaves
+from gitops_ctl.devices.config.validation.resolved import find_unresolved
+from gitops_ctl.devices.config.validation.routed_ports import check_routed_ports
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.documents.parsing.yaml_parser import MAX_PARSE_DIAGNOSTICS
+from gitops_ctl.documents.shape import ObjectDiagnostic
+
+_INLINE: Final = "/spec/source/inline"
+_SECRET_HINT: Final = f'write "{SECRET_PLACEHOLDER}" instead, and refer to a Secret in spec.secretRefs'
+
+
+def check_spec(document: Document) -> list[ObjectDiagnostic]:
+    """Return the first diagnostics, errors first, with pointers into the document."""
+    configuration = get_object(document.tree, "spec", "source", "inline")
+    secrets = frozenset(get_str(ref, "pointer") for ref in get_objects(document.tree, "spec", "secretRefs"))
+    profile = read_profile(get_object(document.tree, "spec", "yangProfile"))
+    diagnostics = [*_find_nulls(document), *_prefix_pointers(find_unresolved(configuration))]
+    diagnostics = diagnostics or list(_check_secret_refs(document.tree, configuration))
+    # A Sync must still apply the commits that it has accepted. The worker never sends a mistyped secret.
+    diagnostics = diagnostics or _prefix_pointers(
+        check_mapping(configuration, secret_pointers=secrets, profile=profile, mistyped="warning")
+    )
+    errors = [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]
+    # The warnings about a resolved file are reported at the raw data, where they can be fixed.
+    if errors or SOURCE_ANNOTATION in get_object(document.tree, "metadata", "annotations"):
+        return errors[:MAX_PARSE_DIAGNOSTICS]
+    diagnostics += check_release(profile, "/spec/yangProfile/release")
+    diagnostics += _prefix_pointers(check_literal_secrets(configuration, secret_pointers=secrets, hint=_SECRET_HINT))
+    # Not errors here: a Sync must still apply the commits that it has accepted.
+    diagnostics += _prefix_pointers(replace(item, severity="warning") for item in check_addresses(configuration))
+    diagnostics += _prefix_pointers(check_routed_ports(configuration, profile))
+    diagnostics += _prefix_pointers(check_references(configuration, secret_pointers=secrets))
+    return diagnostics[:MAX_PARSE_DIAGNOSTICS]
+
+
+def _prefix_pointers(diagnostics: Iterable[ObjectDiagnostic]) -> list[ObjectDiagnostic]:
+    return [replace(diagnostic, pointer=_INLINE + diagnostic.pointer) for diagnostic in diagnostics]
+
+
+def _find_nulls(document: Document) -> Iterator[ObjectDiagnostic]:
+    """The loader drops a key without a value, and the engine would then remove that value from the device."""
+    for pointer in document.nulls:
+        if pointer.startswith(f"{_INLINE}/"):
+            yield ObjectDiagnostic(
+                ErrorCode.NOT_RESOLVED, "this key has no value", pointer, "give it a value or remove it"
+            )
+
+
+def _check_secret_refs(obj: JsonObject, configuration: JsonObject) -> Iterator[ObjectDiagnostic]:
+    placeholders = [leaf.pointer for leaf in walk_leaves(configuration) if leaf.value == SECRET_PLACEHOLDER]
+    pointers = [get_str(ref, "pointer") for ref in get_objects(obj, "spec", "secretRefs")]
+    for position, pointer in enumerate(pointers):
+        if pointer not in placeholders:
+            message = f'spec.source.inline does not hold "{SECRET_PLACEHOLDER}" at {pointer}'
+            hint = "correct the pointer; list positions start at 0"
+            yield ObjectDiagnostic(
+                ErrorCode.CONFIGURATION_INVALID, message, f"/spec/secretRefs/{position}/pointer", hint
+            )
+    for pointer in placeholders:
+        if pointer not in pointers:
+            message = "no entry of spec.secretRefs provides this value"
+            hint = f"add an entry with the pointer {pointer}"
+            yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, message, _INLINE + pointer, hint)

@@ -1,0 +1,93 @@
+"""Connects the planner to a running transaction: stages, the review of each read, and the way back."""
+
+from collections.abc import Collection, Sequence
+from functools import partial
+
+from lxml import etree
+
+from gitops_ctl.devices.config.mapping.edit import build_edit
+from gitops_ctl.devices.config.mapping.native_xml import parse_native
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.mapping.tree import ConfigNode
+from gitops_ctl.devices.config.plan.model import Change, Plan
+from gitops_ctl.devices.config.plan.ownership import Ownership
+from gitops_ctl.devices.config.plan.reverse import plan_reverse
+from gitops_ctl.devices.config.plan.review import WriteReview
+from gitops_ctl.devices.config.plan.snmp_users import assume_users
+from gitops_ctl.devices.config.plan.stages import EditStages
+from gitops_ctl.devices.config.worker.transaction.model import CliBlock, PreparedChange, Review
+from gitops_ctl.devices.config.worker.unverified import describe_unverified, is_accepted
+
+
+class PlanSteps:
+    """The steps of one plan's write.
+
+    Attributes:
+        failed_value: the value for which the review asked for a rollback.
+    """
+
+    def __init__(
+        self,
+        plan: Plan,
+        profile: Profile,
+        *,
+        accepted: Collection[str] = (),
+        is_repair: bool = False,
+    ) -> None:
+        self._plan = plan
+        self._parse = partial(parse_native, mask=plan.desired.mask, profile=profile)
+        # The way back sends older nodes as the device showed them.
+        self._parse_as_shown = partial(self._parse, profile=Profile(profile.model_release, profile.platform))
+        self._is_repair = is_repair
+        self._stages = EditStages(plan.edit)
+        self._review = WriteReview(plan, profile, lambda change: is_accepted(change, accepted), is_repair=is_repair)
+        self._reviewed: ConfigNode | None = None
+        self.failed_value: Change | None = None
+
+    @property
+    def pending_ownership(self) -> Ownership:
+        """The record to store before the first edit is sent."""
+        return self._review.pending_ownership
+
+    def prepare(self, cli: tuple[CliBlock, ...] = ()) -> PreparedChange:
+        edit = build_edit(self._stages.build()) if self._plan.changes else None
+        return PreparedChange(edit, self._is_applied, self._build_reverse, cli, self)
+
+    def take_stage(self) -> etree._Element | None:
+        if self._stages.is_last:
+            return None
+        self._stages.advance()
+        return build_edit(self._stages.build())
+
+    def postpone(self, commands: Sequence[str]) -> etree._Element | None:
+        return build_edit(self._stages.build()) if self._stages.postpone(commands) else None
+
+    def review(self, before: etree._Element | None, after: etree._Element | None, *, is_locked: bool) -> Review:
+        new = self._reviewed = self._parse(after)
+        old = self._parse(before)
+        has_effect = bool(plan_reverse(old, new, None).children)
+        resend = self._review.review(old, new, is_locked=is_locked, may_resend=has_effect or not is_locked)
+        if resend is not None:
+            self._stages = EditStages(resend)
+            return Review(resend=build_edit(self._stages.build()))
+        if self._review.unverified and not has_effect and not self._is_repair:
+            # A canary that took nothing of a change has proved nothing.
+            self.failed_value = self._review.unverified[0]
+            return Review(failure=f"nothing of the change took effect: {describe_unverified(self._review.unverified)}")
+        return Review()
+
+    def settle(self, native: etree._Element | None) -> Ownership:
+        """Return the ownership after the write, given its last filtered read."""
+        # A form of the device can lie outside of the filter.
+        return self._review.settle(
+            self._reviewed if self._reviewed and self._review.has_learned else self._parse(native)
+        )
+
+    def _is_applied(self, native: etree._Element | None) -> bool:
+        return self._review.is_applied(self._parse(native))
+
+    def _build_reverse(self, before: etree._Element | None, now: etree._Element | None) -> etree._Element | None:
+        plan = self._plan
+        old = assume_users(self._parse_as_shown(before), plan.previous_ownership, plan.desired)
+        edit = plan_reverse(old, assume_users(self._parse_as_shown(now), plan.ownership, plan.desired), plan.edit)
+        return build_edit(edit) if edit.children else None

@@ -1,0 +1,247 @@
+"""Decide what follows from a comparison with the device. No I/O."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from enum import Enum, auto
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    REASON_OPT_IN_MISSING,
+    REASON_PROGRESSING,
+    REASON_SLOT_PENDING,
+    Grant,
+    IOSXEConfigStatus,
+    Outcome,
+    PublishedPlan,
+)
+from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.config.model import ROLLBACK_ADVICE
+from gitops_ctl.devices.config.plan.model import Change
+from gitops_ctl.devices.config.worker.blockers import INVALID_REASON, SECRET_REASONS
+from gitops_ctl.devices.config.worker.model import Readiness, Trigger
+from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.config.worker.unverified import describe_unverified, list_names
+
+UNVERIFIED_REASON: Final = "ValueUnverified"
+IN_SYNC: Final = Readiness("InSync", "InSync", "the device has the declared configuration", "Ready")
+PAUSED: Final = Readiness("Paused", "Paused", "driftPolicy is pause: the device is not contacted", "Ready")
+
+
+class ConfigAction(Enum):
+    """The action that the reconciler takes after it has published the plan."""
+
+    NONE = auto()
+    AWAIT_GRANT = auto()
+    BLOCK = auto()
+    """Like AWAIT_GRANT, but tell the manager to give the slot to another device."""
+    ADOPT = auto()
+    """Record ownership of a configuration that the device already has."""
+    WRITE = auto()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DecisionInputs:
+    """The inputs of one decision.
+
+    Attributes:
+        is_requested: the `requested-at` annotation has a value that is not handled yet.
+        unverified: values that were written and did not come back. They are not part of the plan.
+        accepted: more of those, which the spec accepts.
+        rewritten: values that the device keeps in another form.
+    """
+
+    spec: IOSXEConfigSpec
+    status: IOSXEConfigStatus
+    plan: PublishedPlan
+    mode: TransactionMode
+    secrets_version: str
+    is_requested: bool
+    is_read_only: bool
+    now: datetime
+    unverified: Sequence[Change] = ()
+    accepted: Sequence[Change] = ()
+    rewritten: Sequence[Change] = ()
+
+    @property
+    def is_due(self) -> bool:
+        """True if a write was requested, now or before the wait for a slot began."""
+        asked = ("Ready", REASON_SLOT_PENDING, self.plan.generation)
+        conditions = ((item.type, item.reason, item.observed_generation) for item in self.status.conditions)
+        return self.is_requested or asked in conditions
+
+
+@dataclass(frozen=True, slots=True)
+class ConfigDecision:
+    """An action, the state to show before it is taken, and why the device differs."""
+
+    action: ConfigAction
+    readiness: Readiness
+    trigger: Trigger = "Change"
+
+
+def decide(inputs: DecisionInputs) -> ConfigDecision:
+    """Return the next step for an object that is not paused and has no unfinished write."""
+    decision = _decide(inputs)
+    if decision.readiness is not IN_SYNC:
+        return decision
+    if inputs.unverified:
+        readiness = Readiness("Drifted", UNVERIFIED_REASON, describe_unverified(inputs.unverified), "Ready")
+        return replace(decision, readiness=readiness)
+    note = f"; it keeps {list_names(inputs.rewritten)} in a form of its own" if inputs.rewritten else ""
+    if inputs.accepted:
+        note += f"; Git accepts that it does not show {list_names(inputs.accepted)}"
+    return replace(decision, readiness=replace(IN_SYNC, message=IN_SYNC.message + note))
+
+
+def _decide(inputs: DecisionInputs) -> ConfigDecision:
+    plan = inputs.plan
+    if inputs.spec.drift_policy == "report":
+        return ConfigDecision(ConfigAction.NONE, _find_unusable_secret(plan) or _describe_report(plan), "Drift")
+    if (failure := find_failure(inputs.status, plan.generation)) is not None and not inputs.is_due:
+        return ConfigDecision(ConfigAction.NONE, describe_failure(failure))
+    if (unusable := _find_unusable_secret(plan)) is not None:
+        return ConfigDecision(ConfigAction.BLOCK, unusable)
+    if plan.counts.total == 0:
+        return _decide_in_sync(inputs)
+    trigger = _find_trigger(inputs)
+    decision = _find_obstacle(inputs, trigger) or ConfigDecision(
+        ConfigAction.WRITE, Readiness("Planning", REASON_PROGRESSING, _count_changes(plan))
+    )
+    if trigger == "Drift":
+        decision = replace(decision, readiness=replace(decision.readiness, phase="Drifted"))
+    return replace(decision, trigger=trigger)
+
+
+def _describe_report(plan: PublishedPlan) -> Readiness:
+    if not plan.counts.total:
+        return IN_SYNC
+    message = f"{_count_changes(plan)}; driftPolicy is report, so nothing is written"
+    message += "".join(f". Enforcing would wait with {blocker.reason}" for blocker in plan.blockers or ())
+    return Readiness("Drifted", "DriftDetected", message, "Ready")
+
+
+def _find_unusable_secret(plan: PublishedPlan) -> Readiness | None:
+    found = (blocker for blocker in plan.blockers or () if blocker.reason in SECRET_REASONS)
+    return next((Readiness("Pending", blocker.reason, blocker.message) for blocker in found), None)
+
+
+def find_failure(status: IOSXEConfigStatus, generation: int) -> Outcome | None:
+    """Return the outcome if the device rejected or rolled back this generation; it is not sent again."""
+    outcome = status.outcome
+    if outcome is None or outcome.generation != generation or outcome.reason == INVALID_REASON:
+        return None
+    return outcome if outcome.result in ("Failed", "RolledBack") else None
+
+
+def is_settled(status: IOSXEConfigStatus, generation: int) -> bool:
+    """Return True if the device is known to have had this generation."""
+    outcome = status.outcome
+    return outcome is not None and outcome.generation == generation and outcome.result in ("Applied", "Unchanged")
+
+
+def describe_failure(outcome: Outcome) -> Readiness:
+    """Return the state of a generation that failed."""
+    prefix = f"{outcome.pointer}: " if outcome.pointer else ""
+    advice = "commit a fix, or send it again with `gitops-ctl reconcile`"
+    return Readiness("Failed", outcome.reason, f"{prefix}{outcome.message}; {advice}", "Stalled")
+
+
+def describe_grant(grant: Grant | None, generation: int) -> Readiness:
+    """Return the state of an object whose grant does not permit a write."""
+    if grant is None or grant.generation != generation:
+        return Readiness("Pending", "GrantPending", "waiting for the manager to grant this generation")
+    state: Final = "Stalled" if grant.state == "Halted" else "Reconciling"
+    return Readiness("Pending", grant.reason or grant.state, grant.message, state)
+
+
+def permits_plan(grant: Grant | None, plan: PublishedPlan, mode: TransactionMode) -> bool:
+    """Return True if the grant covers exactly this plan: its generation, a slot, its consents and the opt-in."""
+    if grant is None or not grant.permits_write(plan.generation) or (grant.needs_slot and plan.counts.total):
+        return False
+    if plan.blockers or (_lacks_rollback(plan, mode) and not grant.allow_unconfirmed_writes):
+        return False
+    return _has_consents(grant, plan)
+
+
+def _has_consents(grant: Grant, plan: PublishedPlan) -> bool:
+    return all(grant.has_consent(consent, plan.digest) for consent in plan.consents_needed)
+
+
+def _decide_in_sync(inputs: DecisionInputs) -> ConfigDecision:
+    status, generation = inputs.status, inputs.plan.generation
+    if inputs.is_read_only:
+        return ConfigDecision(ConfigAction.NONE, IN_SYNC)
+    if status.grant is None or not status.grant.permits_write(generation):
+        if is_settled(status, generation):
+            return ConfigDecision(ConfigAction.NONE, IN_SYNC)
+        return ConfigDecision(ConfigAction.AWAIT_GRANT, describe_grant(status.grant, generation))
+    if status.unsaved and inputs.spec.write_startup:
+        return ConfigDecision(ConfigAction.WRITE, Readiness("Applying", "Saving", "saving the running configuration"))
+    return ConfigDecision(ConfigAction.ADOPT, IN_SYNC)
+
+
+def _find_trigger(inputs: DecisionInputs) -> Trigger:
+    outcome = inputs.status.outcome
+    if outcome is None or not is_settled(inputs.status, inputs.plan.generation) or inputs.plan.counts.cli:
+        return "Change"
+    return "Drift" if outcome.secrets_version == inputs.secrets_version else "SecretRotation"
+
+
+def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision | None:
+    """Return what keeps a plan with changes from being written, or None."""
+    plan, grant = inputs.plan, inputs.status.grant
+    if (blocked := _find_blocker(inputs)) is not None:
+        return ConfigDecision(ConfigAction.BLOCK, blocked)
+    if grant is None or not grant.permits_write(plan.generation):
+        return ConfigDecision(ConfigAction.AWAIT_GRANT, describe_grant(grant, plan.generation))
+    if not _has_consents(grant, plan):
+        message = f"plan {plan.digest} needs a signed consent ({', '.join(plan.consents_needed)})"
+        if "ManagementChange" in plan.consents_needed and not inputs.mode.has_rollback_timer:
+            message += f". The device offers no confirmed commit; {ROLLBACK_ADVICE}"
+        return ConfigDecision(ConfigAction.AWAIT_GRANT, Readiness("Pending", "ConsentRequired", message))
+    if trigger == "Drift" and not inputs.is_due and (backoff := _find_backoff(inputs)) is not None:
+        return backoff
+    if grant.needs_slot:
+        message = f"{_count_changes(plan)}; waiting for the manager to give it a slot in the fleet's budgets"
+        return ConfigDecision(ConfigAction.AWAIT_GRANT, Readiness("Pending", REASON_SLOT_PENDING, message))
+    return None
+
+
+def _find_backoff(inputs: DecisionInputs) -> ConfigDecision | None:
+    drift = inputs.status.drift
+    if drift is None or drift.next_repair_at is None or inputs.now >= from_rfc3339(drift.next_repair_at):
+        return None
+    message = (
+        f"drift was repaired {drift.repairs} times in a row, so something else keeps changing the device; "
+        f"the next repair waits until {drift.next_repair_at}"
+    )
+    return ConfigDecision(ConfigAction.NONE, Readiness("Drifted", "RepairBackoff", message))
+
+
+def _find_blocker(inputs: DecisionInputs) -> Readiness | None:
+    plan, grant = inputs.plan, inputs.status.grant
+    if inputs.is_read_only:
+        return Readiness("Pending", "WorkerReadOnly", f"{_count_changes(plan)}; the worker runs with --read-only")
+    # Whether the device has opted in is known only from a grant for this generation.
+    is_decided = read_opt_in(grant, plan.generation) is not None
+    found = (item for item in plan.blockers or () if is_decided or item.reason != REASON_OPT_IN_MISSING)
+    return next((Readiness("Pending", item.reason, item.message) for item in found), None)
+
+
+def read_opt_in(grant: Grant | None, generation: int) -> bool | None:
+    """Return whether the grant allows writes without a rollback; None if it says nothing about this generation."""
+    if grant is None or grant.generation != generation or grant.state == "Denied":
+        return None
+    return grant.allow_unconfirmed_writes
+
+
+def _lacks_rollback(plan: PublishedPlan, mode: TransactionMode) -> bool:
+    return plan.counts.cli > 0 or (plan.counts.total > 0 and not mode.has_rollback_timer)
+
+
+def _count_changes(plan: PublishedPlan) -> str:
+    total = plan.counts.total
+    restored = f" ({plan.restored} to be restored to what it had before)" if plan.restored else ""
+    return f"the device differs from Git in {total} {'place' if total == 1 else 'places'}{restored}"

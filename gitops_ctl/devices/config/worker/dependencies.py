@@ -1,0 +1,51 @@
+"""Clients and callbacks of the configuration worker."""
+
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from typing import Protocol
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.access.netconf.client import NetconfClient
+from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
+from gitops_ctl.kube.runtime.events import EventRecorder
+
+
+class DeviceRegistry(Protocol):
+    """The CiscoDevices that the network worker serves."""
+
+    @property
+    def is_ready(self) -> bool:
+        """True once all devices have been listed."""
+        ...
+
+    @property
+    def deps(self) -> NetworkWorkerDependencies:
+        """The network worker's clients and settings."""
+        ...
+
+    def find_context(self, key: NamespacedName) -> DeviceContext | None:
+        """Return the credentials and the lock of a device, or None if it does not exist."""
+        ...
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ConfigWorkerDependencies:
+    """The dependencies of the configuration worker.
+
+    Attributes:
+        load_mask_key: returns the key for the fingerprints of secrets; raises OSError.
+        copy_mask_key: is awaited before each use of the key, to keep it in a Secret.
+        observe_write: is called with the trigger, the result and the seconds of each transaction.
+    """
+
+    devices: DeviceRegistry
+    netconf: NetconfClient
+    events: EventRecorder
+    load_mask_key: Callable[[], bytes]
+    observe_write: Callable[[str, str, float], None] = lambda _trigger, _result, _seconds: None
+    copy_mask_key: Callable[[], Awaitable[None]] | None = None
+
+    @property
+    def worker(self) -> NetworkWorkerDependencies:
+        """The network worker's clients and settings."""
+        return self.devices.deps

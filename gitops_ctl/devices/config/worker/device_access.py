@@ -1,0 +1,106 @@
+"""Find the device of an IOSXEConfig, check that it may be contacted, and read from it."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+
+from lxml import etree
+
+from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.core.errors import GitopsError, TransientError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.access.chassis import require_chassis
+from gitops_ctl.devices.access.netconf.client import NetconfRefused, SshEndpoint
+from gitops_ctl.devices.access.netconf.editor import is_busy_refusal
+from gitops_ctl.devices.access.operational import queries
+from gitops_ctl.devices.config.worker.chassis_checks import ChassisCheck
+from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
+from gitops_ctl.devices.config.worker.transaction.model import RunningConfig, TransactionReason
+from gitops_ctl.devices.config.worker.transaction.run import read_running
+from gitops_ctl.devices.model.identity import canonical_identity
+from gitops_ctl.devices.worker.device_context import DeviceContext
+
+
+@dataclass(slots=True)
+class DeviceAccess:
+    """A CiscoDevice with usable credentials."""
+
+    deps: ConfigWorkerDependencies
+    context: DeviceContext
+    endpoint: SshEndpoint
+    physical_identity: str
+    _is_verified: bool = False
+
+    async def read(self, subtree: etree._Element) -> RunningConfig:
+        """Read a part of the running configuration; raises ConfigBlocked."""
+        async with self._report_errors():
+            return await read_running(self.deps.netconf, self.endpoint, subtree)
+
+    async def identify(self, observation: RunningConfig, check: ChassisCheck) -> None:
+        """Raise ConfigBlocked if a read came from another chassis. A device without an identity is only read."""
+        text = b"" if observation.native is None else etree.tostring(observation.native)
+        seen = self.endpoint, self.physical_identity, digest_bytes(text), self.deps.worker.clock.boot_s()
+        if self.physical_identity and not check.holds(*seen):
+            await self.verify_chassis()
+            check.record(*seen)
+
+    async def verify_chassis(self) -> None:
+        """Raise ConfigBlocked if the device shows chassis serial numbers and the declared one is not among them.
+
+        A stack shows one per member. A device without a hardware inventory is identified by its pinned host key alone.
+        """
+        if self._is_verified:
+            return
+        if not self.physical_identity:
+            message = f"set spec.physicalIdentity of CiscoDevice {self.endpoint.name} to the chassis serial number"
+            raise ConfigBlocked("PhysicalIdentityInvalid", message, retry_s=CLUSTER_RETRY_S)
+        async with self._report_errors():
+            async with self.deps.netconf.session(self.endpoint) as session:
+                serial = await queries.read_chassis_serial(session, self.physical_identity)
+            if serial.value:
+                require_chassis(serial, expected=canonical_identity(self.physical_identity), subject=self.endpoint.name)
+        self._is_verified = True
+
+    @asynccontextmanager
+    async def _report_errors(self) -> AsyncIterator[None]:
+        try:
+            yield
+        except GitopsError as error:
+            self.deps.worker.count_result("config", False)
+            if isinstance(error, NetconfRefused) and is_busy_refusal(error):
+                raise ConfigBlocked(TransactionReason.SYNCING.value, error.message) from None
+            if isinstance(error, TransientError):
+                raise ConfigBlocked(TransactionReason.UNREACHABLE.value, error.message) from None
+            raise ConfigBlocked(error.reason, error.message, retry_s=LOGIN_RETRY_S) from None
+
+
+@asynccontextmanager
+async def access_device(deps: ConfigWorkerDependencies, key: NamespacedName) -> AsyncIterator[DeviceAccess]:
+    """Wait until nothing else in this worker talks to the device, and keep it that way for the block.
+
+    Raises:
+        ConfigBlocked: the device is gone, is being upgraded, or has no usable credentials.
+    """
+    context = deps.devices.find_context(key)
+    missing = ConfigBlocked(
+        "DeviceNotFound", f"CiscoDevice {key} does not exist, or is retired or released", retry_s=CLUSTER_RETRY_S
+    )
+    if context is None:
+        raise missing
+    async with context.lock:
+        device = context.device
+        if device is None or device.deleting or device.retired is not None:
+            raise missing
+        if device.session is not None and device.session.phase != "Settled":
+            message = f"software upgrade {device.session.operation.name} holds the device"
+            raise ConfigBlocked("UpgradeInProgress", message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S)
+        credentials = context.credentials
+        if credentials is None or credentials.device_version != (device.uid, device.generation):
+            try:
+                credentials = await context.reload_credentials()
+            except GitopsError as error:
+                raise ConfigBlocked("CredentialsUnusable", error.message, retry_s=CLUSTER_RETRY_S) from None
+        if credentials.endpoint is None:
+            raise ConfigBlocked("CredentialsUnusable", credentials.problem, retry_s=CLUSTER_RETRY_S)
+        yield DeviceAccess(deps, context, credentials.endpoint, device.physical_identity)

@@ -1,0 +1,55 @@
+"""Read a device with the facts of its release and platform, and follow it to another release."""
+
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.worker.chassis_checks import ChassisCheck
+from gitops_ctl.devices.config.worker.device_access import DeviceAccess
+from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec
+from gitops_ctl.devices.config.worker.store import ConfigStore
+from gitops_ctl.devices.config.worker.transaction.model import RunningConfig
+
+_MAX_RELEASE_LENGTH: Final = 32
+
+
+def get_profile(status: IOSXEConfigStatus) -> Profile:
+    """Return what the device announced last. The stored ownership has the forms of this profile."""
+    return Profile(status.device_release or "", status.device_platform or "")
+
+
+def format_profile(profile: Profile) -> dict[str, str | None]:
+    """Return the status fields of a profile."""
+    return {"device_release": profile.release or None, "device_platform": profile.platform or None}
+
+
+async def observe_device(
+    store: ConfigStore, device: DeviceAccess, planner: ConfigPlanner, chassis: ChassisCheck
+) -> tuple[etree._Element, Profile, RunningConfig]:
+    """Render for the device and return the filter, its profile and its configuration.
+
+    The device is read once; a second time only if it announces another profile, which needs another filter.
+    """
+    known = rendered = get_profile(store.status)
+    try:
+        subtree = await planner.render(known)
+    except InvalidSpec:
+        # The device may have been upgraded to a release that takes the key.
+        rendered = Profile()
+        subtree = await planner.render(rendered)
+    observation = await device.read(subtree)
+    await device.identify(observation, chassis)
+    version = None if observation.native is None else observation.native.findtext("{*}version")
+    profile = Profile((version or known.release).strip()[:_MAX_RELEASE_LENGTH], observation.platform)
+    if profile != known or profile != rendered:
+        first, subtree = subtree, await planner.render(profile)
+        if profile != known and store.status.ownership:
+            # In one write, so that the stored ownership is always that of the stored profile.
+            update = {**format_profile(profile), "ownership": await planner.move_ownership(known)}
+            await store.update(store.status.model_copy(update=update), exclusive=True)
+            subtree = await planner.render(profile)
+        if etree.tostring(first) != etree.tostring(subtree):
+            observation = await device.read(subtree)
+    return subtree, profile, observation

@@ -1,0 +1,267 @@
+"""Compare one IOSXEConfig with its device. Rendering and planning run off the event loop."""
+
+import asyncio
+from collections import Counter
+from collections.abc import Callable
+from concurrent.futures import Executor
+from dataclasses import dataclass, field
+from typing import TypeVar
+
+from lxml import etree
+
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    MAX_BLOCKERS,
+    MAX_OWNERSHIP_LENGTH,
+    ChangeCounts,
+    ConsentType,
+    PlanBlocker,
+    PublishedPlan,
+    ResendCause,
+)
+from gitops_ctl.core.canonical import canonical_json, digest
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.redact import REDACTED, redact_text
+from gitops_ctl.devices.config.mapping.edit import build_filter
+from gitops_ctl.devices.config.mapping.engine import render_configuration
+from gitops_ctl.devices.config.mapping.native_xml import parse_native
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.mapping.secret_mask import SecretMask
+from gitops_ctl.devices.config.mapping.tree import DesiredConfig
+from gitops_ctl.devices.config.plan.diff import Change, Plan, compute_plan, settle_ownership
+from gitops_ctl.devices.config.plan.management import (
+    ManagementPath,
+    is_login_change,
+    is_management_change,
+    is_management_cli,
+)
+from gitops_ctl.devices.config.plan.ownership import Ownership, decode_ownership, encode_ownership, release_keys
+from gitops_ctl.devices.config.plan.release_change import move_ownership
+from gitops_ctl.devices.config.plan.resends import list_resends
+from gitops_ctl.devices.config.worker.blockers import find_write_blocker, list_older_node_blockers, list_secret_blockers
+from gitops_ctl.devices.config.worker.change_steps import PlanSteps
+from gitops_ctl.devices.config.worker.cli_blocks import list_unsent_blocks
+from gitops_ctl.devices.config.worker.model import ConfigBlocked
+from gitops_ctl.devices.config.worker.secret_refs import SecretValues
+from gitops_ctl.devices.config.worker.store import ConfigStore
+from gitops_ctl.devices.config.worker.transaction.model import CliBlock, PreparedChange, RunningConfig, TransactionMode
+from gitops_ctl.devices.config.worker.unverified import is_accepted
+
+T = TypeVar("T")
+
+
+class InvalidSpec(Exception):
+    """The configuration cannot be planned. The message has the location and no secret."""
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """The result of one read of the device.
+
+    Attributes:
+        digest: covers the changes and the CLI blocks, and is valid for one generation of one object only.
+        unverified: the values that did not come back, without those that the spec accepts.
+    """
+
+    observation: RunningConfig
+    plan: Plan = field(repr=False)
+    changes: tuple[Change, ...]
+    cli: tuple[CliBlock, ...]
+    digest: str
+    unverified: tuple[Change, ...] = ()
+
+    @property
+    def mode(self) -> TransactionMode:
+        """How the device takes a change."""
+        return self.observation.mode
+
+    @property
+    def lacks_rollback(self) -> bool:
+        """True if a part of the change would not be undone by the device's own timer."""
+        return bool(self.cli) or (bool(self.changes) and not self.mode.has_rollback_timer)
+
+    @property
+    def may_risk_access(self) -> bool:
+        """True if the management path decides whether the change needs a consent."""
+        return self.lacks_rollback or any(map(is_login_change, self.changes))
+
+
+class ConfigPlanner:
+    """Plans one generation with one set of secret values. Call `render` first."""
+
+    def __init__(
+        self,
+        store: ConfigStore,
+        secrets: SecretValues,
+        *,
+        mask_key: bytes,
+        executor: Executor,
+    ) -> None:
+        self._store = store
+        self._secrets = secrets.values
+        self.unread_secrets = secrets.unread
+        self._executor = executor
+        self._desired: DesiredConfig
+        self._profile = Profile()
+        self.mask_key = mask_key
+        self.mask = SecretMask(mask_key)
+        self.secrets_version = self.mask.fingerprint(canonical_json(secrets.values).decode())
+        self.secrets_state = (self.secrets_version, secrets.unread)
+        for value in secrets.values.values():
+            self.mask.remember(value)
+
+    async def render(self, profile: Profile) -> etree._Element:
+        """Render the configuration for a release and platform, and return the filter that reads all that matters.
+
+        Raises:
+            InvalidSpec: the tables refuse the configuration, or the stored ownership is unreadable.
+        """
+
+        def render() -> etree._Element:
+            inline = self._store.inline
+            self._desired = render_configuration(
+                inline,
+                secrets=self._secrets,
+                secret_pointers=self.unread_secrets,
+                mask=self.mask,
+                release=profile.release,
+                platform=profile.platform,
+            )
+            self._profile = profile
+            subtree = build_filter(self._desired, decode_ownership(self._store.status.ownership or ""))
+            if profile.is_older:
+                # The older nodes lie beside those of the tables, and the device may lack either.
+                for section in subtree:
+                    section[:] = []
+            # The release chooses the facts, and the hostname tells two chassis with the same configuration apart.
+            for name in ("version", "hostname"):
+                if subtree.find(f"{{*}}{name}") is None:
+                    etree.SubElement(subtree, etree.QName(etree.QName(subtree).namespace, name).text)
+            return subtree
+
+        try:
+            return await self._run(render)
+        except Refused as error:
+            text = f"{error.subject}: {error.message}; {error.hint}".removeprefix(": ")
+            raise InvalidSpec(redact_text(text, known=tuple(self._secrets.values()))) from None
+
+    async def move_ownership(self, old: Profile) -> str:
+        """Return the stored ownership, which has the forms of `old`, in those of the profile that was rendered for."""
+        for blocker in self.unread_secrets.values():
+            # An entry that a Secret names is found in the record only by that name.
+            raise ConfigBlocked(blocker.reason, blocker.message)
+        stored = decode_ownership(self._store.status.ownership or "")
+        return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._desired)))
+
+    async def compare(self, observation: RunningConfig) -> Comparison:
+        """Plan from a read of the device."""
+        store = self._store
+        # A key that another object has taken over is forgotten, not removed from the device.
+        moved = store.sibling_keys - store.inline.keys()
+        ownership = store.status.ownership or ""
+        plan = await self._run(lambda: self._plan(observation.native, release_keys(decode_ownership(ownership), moved)))
+        changes = tuple(change for change in plan.changes if not change.is_unchanged_type)
+        cli = list_unsent_blocks(store.spec.cli, store.status.cli)
+        blocks = [[block.id, block.content] for block in cli]
+        unverified = tuple(item for item in plan.unverified if not is_accepted(item, store.spec.accept_unverified))
+        plan_digest = digest([store.uid, store.generation, plan.digest, blocks])
+        return Comparison(observation, plan, changes, cli, plan_digest, unverified)
+
+    async def publish(self, comparison: Comparison, management: ManagementPath | None) -> PublishedPlan:
+        """Return the plan as status shows it. `management` is needed if the comparison `may_risk_access`.
+
+        Raises:
+            InvalidSpec: status cannot hold what the plan would own.
+        """
+        plan = comparison.plan
+        if plan.changes and self._store.spec.drift_policy == "revert":
+            await self._run(lambda: _encode_within_limit(plan.pending_ownership))
+        consents: list[ConsentType] = ["MassRemoval"] if plan.is_mass_removal else []
+        if management is not None and await self._run(lambda: _risks_access(comparison, management)):
+            consents.append("ManagementChange")
+        is_written = comparison.changes or comparison.cli or self._store.status.unsaved
+        return PublishedPlan(
+            generation=self._store.generation,
+            digest=comparison.digest,
+            counts=ChangeCounts(
+                **Counter[str](change.operation for change in comparison.changes), cli=len(comparison.cli)
+            ),
+            owned_entries=plan.owned_entries,
+            removed_entries=plan.removed_entries,
+            restored=sum(change.restores for change in comparison.changes) or None,
+            consents_needed=tuple(consents),
+            saves_startup=bool(is_written and self._store.spec.write_startup) or None,
+            blockers=self._list_blockers(comparison)[:MAX_BLOCKERS] or None,
+        )
+
+    async def list_resends(self, comparison: Comparison) -> list[tuple[ResendCause, Change]]:
+        """Return what a write sends besides the changes."""
+        return await self._run(lambda: list_resends(comparison.plan)) if comparison.changes else []
+
+    def _list_blockers(self, comparison: Comparison) -> tuple[PlanBlocker, ...]:
+        grant = self._store.status.grant
+        blockers = [*self.unread_secrets.values(), *list_secret_blockers(comparison.plan, self._store.spec.secret_refs)]
+        if self._profile.is_older:
+            blockers += list_older_node_blockers(comparison.plan.edit, self._profile.release)
+        if comparison.lacks_rollback:
+            is_allowed = grant is not None and grant.allow_unconfirmed_writes
+            blockers += filter(None, [find_write_blocker(comparison.mode, allows_unconfirmed=is_allowed)])
+        return tuple({blocker.message: blocker for blocker in blockers}.values())
+
+    async def prepare(self, comparison: Comparison, *, is_repair: bool) -> tuple[PlanSteps, PreparedChange, str]:
+        """Return the steps of the write, what to send, and the ownership to record before it is sent."""
+        plan, accepted = comparison.plan, self._store.spec.accept_unverified
+
+        def prepare() -> tuple[PlanSteps, PreparedChange, str]:
+            steps = PlanSteps(plan, self._profile, accepted=accepted, is_repair=is_repair)
+            return steps, steps.prepare(comparison.cli), _encode_within_limit(steps.pending_ownership)
+
+        return await self._run(prepare)
+
+    async def settle(self, steps: PlanSteps, native: etree._Element | None) -> str:
+        """Return the ownership after a write."""
+        return await self._run(lambda: _encode_within_limit(steps.settle(native)))
+
+    async def adopt(self, plan: Plan) -> str:
+        """Return the ownership of a device that already has the plan's configuration."""
+        return await self._run(lambda: _encode_within_limit(settle_ownership(plan, plan.observed)))
+
+    async def hash_spec(self) -> str:
+        """Return the digest of what the spec puts on the device."""
+        blocks = [block.to_dict() for block in self._store.spec.cli]
+        return await self._run(lambda: digest([self._store.inline, blocks]))
+
+    def has_desired_state(self, native: etree._Element | None) -> bool:
+        """Return True if the device has the configuration, secrets aside. A recovery has no plan to check against."""
+        ownership = decode_ownership(self._store.status.ownership or "")
+        return all(map(_is_incomparable, self._plan(native, ownership).changes))
+
+    def _plan(self, native: etree._Element | None, ownership: Ownership) -> Plan:
+        return compute_plan(self._desired, parse_native(native, self.mask, self._profile), ownership)
+
+    async def _run(self, work: Callable[[], T]) -> T:
+        return await asyncio.get_running_loop().run_in_executor(self._executor, work)
+
+
+def _encode_within_limit(ownership: Ownership) -> str:
+    text = encode_ownership(ownership)
+    if len(text) > MAX_OWNERSHIP_LENGTH:
+        raise InvalidSpec(
+            f"the record of what this object owns takes {len(text)} bytes, and status holds {MAX_OWNERSHIP_LENGTH}; "
+            "move some top-level keys to a second IOSXEConfig"
+        )
+    return text
+
+
+def _is_incomparable(change: Change) -> bool:
+    """Return True for a value that is sent only because it is unknown whether the device has it."""
+    return change.is_secret and (change.operation == "update" or change.desired != REDACTED)
+
+
+def _risks_access(comparison: Comparison, management: ManagementPath) -> bool:
+    if any(is_management_cli(block.content, management) for block in comparison.cli):
+        return True
+    if any(is_login_change(change, management) for change in comparison.changes):
+        return True
+    if comparison.mode.has_rollback_timer:
+        return False
+    return any(is_management_change(change.path, management) for change in comparison.changes)

@@ -1,0 +1,339 @@
+"""Reconcile one IOSXEConfig with its device: observe, plan, act, record.
+
+See docs/explanation/device-configuration.md.
+"""
+
+import asyncio
+from concurrent.futures import Executor
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, PublishedPlan
+from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.plan.management import build_management_filter, find_management_path
+from gitops_ctl.devices.config.worker import status as statuses
+from gitops_ctl.devices.config.worker.blockers import INVALID_REASON, SECRET_REASONS
+from gitops_ctl.devices.config.worker.chassis_checks import ChassisCheck
+from gitops_ctl.devices.config.worker.cli_blocks import list_block_states
+from gitops_ctl.devices.config.worker.decision import (
+    PAUSED,
+    ConfigAction,
+    ConfigDecision,
+    DecisionInputs,
+    decide,
+    describe_failure,
+    describe_grant,
+    find_failure,
+    read_opt_in,
+)
+from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
+from gitops_ctl.devices.config.worker.device_profile import format_profile, get_profile, observe_device
+from gitops_ctl.devices.config.worker.model import (
+    CLUSTER_RETRY_S,
+    DEVICE_RETRY_S,
+    ConfigBlocked,
+    Readiness,
+    Trigger,
+    WriteRecord,
+    decode_record,
+)
+from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec
+from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
+from gitops_ctl.devices.config.worker.store import ConfigStore
+from gitops_ctl.devices.config.worker.transaction.model import decode_attempt
+from gitops_ctl.devices.config.worker.writer import DeviceWriter, PlanOutdated, encode_filter
+from gitops_ctl.kube.resources import IOSXE_CONFIG
+
+JITTER: Final = 0.1
+"""A check comes up to this share of the interval early, so that the checks of a fleet drift apart."""
+_STARTUP_POLL_S: Final = 0.5
+
+
+@dataclass(slots=True)
+class _Schedule:
+    """When an object's device is contacted next. It is kept in memory only; a restart checks every device once.
+
+    Attributes:
+        inputs: the UID, generation, request, sibling keys and number of login changes that the last reconcile saw.
+        awaits_grant: the last reconcile could not go on without another grant.
+        lacks_rollback, opt_in: the last plan needs the device's opt-in, and what the grant said about it then.
+        unusable_secrets: the state of the Secrets that blocked the last plan, and the time of the next comparison.
+    """
+
+    inputs: tuple[str, int, str, frozenset[str], int]
+    due_s: float = 0.0
+    failures: int = 0
+    awaits_grant: bool = False
+    lacks_rollback: bool = False
+    opt_in: bool | None = None
+    unusable_secrets: tuple[object, float] = (None, 0.0)
+    chassis: ChassisCheck = field(default_factory=ChassisCheck)
+
+
+class ConfigReconciler:
+    """Decides when to contact a device, and turns what stops a reconcile into status and a retry."""
+
+    def __init__(
+        self,
+        deps: ConfigWorkerDependencies,
+        executor: Executor,
+    ) -> None:
+        self._deps = deps
+        self._executor = executor
+        self._schedules: dict[NamespacedName, _Schedule] = {}
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Reconcile one object and return the seconds until its next check."""
+        if not self._deps.devices.is_ready:
+            return _STARTUP_POLL_S
+        client = self._deps.worker.client
+        # Never from the cache: ownership and the record of a write must be the ones that were stored last.
+        obj = await client.find(IOSXE_CONFIG.path(key.namespace, key.name))
+        if obj is None:
+            self._schedules.pop(key, None)
+            return None
+        store = ConfigStore(self._deps, obj)
+        context = self._deps.devices.find_context(NamespacedName(key.namespace, store.spec.device_ref.name))
+        login_changes = context.login_changes if context else 0
+        inputs = (store.uid, store.generation, store.request, store.sibling_keys, login_changes)
+        schedule = self._schedules.get(key)
+        if schedule is None or schedule.inputs != inputs:
+            schedule = self._schedules[key] = _Schedule(inputs)
+        if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):
+            return left_s
+        schedule.due_s, schedule.awaits_grant, schedule.lacks_rollback = 0.0, False, False
+        run = _Reconcile(self._deps, store, schedule, self._executor)
+        delay_s = await run.run()
+        schedule.due_s = client.clock.boot_s() + (delay_s or 0.0)
+        return delay_s
+
+
+async def _keeps_waiting(store: ConfigStore, schedule: _Schedule) -> bool:
+    """Handle a changed grant without reading the device, unless the grant may now let a write through."""
+    grant = store.status.grant
+    if schedule.lacks_rollback and schedule.opt_in != read_opt_in(grant, store.generation):
+        schedule.unusable_secrets = (None, 0.0)
+        return False
+    if not schedule.awaits_grant:
+        return True
+    if grant is not None and grant.permits_write(store.generation):
+        return False
+    if store.status.phase == "Pending":
+        await store.update(store.apply_readiness(store.status, describe_grant(grant, store.generation)))
+    return True
+
+
+class _Reconcile:
+    """One reconcile that may contact the device."""
+
+    def __init__(
+        self,
+        deps: ConfigWorkerDependencies,
+        store: ConfigStore,
+        schedule: _Schedule,
+        executor: Executor,
+    ) -> None:
+        self._deps = deps
+        self._store = store
+        self._schedule = schedule
+        self._executor = executor
+        self._worker = deps.worker
+        self._device_key = NamespacedName(store.key.namespace, store.spec.device_ref.name)
+        self._interval_s = to_seconds(store.spec.drift_detect_interval)
+
+    async def run(self) -> float | None:
+        store = self._store
+        try:
+            if store.status.attempt:
+                return await self._recover(store.status.attempt)
+            if store.spec.drift_policy == "pause":
+                await store.report(store.status.model_copy(update={"plan": None}), PAUSED)
+                return None
+            return await self._check_if_due(await self._create_planner())
+        except PlanOutdated:
+            return self._back_off(*DEVICE_RETRY_S)
+        except ConfigBlocked as blocked:
+            self._schedule.chassis.forget()
+            await self._report_unsent("Blocked", blocked.readiness)
+            return self._back_off(*blocked.retry_s)
+        except InvalidSpec as invalid:
+            await self._report_unsent("Failed", Readiness("Failed", INVALID_REASON, str(invalid), "Stalled"))
+            return self._draw_interval()
+
+    async def _recover(self, attempt: str) -> float:
+        """Finish a write that was interrupted. This comes before anything else, also for a paused object."""
+        if self._worker.read_only:
+            raise ConfigBlocked("WorkerReadOnly", "a write is unfinished, and the worker runs with --read-only")
+        try:
+            record = decode_record(attempt)
+            decode_attempt(record.transaction)
+        except ValueError:
+            message = "status.attempt was written by a newer version; run that version, or recreate the IOSXEConfig"
+            raise ConfigBlocked("AttemptUnreadable", message) from None
+        planner = None
+        if record.generation == self._store.generation:
+            # The record is enough to end the write safely; the desired state only saves a needless rollback.
+            with suppress(ConfigBlocked, InvalidSpec):
+                candidate = await self._create_planner()
+                await candidate.render(get_profile(self._store.status))
+                planner = None if candidate.unread_secrets else candidate
+        async with access_device(self._deps, self._device_key) as device:
+            secrets = planner.mask.values if planner else ()
+            writer = DeviceWriter(self._store, device, record, mask_key=await self._load_key(), secrets=secrets)
+            return await writer.recover(planner.has_desired_state if planner else None)
+
+    async def _check_if_due(self, planner: ConfigPlanner) -> float:
+        secrets, compare_at_s = self._schedule.unusable_secrets
+        if secrets == planner.secrets_state and self._worker.clock.boot_s() < compare_at_s:
+            return self._back_off(*CLUSTER_RETRY_S)
+        self._schedule.unusable_secrets = (None, 0.0)
+        async with access_device(self._deps, self._device_key) as device:
+            return await self._check(device, planner)
+
+    async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
+        store = self._store
+        subtree, profile, comparison = await self._observe(device, planner)
+        management = None
+        if comparison.may_risk_access:
+            native, endpoint = (await device.read(build_management_filter())).native, device.endpoint
+            management = await asyncio.to_thread(
+                find_management_path, native, endpoint.address, endpoint.login.username
+            )
+        self._schedule.lacks_rollback = comparison.lacks_rollback
+        self._schedule.opt_in = read_opt_in(store.status.grant, store.generation)
+        plan = await planner.publish(comparison, management)
+        decision = decide(
+            DecisionInputs(
+                spec=store.spec,
+                status=store.status,
+                plan=plan,
+                mode=comparison.mode,
+                secrets_version=planner.secrets_version,
+                is_requested=store.is_requested,
+                is_read_only=self._worker.read_only,
+                now=self._worker.clock.wall(),
+                unverified=comparison.unverified,
+                accepted=[item for item in comparison.plan.unverified if item not in comparison.unverified],
+                rewritten=comparison.plan.rewritten,
+            )
+        )
+        record = await self._build_record(planner, plan, decision.trigger, subtree)
+        await self._record_check(planner, comparison, (plan, decision, record), profile)
+        if decision.action is ConfigAction.WRITE:
+            # Drift is announced before it is gone.
+            await self._deps.events.flush()
+            writer = DeviceWriter(store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
+            self._schedule.chassis.note_write()
+            return await writer.write(planner, plan, comparison)
+        return self._plan_next_check(planner, decision)
+
+    def _plan_next_check(self, planner: ConfigPlanner, decision: ConfigDecision) -> float:
+        schedule, interval_s = self._schedule, self._draw_interval()
+        if decision.readiness.reason in SECRET_REASONS:
+            # The Secrets are read often. The device is read again only when they change, or at its usual time.
+            schedule.unusable_secrets = (planner.secrets_state, self._worker.clock.boot_s() + interval_s)
+            return self._back_off(*CLUSTER_RETRY_S)
+        schedule.awaits_grant = decision.action is ConfigAction.AWAIT_GRANT
+        if decision.action not in (ConfigAction.AWAIT_GRANT, ConfigAction.BLOCK):
+            schedule.failures = 0
+        return interval_s
+
+    async def _observe(
+        self, device: DeviceAccess, planner: ConfigPlanner
+    ) -> tuple[etree._Element, Profile, Comparison]:
+        subtree, profile, observation = await observe_device(self._store, device, planner, self._schedule.chassis)
+        self._worker.count_result("config", True)
+        return subtree, profile, await planner.compare(observation)
+
+    async def _record_check(
+        self,
+        planner: ConfigPlanner,
+        comparison: Comparison,
+        decided: tuple[PublishedPlan, ConfigDecision, WriteRecord],
+        profile: Profile,
+    ) -> None:
+        store, now = self._store, self._worker.clock.wall()
+        plan, decision, record = decided
+        retained = comparison.plan.retained[:MAX_RETAINED_ENTRIES]
+        observed = {
+            "plan": plan,
+            "last_device_check": to_rfc3339(now),
+            **format_profile(profile),
+            "transaction_mode": comparison.mode.value,
+            "retained": tuple(truncate(path, limit=statuses.MAX_PATH_LENGTH) for path in retained),
+            "cli": list_block_states(store.spec.cli, store.status.cli),
+            "phase": decision.readiness.phase,
+        }
+        status = statuses.set_differences(
+            store.status.model_copy(update=observed),
+            comparison.changes,
+            comparison.unverified,
+            comparison.plan.rewritten,
+            store.inline,
+            await planner.list_resends(comparison),
+        )
+        if decision.action is ConfigAction.BLOCK:
+            status = statuses.set_unsent_outcome(status, "Blocked", decision.readiness, store.generation, now)
+        elif decision.action is ConfigAction.ADOPT:
+            ownership = await planner.adopt(comparison.plan)
+            status = statuses.record_adoption(status, record, ownership, now)
+        else:
+            status = statuses.clear_unsent_outcome(status, store.generation)
+        await store.report(status, decision.readiness, exclusive=status.ownership != store.status.ownership)
+
+    async def _report_unsent(self, result: statuses.UnsentResult, readiness: Readiness) -> None:
+        store, status = self._store, self._store.status
+        if store.spec.drift_policy == "revert":
+            now = self._worker.clock.wall()
+            status = statuses.set_unsent_outcome(status, result, readiness, store.generation, now)
+        failure = find_failure(status, store.generation)
+        await store.report(status, describe_failure(failure) if failure else readiness)
+
+    async def _create_planner(self) -> ConfigPlanner:
+        secrets = await read_secret_values(self._worker.secrets, self._store.spec.secret_refs)
+        return ConfigPlanner(
+            self._store,
+            secrets,
+            mask_key=await self._load_key(),
+            executor=self._executor,
+        )
+
+    async def _load_key(self) -> bytes:
+        try:
+            if self._deps.copy_mask_key is not None:
+                await self._deps.copy_mask_key()
+            return await asyncio.to_thread(self._deps.load_mask_key)
+        except OSError as error:
+            raise ConfigBlocked("VolumeUnusable", f"the worker cannot keep its key on its volume: {error}") from None
+
+    async def _build_record(
+        self, planner: ConfigPlanner, plan: PublishedPlan, trigger: Trigger, subtree: etree._Element
+    ) -> WriteRecord:
+        store, grant = self._store, self._store.status.grant
+        return WriteRecord(
+            generation=store.generation,
+            commit=grant.commit if grant else None,
+            signer=grant.signer if grant else "",
+            trigger=trigger,
+            counts=plan.counts.model_dump(),
+            spec_hash=await planner.hash_spec(),
+            secrets_version=planner.secrets_version,
+            confirm_timeout_s=store.spec.confirm_timeout_seconds,
+            write_startup=store.spec.write_startup,
+            filter=encode_filter(subtree),
+        )
+
+    def _draw_interval(self) -> float:
+        return self._interval_s * (1 - JITTER * self._worker.client.draw())
+
+    def _back_off(self, first_s: float, longest_s: float) -> float:
+        self._schedule.failures += 1
+        return float(min(longest_s, first_s * 2 ** min(self._schedule.failures - 1, 10)))

@@ -1,0 +1,57 @@
+"""Read the values that `spec.secretRefs` names. No message holds a value."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, ConfigSecretRef
+from gitops_ctl.api.cisco.iosxe_config_status import PlanBlocker
+from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.devices.config.worker.blockers import build_blocker
+from gitops_ctl.devices.worker.secret_reader import ObservedSecret, SecretReader
+
+
+@dataclass(frozen=True, slots=True)
+class SecretValues:
+    """By pointer, each value that was read, and why each of the others was not."""
+
+    values: Mapping[str, str] = field(repr=False)
+    unread: Mapping[str, PlanBlocker]
+
+
+async def read_secret_values(reader: SecretReader, refs: Sequence[ConfigSecretRef]) -> SecretValues:
+    """Read every Secret once."""
+    secrets: dict[str, ObservedSecret | PlanBlocker | None] = {}
+    values, unread = {}, {}
+    for ref in refs:
+        if ref.name not in secrets:
+            try:
+                secrets[ref.name] = await reader.read(ref.name)
+            except Forbidden:
+                message = f"Secret {ref.name} cannot be read yet; the manager gives access once Git declares this spec"
+                secrets[ref.name] = build_blocker("SecretForbidden", message)
+        secret = secrets[ref.name]
+        value = secret if isinstance(secret, PlanBlocker) else extract_value(secret, ref)
+        if isinstance(value, str):
+            values[ref.pointer] = value
+        else:
+            unread[ref.pointer] = value
+    return SecretValues(values, unread)
+
+
+def extract_value(secret: ObservedSecret | None, ref: ConfigSecretRef) -> str | PlanBlocker:
+    """Return the value that `ref` names, or why it is unusable."""
+
+    def block(reason: str, problem: str) -> PlanBlocker:
+        return build_blocker(reason, f"{ref.pointer}: Secret {ref.name} {problem}")
+
+    fix = f"store the value with `gitops-ctl secret {ref.key}`"
+    if secret is None:
+        return block("SecretMissing", f"does not exist; {fix}")
+    if secret.type != CONFIG_SECRET_TYPE:
+        return block("SecretInvalid", f"has type {secret.type or 'Opaque'}; recreate it with type {CONFIG_SECRET_TYPE}")
+    try:
+        # A value from a file usually ends in a line break, which is not part of a password.
+        value = secret.data.get(ref.key, b"").decode().rstrip("\r\n")
+    except UnicodeDecodeError:
+        return block("SecretInvalid", f"has a value under key {ref.key} that is not UTF-8")
+    return value or block("SecretMissing", f"has no value under key {ref.key}; {fix}")

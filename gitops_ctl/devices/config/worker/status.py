@@ -1,0 +1,258 @@
+"""Build the worker's part of an IOSXEConfig status. Each function returns a changed copy. No I/O."""
+
+from collections import Counter
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Final, Literal
+
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    MAX_DRIFT_ENTRIES,
+    MAX_DRIFT_VALUE_LENGTH,
+    MAX_HISTORY_ENTRIES,
+    MAX_REWRITTEN_ENTRIES,
+    ApplyRecord,
+    ChangeCounts,
+    DriftEntry,
+    DriftStatus,
+    FamilyState,
+    FamilyStatus,
+    IOSXEConfigStatus,
+    Outcome,
+    OutcomeResult,
+    ResendCause,
+)
+from gitops_ctl.api.fields import ConditionEntry
+from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.plan.diff import Change
+from gitops_ctl.devices.config.worker.cli_blocks import build_cli_condition, mark_blocks
+from gitops_ctl.devices.config.worker.decision import find_failure, is_settled
+from gitops_ctl.devices.config.worker.model import Readiness, WriteRecord
+from gitops_ctl.devices.config.worker.transaction import model
+from gitops_ctl.devices.config.worker.transaction.model import TransactionReason, TransactionResult
+
+UnsentResult = Literal["Blocked", "Failed"]
+
+FREE_REPAIRS: Final = 3
+"""Drift repairs in a row after which the next one waits."""
+MAX_REPAIR_DELAY_S: Final = 6 * 3600.0
+QUIET_PERIOD_S: Final = 3600.0
+"""The count of repairs restarts once the device is in sync this long after the last repair and its backoff."""
+MAX_PATH_LENGTH: Final = 1024
+_MAX_MESSAGE_LENGTH: Final = 1000
+_FAMILY_STATES: Final[dict[str, FamilyState]] = {"Drifted": "Drifted", "Failed": "ApplyError"}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FinishedWrite:
+    """A transaction that has a result.
+
+    Attributes:
+        ownership: the settled ownership. None keeps the one that was recorded before the write, which holds either way.
+        pointer: the value that the device refused, if it is known.
+    """
+
+    record: WriteRecord
+    outcome: model.TransactionOutcome
+    ownership: str | None = None
+    pointer: str = ""
+
+    @property
+    def result(self) -> OutcomeResult:
+        """The result as status names it."""
+        match self.outcome.result:
+            case TransactionResult.APPLIED:
+                # Someone may have rescued a device that the change cut off, so its return must not pass a canary.
+                return "Failed" if self.outcome.cli_failed or self.record.reported == "Failed" else "Applied"
+            case TransactionResult.REJECTED | TransactionResult.FAILED:
+                return "Failed"
+            case TransactionResult.ROLLED_BACK:
+                return "RolledBack"
+            case _:
+                return "Blocked"
+
+
+def set_readiness(status: IOSXEConfigStatus, readiness: Readiness, generation: int, now: datetime) -> IOSXEConfigStatus:
+    """Set the phase and all conditions."""
+    note = Profile(status.device_release or "").release_note
+    reason, message = readiness.reason, f"{readiness.message} ({note})" if note else readiness.message
+    desired = [Condition("Ready", "True" if readiness.state == "Ready" else "False", reason, message)]
+    if readiness.state != "Ready":
+        desired.append(Condition(readiness.state, "True", reason, message))
+    if status.cli:
+        desired.append(build_cli_condition(status.cli))
+    previous = {"conditions": [condition.to_dict() for condition in status.conditions]}
+    merged = merge_conditions(previous, desired=desired, generation=generation, now=now)
+    conditions = tuple(ConditionEntry.model_validate(condition) for condition in merged)
+    return status.model_copy(
+        update={"phase": readiness.phase, "conditions": conditions, "observed_generation": generation}
+    )
+
+
+def set_differences(
+    status: IOSXEConfigStatus,
+    planned: Sequence[Change],
+    unverified: Sequence[Change],
+    kept: Sequence[Change],
+    keys: Collection[str],
+    resends: Sequence[tuple[ResendCause, Change]] = (),
+) -> IOSXEConfigStatus:
+    """List the differences, the values `kept` in another form, and each key's state. Call it after the phase is set."""
+    changes = (*planned, *unverified)
+    counts = Counter(change.key for change in changes)
+    differing = _FAMILY_STATES.get(status.phase or "", "Pending")
+    families = tuple(
+        FamilyStatus(name=key, state=differing if counts[key] else "InSync", changes=counts[key])
+        for key in sorted({*keys, *counts} - {""})
+    )
+    rows: list[tuple[Change, ResendCause | None, bool]] = [(change, None, False) for change in planned]
+    rows += [(change, cause, False) for cause, change in resends]
+    rows += [(change, None, True) for change in unverified]
+    listed = sorted(range(len(rows)), key=lambda index: not _names_secret(rows[index][0]))[:MAX_DRIFT_ENTRIES]
+    entries = tuple(_build_drift_entry(*rows[index]) for index in sorted(listed))
+    rewritten = tuple(map(_build_drift_entry, kept[:MAX_REWRITTEN_ENTRIES]))
+    drift = (status.drift or DriftStatus()).model_copy(update={"total": len(rows), "entries": entries})
+    return status.model_copy(update={"families": families, "drift": drift, "rewritten": rewritten})
+
+
+def set_unsent_outcome(
+    status: IOSXEConfigStatus, result: UnsentResult, readiness: Readiness, generation: int, now: datetime
+) -> IOSXEConfigStatus:
+    """Tell the manager why nothing was sent, unless the generation already has a result from the device."""
+    if status.attempt or is_settled(status, generation) or find_failure(status, generation):
+        return status
+    message = truncate(readiness.message, limit=_MAX_MESSAGE_LENGTH)
+    outcome = Outcome(
+        generation=generation, result=result, reason=readiness.reason, message=message, at=to_rfc3339(now)
+    )
+    if status.outcome is not None and status.outcome.model_copy(update={"at": outcome.at}) == outcome:
+        return status
+    return status.model_copy(update={"outcome": outcome})
+
+
+def clear_unsent_outcome(status: IOSXEConfigStatus, generation: int) -> IOSXEConfigStatus:
+    """Remove the outcome that `set_unsent_outcome` set, so that the manager queues the device again."""
+    outcome = status.outcome
+    if outcome is None or outcome.generation != generation:
+        return status
+    if is_settled(status, generation) or find_failure(status, generation):
+        return status
+    return status.model_copy(update={"outcome": None})
+
+
+def record_adoption(status: IOSXEConfigStatus, record: WriteRecord, ownership: str, now: datetime) -> IOSXEConfigStatus:
+    """Record that the device already has a granted generation."""
+    outcome = status.outcome
+    if outcome is None or not is_settled(status, record.generation):
+        reason = TransactionReason.NO_CHANGE.value
+        outcome = Outcome(generation=record.generation, result="Unchanged", reason=reason, at=to_rfc3339(now))
+    update = {
+        "outcome": outcome.model_copy(update={"secrets_version": record.secrets_version}),
+        "ownership": ownership or None,
+        "last_applied_commit": record.commit,
+        "last_applied_hash": record.spec_hash,
+        "drift": _forget_old_repairs(status.drift or DriftStatus(), now),
+    }
+    return status.model_copy(update=update)
+
+
+def record_write(
+    status: IOSXEConfigStatus, write: FinishedWrite, interval_s: float, now: datetime
+) -> IOSXEConfigStatus:
+    """Record the result of a transaction: ownership, CLI blocks, outcome and history."""
+    record, outcome = write.record, write.outcome
+    cli = mark_blocks(
+        status.cli,
+        sent=outcome.cli_sent,
+        current=outcome.cli_failed,
+        current_state="Failed" if outcome.reason is TransactionReason.CLI_REFUSED else "Unknown",
+        at=to_rfc3339(now),
+    )
+    update: dict[str, object] = {"attempt": None, "cli": cli}
+    if outcome.result is TransactionResult.APPLIED:
+        update["unsaved"] = None if outcome.saved else True
+    if write.ownership is not None:
+        update["ownership"] = write.ownership or None
+    if write.result in ("Blocked", record.reported) or not any(record.counts.values()):
+        return status.model_copy(update=update)
+    earlier = status.history[1:] if record.reported not in ("", "Blocked") else status.history
+    update["history"] = (_build_history_entry(write, now), *earlier[: MAX_HISTORY_ENTRIES - 1])
+    if write.result != "Applied":
+        update["outcome"] = _build_outcome(write, now)
+    elif any(block.state in ("Pending", "Failed") for block in cli):
+        # A restart came between the commit and the CLI blocks, so the generation is not complete yet.
+        update["outcome"] = None
+    else:
+        update |= {
+            "outcome": _build_outcome(write, now),
+            "last_applied_commit": record.commit,
+            "last_applied_hash": record.spec_hash,
+            "drift": _count_repair(status.drift or DriftStatus(), record, interval_s, now),
+        }
+    return status.model_copy(update=update)
+
+
+def _names_secret(change: Change) -> bool:
+    return change.is_redacted or REDACTED in change.path
+
+
+def _build_drift_entry(change: Change, resent: ResendCause | None = None, is_unverified: bool = False) -> DriftEntry:
+    return DriftEntry(
+        operation=change.operation,
+        pointer=truncate(change.pointer, limit=MAX_PATH_LENGTH),
+        path=truncate(change.path, limit=MAX_PATH_LENGTH),
+        desired=truncate(change.desired, limit=MAX_DRIFT_VALUE_LENGTH) or None,
+        observed=truncate(change.observed, limit=MAX_DRIFT_VALUE_LENGTH) or None,
+        restores=change.restores or None,
+        unverified=is_unverified or None,
+        secret=change.is_redacted or None,
+        kept_steps=change.kept_steps or None,
+        resent=resent,
+    )
+
+
+def _build_outcome(write: FinishedWrite, now: datetime) -> Outcome:
+    return Outcome(
+        generation=write.record.generation,
+        result=write.result,
+        reason=write.outcome.reason.value,
+        message=truncate(write.outcome.message, limit=_MAX_MESSAGE_LENGTH),
+        pointer=truncate(write.pointer, limit=MAX_PATH_LENGTH),
+        # Without a settled ownership the secrets count as unsent, and sending them again is not drift.
+        secrets_version="" if write.ownership is None else write.record.secrets_version,
+        at=to_rfc3339(now),
+    )
+
+
+def _build_history_entry(write: FinishedWrite, now: datetime) -> ApplyRecord:
+    record = write.record
+    return ApplyRecord(
+        at=to_rfc3339(now),
+        generation=record.generation,
+        commit=record.commit,
+        signer=record.signer,
+        trigger=record.trigger,
+        counts=ChangeCounts(**record.counts),
+        result=write.result,
+        reason=write.outcome.reason.value,
+    )
+
+
+def _count_repair(drift: DriftStatus, record: WriteRecord, interval_s: float, now: datetime) -> DriftStatus:
+    """Return the drift status after a successful write: no differences, and a longer backoff if it was a repair."""
+    if record.trigger != "Drift":
+        return DriftStatus()
+    repairs = drift.repairs + 1
+    delay_s = min(MAX_REPAIR_DELAY_S, interval_s * 2 ** min(repairs - FREE_REPAIRS + 1, 16))
+    next_at = to_rfc3339(now + timedelta(seconds=delay_s)) if repairs >= FREE_REPAIRS else None
+    return DriftStatus(repairs=repairs, last_repair_at=to_rfc3339(now), next_repair_at=next_at)
+
+
+def _forget_old_repairs(drift: DriftStatus, now: datetime) -> DriftStatus:
+    since = drift.next_repair_at or drift.last_repair_at
+    if since is None or (now - from_rfc3339(since)).total_seconds() < QUIET_PERIOD_S:
+        return drift
+    return drift.model_copy(update={"repairs": 0, "next_repair_at": None})

@@ -1,0 +1,226 @@
+"""Recovery of a recorded attempt: read the device in a new session, then decide.
+
+An edit, a confirmed commit, a confirm and a CLI block are never sent twice. A cancel, a discard and a save may be.
+"""
+
+from typing import Final
+
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.devices.access.netconf.client import NetconfRefused
+from gitops_ctl.devices.access.netconf.editor import NetconfEditor
+from gitops_ctl.devices.config.worker.transaction.context import select_mode
+from gitops_ctl.devices.config.worker.transaction.model import (
+    TransactionMode,
+    TransactionOutcome,
+    TransactionReason,
+    TransactionResult,
+    TransactionStep,
+)
+from gitops_ctl.devices.config.worker.transaction.state import RETRY_S, Snapshot, TransactionState
+from gitops_ctl.devices.config.worker.transaction.steps import (
+    RETRIED_CAUSES,
+    cancel_commit,
+    confirm_commit,
+    discard_own_changes,
+    find_lock_holder,
+    list_uncommitted,
+    report_restored,
+    save_and_report,
+)
+
+_GIVE_UP_S: Final = 120.0
+"""How long after the deadline and its margin a device may stay unreadable before the attempt has failed."""
+
+
+async def recover_attempt(state: TransactionState) -> TransactionOutcome:
+    """Bring the recorded attempt to an end, or say when to call again."""
+    is_connected = False
+    try:
+        async with state.connect() as editor:
+            is_connected = True
+            if state.attempt.step in (TransactionStep.SENDING_CLI, TransactionStep.SAVING):
+                return await _resume_save(state, editor)
+            settled = await _settle(state, editor)
+            await editor.unlock()
+        if isinstance(settled, TransactionOutcome):
+            return settled
+        state.update(cause=None, detail="")
+        async with state.connect() as editor:
+            return await save_and_report(state, editor, settled)
+    except GitopsError as error:
+        return _report_unreadable(state, error, is_connected=is_connected)
+
+
+async def _resume_save(state: TransactionState, editor: NetconfEditor) -> TransactionOutcome:
+    if state.attempt.cli_current and state.attempt.cause is None:
+        detail = f"CLI block {state.attempt.cli_current} got no reply and may be in effect; it is not sent again"
+        state.update(cause=TransactionReason.CLI_UNKNOWN, detail=detail)
+    running = await state.read(editor)
+    if state.is_old(running) and not await state.is_new(running):
+        if state.attempt.cause is None:
+            state.update(cause=TransactionReason.INTERRUPTED, detail="the change was lost before it was saved")
+        return report_restored(state)
+    return await save_and_report(state, editor, running)
+
+
+async def _settle(state: TransactionState, editor: NetconfEditor) -> TransactionOutcome | Snapshot:
+    """Return the running configuration if it has the change permanently, and otherwise the outcome."""
+    has_candidate = select_mode(editor.session.capabilities).has_candidate
+    holder = 0
+    try:
+        await editor.lock("candidate" if has_candidate else "running")
+    except NetconfRefused as refusal:
+        holder = find_lock_holder(refusal)
+    # Read after the lock: once our earlier session is gone, none of its requests can still take effect.
+    running = await state.read(editor)
+    is_timer_over = state.compute_overdue_s() >= state.options.margin_s
+    if holder and holder == state.attempt.session_id and not (is_timer_over and state.is_old(running)):
+        return _wait(state, TransactionReason.LOCK_HELD, f"the interrupted session {holder} still holds its lock")
+    if state.attempt.step is TransactionStep.EDITING:
+        settled: TransactionOutcome | Snapshot = state.build_outcome(
+            TransactionResult.BLOCKED,
+            TransactionReason.INTERRUPTED,
+            "the transaction was interrupted before it changed running",
+        )
+    elif state.attempt.mode.has_rollback_timer:
+        settled = await _settle_commit(state, editor, running, is_locked_by_other=bool(holder))
+    else:
+        settled = await _settle_without_timer(state, running)
+    if has_candidate and not holder and isinstance(settled, TransactionOutcome) and settled.attempt is None:
+        await discard_own_changes(state, editor, await state.read(editor))
+    return settled
+
+
+async def _settle_commit(
+    state: TransactionState, editor: NetconfEditor, running: Snapshot, *, is_locked_by_other: bool
+) -> TransactionOutcome | Snapshot:
+    if state.attempt.step is TransactionStep.CONFIRMING:
+        return await _await_confirmation(state, running)
+    if state.attempt.step is TransactionStep.COMMITTING:
+        if not is_locked_by_other and await _may_confirm(state, editor, running):
+            changes = {"deadline": state.compute_deadline(), "session_id": editor.session.id}
+            await state.record(
+                TransactionStep.CONFIRMING, after_digest=running.digest if state.is_comparable else "", **changes
+            )
+            if await confirm_commit(state, editor):
+                return await state.read(editor)
+        else:
+            cause, detail = await _explain_unconfirmed(state, running)
+            await state.record(
+                TransactionStep.ROLLING_BACK, cause=cause, detail=detail, deadline=state.compute_deadline()
+            )
+    await cancel_commit(state, editor)
+    if state.is_old(await state.read(editor)):
+        return report_restored(state)
+    if state.compute_overdue_s() < state.options.margin_s:
+        return _wait_for_timer(state, state.attempt.cause or TransactionReason.NOT_CONFIRMED, state.attempt.detail)
+    return await _report_not_restored(state, running)
+
+
+async def _may_confirm(state: TransactionState, editor: NetconfEditor, running: Snapshot) -> bool:
+    """This session is the proof of the management path. A confirm also commits the candidate, so it must be clean."""
+    return (
+        state.attempt.mode is TransactionMode.CONFIRMED_COMMIT
+        and not state.is_old(running)
+        and await state.is_new(running)
+        and not await list_uncommitted(state, editor, await state.read_all(editor))
+        and state.compute_overdue_s() < -state.options.margin_s
+    )
+
+
+async def _explain_unconfirmed(state: TransactionState, running: Snapshot) -> tuple[TransactionReason, str]:
+    if state.attempt.mode is TransactionMode.SESSION_BOUND_COMMIT:
+        # The change itself may have ended the session, so this must not look like a reason to try again.
+        return TransactionReason.NOT_CONFIRMED, "the session ended before the confirm"
+    if state.compute_overdue_s() >= 0:
+        return TransactionReason.NOT_CONFIRMED, "the rollback timer ended while the worker was down"
+    if not state.is_comparable or not await state.is_new(running):
+        return TransactionReason.INTERRUPTED, "the transaction was interrupted at the commit"
+    return TransactionReason.NOT_CONFIRMED, "the commit could not be verified and confirmed after an interruption"
+
+
+async def _await_confirmation(state: TransactionState, running: Snapshot) -> TransactionOutcome | Snapshot:
+    """No request tells whether a confirmed commit is pending; only the end of its timer does."""
+    is_new = await state.is_new(running)
+    if state.is_old(running) and not is_new:
+        state.update(cause=TransactionReason.NOT_CONFIRMED, detail="the confirm did not reach the device")
+        return report_restored(state)
+    if state.compute_overdue_s() < state.options.margin_s:
+        return _wait_for_timer(state, TransactionReason.CONFIRMATION_UNKNOWN, "the confirm got no reply")
+    # Neither old nor new: it was confirmed, and the device has rewritten it since.
+    return running if is_new else _report_unverifiable(state)
+
+
+async def _settle_without_timer(state: TransactionState, running: Snapshot) -> TransactionOutcome | Snapshot:
+    if state.is_old(running):
+        return report_restored(state)
+    if await state.is_new(running):
+        return running
+    if state.attempt.step is TransactionStep.COMMITTING or state.attempt.cause in RETRIED_CAUSES:
+        # The device has some of the stages, or a form that was not learned yet. The next plan sends the rest.
+        return _report_unverifiable(state)
+    return await _report_not_restored(state, running)
+
+
+async def _report_not_restored(state: TransactionState, running: Snapshot) -> TransactionOutcome:
+    has_change = await state.is_new(running)
+    if not state.is_comparable and not has_change:
+        return _report_unverifiable(state)
+    finding = "still has the change" if has_change else "has neither the previous nor the new configuration"
+    detail = state.attempt.detail or "the transaction was interrupted"
+    return state.build_outcome(
+        TransactionResult.FAILED, TransactionReason.ROLLBACK_FAILED, f"{detail}; the device {finding}: inspect it"
+    )
+
+
+def _report_unverifiable(state: TransactionState) -> TransactionOutcome:
+    """Nothing is pending on the device, but there is nothing to compare it with either."""
+    cause = state.attempt.cause
+    message = f"{state.attempt.detail or 'the transaction was interrupted'}; the next plan shows what the device has"
+    if cause is None or cause in RETRIED_CAUSES:
+        return state.build_outcome(TransactionResult.BLOCKED, TransactionReason.INTERRUPTED, message)
+    return state.build_outcome(TransactionResult.FAILED, cause, message)
+
+
+def _report_unreadable(state: TransactionState, error: GitopsError, *, is_connected: bool) -> TransactionOutcome:
+    attempt = state.attempt
+    if attempt.step is TransactionStep.EDITING:
+        return state.keep_attempt(
+            state.build_outcome(TransactionResult.BLOCKED, TransactionReason.UNREACHABLE, error.message)
+        )
+    if is_connected:
+        return _wait(state, TransactionReason.READ_FAILED, error.message)
+    message = f"no new session could be opened after the change: {error.message}"
+    if attempt.step is TransactionStep.COMMITTING:
+        # If the device comes back without the change, after a reload for example, it must not be sent again.
+        state.update(cause=TransactionReason.MANAGEMENT_LOST, detail=message)
+        if attempt.mode.has_rollback_timer:
+            state.update(step=TransactionStep.ROLLING_BACK, deadline=state.compute_deadline())
+    elif attempt.step is TransactionStep.SENDING_CLI and attempt.cli_sent and not attempt.cli_current:
+        # The device may come back through a reload, which drops the blocks unnoticed.
+        last, earlier = attempt.cli_sent[-1], attempt.cli_sent[:-1]
+        state.update(cli_sent=earlier, cli_current=last, cause=TransactionReason.CLI_UNKNOWN, detail=message)
+    is_timer_running = attempt.mode.has_rollback_timer and state.attempt.step in (
+        TransactionStep.CONFIRMING,
+        TransactionStep.ROLLING_BACK,
+    )
+    if is_timer_running and state.compute_overdue_s() < state.options.margin_s:
+        return _wait_for_timer(state, TransactionReason.MANAGEMENT_LOST, message)
+    return _wait(state, TransactionReason.MANAGEMENT_LOST, message)
+
+
+def _wait_for_timer(state: TransactionState, reason: TransactionReason, detail: str) -> TransactionOutcome:
+    outcome = state.build_outcome(
+        TransactionResult.PENDING, reason, f"{detail}; waiting for the device's rollback timer"
+    )
+    return state.keep_attempt(outcome, state.options.margin_s - state.compute_overdue_s())
+
+
+def _wait(state: TransactionState, reason: TransactionReason, message: str) -> TransactionOutcome:
+    """Ask for another try. A failed attempt keeps its record, so that it is settled once the device is back."""
+    if state.compute_overdue_s() < state.options.margin_s + _GIVE_UP_S:
+        return state.keep_attempt(state.build_outcome(TransactionResult.PENDING, reason, message))
+    outcome = state.build_outcome(
+        TransactionResult.FAILED, reason, f"{message}; the state of the device is unknown: inspect it"
+    )
+    return state.keep_attempt(outcome, 6 * RETRY_S)

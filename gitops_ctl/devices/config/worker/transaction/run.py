@@ -1,0 +1,303 @@
+"""One configuration transaction on one device: lock, write, prove, confirm and save.
+
+Trouble with the device is returned as an `TransactionOutcome`. Errors of the caller's callbacks propagate, and leave the device
+as a killed process would. See docs/explanation/device-transactions.md.
+"""
+
+import asyncio
+from contextlib import AsyncExitStack, suppress
+from functools import partial
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, SshEndpoint
+from gitops_ctl.devices.access.netconf.editor import NetconfEditor
+from gitops_ctl.devices.config.mapping.profile import find_platform
+from gitops_ctl.devices.config.worker.transaction.context import TransactionContext, select_mode
+from gitops_ctl.devices.config.worker.transaction.locking import DeviceBusy, lock_device, require_clean_candidate
+from gitops_ctl.devices.config.worker.transaction.model import (
+    AppliedCheck,
+    Attempt,
+    Prepare,
+    PreparedChange,
+    Review,
+    RunningConfig,
+    TransactionMode,
+    TransactionOutcome,
+    TransactionReason,
+    TransactionResult,
+    TransactionStep,
+)
+from gitops_ctl.devices.config.worker.transaction.recovery import recover_attempt
+from gitops_ctl.devices.config.worker.transaction.sender import ChangeFailed, EditSender
+from gitops_ctl.devices.config.worker.transaction.state import (
+    CallbackError,
+    Snapshot,
+    TransactionState,
+    await_callback,
+    run_callback,
+)
+from gitops_ctl.devices.config.worker.transaction.steps import (
+    RETRIED_CAUSES,
+    await_sync,
+    confirm_commit,
+    find_busy_reason,
+    report_restored,
+    save_and_report,
+)
+
+_MISSING_TIMER: Final = {
+    TransactionMode.CANDIDATE_WITHOUT_TIMER: (
+        TransactionReason.NO_CONFIRMED_COMMIT,
+        "a candidate datastore but no confirmed commit",
+    ),
+    TransactionMode.WRITABLE_RUNNING: (TransactionReason.NO_CANDIDATE, "no candidate datastore"),
+}
+
+
+async def read_running(client: NetconfClient, endpoint: SshEndpoint, subtree: etree._Element) -> RunningConfig:
+    """Read the filtered running configuration in one request, without a lock. Raises GitopsError."""
+    async with client.session(endpoint) as session:
+        native = await NetconfEditor(session).read("running", subtree)
+        return RunningConfig(select_mode(session.capabilities), native, find_platform(session.capabilities))
+
+
+async def run_transaction(context: TransactionContext, prepare: Prepare) -> TransactionOutcome:
+    """Lock the device, plan with `prepare`, and apply the result."""
+    state = TransactionState(context)
+    try:
+        return await _run(state, prepare)
+    except CallbackError as wrapper:
+        error = wrapper.error
+    raise error
+
+
+async def recover_transaction(
+    context: TransactionContext, attempt: Attempt, is_applied: AppliedCheck | None = None
+) -> TransactionOutcome:
+    """Finish a recorded attempt.
+
+    With the filter of the attempt, the digests in the record tell the old configuration from the new one.
+    `is_applied` recognizes the new one also where the device rewrote it; a commit that is not recognized is cancelled.
+    """
+    try:
+        return await recover_attempt(TransactionState(context, attempt, is_applied))
+    except CallbackError as wrapper:
+        error = wrapper.error
+    raise error
+
+
+async def _run(state: TransactionState, prepare: Prepare) -> TransactionOutcome:
+    try:
+        async with state.connect() as editor, AsyncExitStack() as probes:
+            outcome = await _Transaction(state, editor, probes).run(prepare)
+        if outcome is not None:
+            return outcome
+    except GitopsError as error:
+        if not state.is_recorded:
+            reason = (
+                TransactionReason.READ_FAILED if isinstance(error, NetconfRefused) else TransactionReason.UNREACHABLE
+            )
+            return state.build_outcome(TransactionResult.BLOCKED, reason, error.message)
+    return await recover_attempt(state)
+
+
+class _Transaction:
+    """The steps in the first session. A step that returns no outcome leaves the rest to a new session."""
+
+    def __init__(self, state: TransactionState, editor: NetconfEditor, probes: AsyncExitStack) -> None:
+        self._state = state
+        self._editor = editor
+        self._probes = probes
+        self._probe: NetconfEditor | None = None
+        self._mode = state.mode = select_mode(editor.session.capabilities)
+
+    async def run(self, prepare: Prepare) -> TransactionOutcome | None:
+        try:
+            await lock_device(self._state, self._editor)
+            outcome = await self._prepare_and_write(prepare)
+        except DeviceBusy as busy:
+            outcome = self._block(busy.reason, str(busy))
+        # Closing the session releases the locks too, so a failure here does not change the outcome.
+        with suppress(GitopsError):
+            await self._editor.unlock()
+        return outcome
+
+    def _check_mode(self) -> TransactionOutcome | None:
+        if self._mode is TransactionMode.READ_ONLY:
+            return self._block(
+                TransactionReason.NOT_WRITABLE, "the device offers neither a candidate nor a writable running"
+            )
+        if self._mode in _MISSING_TIMER and not self._state.options.allow_without_timer:
+            reason, offer = _MISSING_TIMER[self._mode]
+            return self._block(reason, f"the device offers {offer}, so it cannot undo a change that cuts it off")
+        return None
+
+    async def _prepare_and_write(self, prepare: Prepare) -> TransactionOutcome | None:
+        state = self._state
+        before = await state.read(self._editor)
+        change = await await_callback(prepare(RunningConfig(self._mode, before.native)))
+        if change is None:
+            return state.build_outcome(
+                TransactionResult.UNCHANGED, TransactionReason.NO_CHANGE, "nothing to write", running=before.native
+            )
+        state.is_applied, state.before_native = change.is_applied, before.native
+        state.begin(
+            Attempt(
+                mode=self._mode,
+                step=TransactionStep.EDITING,
+                deadline=state.compute_deadline(),
+                persist_id=state.context.new_persist_id() if self._mode is TransactionMode.CONFIRMED_COMMIT else "",
+                session_id=self._editor.session.id,
+                running_locked=state.running_locked,
+                filter_digest=state.filter_digest,
+                before_digest=before.digest,
+            )
+        )
+        if change.edit is None:
+            state.update(after_digest=before.digest)
+            await self._unlock(change)
+            return await self._finish(change, before)
+        if (stopped := self._check_mode()) is not None:
+            return stopped
+        everything = await state.read_all(self._editor)
+        if self._mode.has_candidate:
+            await require_clean_candidate(state, self._editor, everything)
+        sender = EditSender(state, self._editor, change, everything)
+        try:
+            return await self._write(sender, change, change.edit)
+        except ChangeFailed as failure:
+            return await self._roll_back(sender, failure)
+
+    async def _write(
+        self, sender: EditSender, change: PreparedChange, edit: etree._Element
+    ) -> TransactionOutcome | None:
+        """Write and confirm the change. What the device drops when it then synchronizes is written before the save."""
+        state = self._state
+        while (confirmed := await self._write_protected(sender, change, edit)) is not None:
+            await self._unlock(change)
+            if state.options.force_sync:
+                with suppress(NetconfRefused):
+                    await self._editor.start_sync()
+            await await_sync(state, self._editor)
+            running = await state.read(self._editor)
+            is_same = running.digest == confirmed.digest
+            review = Review() if is_same else await self._review(sender, change, running, is_locked=False)
+            if review.failure and state.is_old(running):
+                state.update(cause=TransactionReason.VERIFICATION_FAILED, detail=review.failure)
+                return report_restored(state)
+            if review.resend is None:
+                state.update(after_digest=running.digest)
+                return await self._finish(change, running)
+            try:
+                await sender.lock_again()
+            except DeviceBusy as busy:
+                message = f"the device dropped a part of the change, which is sent again before it is saved: {busy}"
+                return self._block(busy.reason, message)
+            edit = review.resend
+        return None
+
+    async def _write_protected(
+        self, sender: EditSender, change: PreparedChange, edit: etree._Element
+    ) -> Snapshot | None:
+        """Write until running has the change and a new login works, then confirm. Returns None if the confirm failed."""
+        state, options = self._state, self._state.options
+        resend: etree._Element | None = edit
+        while resend is not None:
+            await sender.send(resend)
+            # The device started its timer between the request and the reply: confirm by the first, wait for the second.
+            confirm_by_s = state.context.clock.boot_s() - state.compute_overdue_s() - options.margin_s
+            latest_deadline = state.compute_deadline()
+            running = await self._read_through_new_login(confirm_by_s)
+            review = Review()
+            if not sender.is_verified or running.digest != state.attempt.after_digest:
+                review = await self._review(sender, change, running, is_locked=state.running_locked)
+            if review.failure:
+                raise ChangeFailed(TransactionReason.VERIFICATION_FAILED, review.failure)
+            resend = review.resend
+        state.update(after_digest=running.digest)
+        if not self._mode.has_rollback_timer:
+            return running
+        if state.context.clock.boot_s() > confirm_by_s:
+            detail = f"the change was not verified within the confirm timeout of {options.confirm_timeout_s} s"
+            raise ChangeFailed(TransactionReason.NOT_CONFIRMED, detail)
+        await state.record(TransactionStep.CONFIRMING, deadline=latest_deadline)
+        is_confirmed = await confirm_commit(state, self._editor)
+        sender.note_confirmed()
+        return running if is_confirmed else None
+
+    async def _read_through_new_login(self, until_s: float) -> Snapshot:
+        state = self._state
+        try:
+            async with asyncio.timeout(max(until_s - state.context.clock.boot_s(), state.options.margin_s)):
+                probe = await self._log_in()
+            return await state.read(probe)
+        except (GitopsError, TimeoutError) as error:
+            busy = find_busy_reason(error) if isinstance(error, NetconfRefused) else None
+            why = error.message if isinstance(error, GitopsError) else "timed out"
+            cause = busy or TransactionReason.MANAGEMENT_LOST
+            raise ChangeFailed(cause, f"a new session failed after the change: {why}") from None
+
+    async def _log_in(self) -> NetconfEditor:
+        """Open a second session in place of the last one, because a device has few."""
+        await self._probes.aclose()
+        self._probe = await self._probes.enter_async_context(self._state.connect())
+        return self._probe
+
+    async def _review(
+        self, sender: EditSender, change: PreparedChange, running: Snapshot, *, is_locked: bool
+    ) -> Review:
+        if await self._state.check_applied(running):
+            return Review()
+        if change.steps is None:
+            return Review(failure="the device accepted the change, but running lacks it")
+        everything = await self._state.read_all(self._editor)
+        return await run_callback(partial(change.steps.review, sender.before, everything, is_locked=is_locked))
+
+    async def _roll_back(self, sender: EditSender, failure: ChangeFailed) -> TransactionOutcome | None:
+        state = self._state
+        if not sender.is_touched:
+            with suppress(NetconfRefused):  # the unlock discards too
+                await self._editor.discard_changes()
+            result = TransactionResult.BLOCKED if failure.cause in RETRIED_CAUSES else TransactionResult.REJECTED
+            return state.build_outcome(result, failure.cause, f"{failure}; running is unchanged")
+        # The change may have cut off the store too, and without a timer this session is the only way to undo it.
+        with suppress(CallbackError):
+            await state.record(
+                TransactionStep.ROLLING_BACK,
+                cause=state.find_cause(failure.cause),
+                detail=str(failure),
+                deadline=state.compute_deadline(),
+            )
+        return report_restored(state) if state.is_old(await sender.undo()) else None
+
+    async def _unlock(self, change: PreparedChange) -> None:
+        if self._state.options.write_startup and not change.cli:
+            # From this record on, a recovery knows that the change is confirmed and need not wait for the timer.
+            await self._state.record(TransactionStep.SAVING, deadline=self._state.compute_deadline())
+        await self._editor.unlock()
+
+    async def _finish(self, change: PreparedChange, running: Snapshot) -> TransactionOutcome:
+        """Send the CLI blocks, and save."""
+        await self._send_cli(change)
+        # Commands that cut the device off must not be saved: a reload then brings it back.
+        probe = self._probe if self._probe and not change.cli else await self._log_in()
+        return await save_and_report(self._state, probe, running)
+
+    async def _send_cli(self, change: PreparedChange) -> None:
+        state = self._state
+        for block in change.cli:
+            await state.record(TransactionStep.SENDING_CLI, cli_current=block.id, deadline=state.compute_deadline())
+            try:
+                await self._editor.send_cli(block.content)
+            except NetconfRefused as refusal:
+                state.update(
+                    cause=TransactionReason.CLI_REFUSED, detail=f"the device refused CLI block {block.id}: {refusal}"
+                )
+                return
+            state.update(cli_current="", cli_sent=(*state.attempt.cli_sent, block.id))
+
+    def _block(self, reason: TransactionReason, message: str) -> TransactionOutcome:
+        return self._state.build_outcome(TransactionResult.BLOCKED, reason, message)

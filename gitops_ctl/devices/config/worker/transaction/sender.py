@@ -1,0 +1,203 @@
+"""Send the edits of one change to running under one rollback timer, and take them back."""
+
+from contextlib import suppress
+from functools import partial
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.devices.access.netconf.client import NetconfRefused
+from gitops_ctl.devices.access.netconf.editor import NetconfEditor, SyncState
+from gitops_ctl.devices.access.netconf.unreadable import drop_unreadable
+from gitops_ctl.devices.config.worker.transaction.locking import DeviceBusy, lock_device, require_clean_candidate
+from gitops_ctl.devices.config.worker.transaction.model import PreparedChange, TransactionReason, TransactionStep
+from gitops_ctl.devices.config.worker.transaction.state import Snapshot, TransactionState, run_callback
+from gitops_ctl.devices.config.worker.transaction.steps import (
+    await_sync,
+    cancel_commit,
+    discard_own_changes,
+    find_busy_reason,
+)
+
+_SLOW_COMMIT_S: Final = 30.0
+_MAX_EXTENSION_S: Final = 540
+"""The mutation Lease must outlast the timer."""
+_MAX_REVERSALS: Final = 3
+"""A reverse edit has side effects too, which the next one mends."""
+
+
+class ChangeFailed(Exception):
+    """The change cannot stay."""
+
+    def __init__(self, cause: TransactionReason, detail: str) -> None:
+        super().__init__(detail)
+        self.cause = cause
+
+
+class EditSender:
+    """The writes of one change in the session that holds the locks.
+
+    Attributes:
+        before: the whole configuration before the change.
+        is_touched: a request that changes running was sent.
+        is_verified: the candidate showed the whole change, and `after_digest` of the attempt is its digest.
+    """
+
+    def __init__(
+        self, state: TransactionState, editor: NetconfEditor, change: PreparedChange, before: etree._Element | None
+    ) -> None:
+        self._state = state
+        self._editor = editor
+        self._change = change
+        self._mode = state.attempt.mode
+        self.before = before
+        self.is_touched = self.is_verified = False
+        self._stages: list[etree._Element | None] = []
+        self._writes = 0
+        self._took_s = 0.0
+        self._is_pending = False
+        self._refusal: NetconfRefused | None = None
+
+    def note_confirmed(self) -> None:
+        self._is_pending = False
+
+    async def send(self, edit: etree._Element) -> None:
+        """Send an edit and the stages that wait for it; raises ChangeFailed."""
+        steps = self._change.steps
+        next_edit: etree._Element | None = edit
+        while next_edit is not None:
+            if (refusal := await self._write(next_edit)) is not None:
+                next_edit = await self._postpone(refusal)
+                continue
+            next_edit = await run_callback(steps.take_stage) if steps else None
+            if self._is_pending and self._took_s > _SLOW_COMMIT_S:
+                await self._restart_timer(has_next_stage=next_edit is not None)
+            if next_edit is not None and not self._mode.has_rollback_timer:
+                self._stages.append(await self._state.read_all(self._editor))
+
+    async def _write(self, edit: etree._Element) -> NetconfRefused | None:
+        """Bring one edit into running. Return the refusal if the device's command parser may be what refused it."""
+        state, clock = self._state, self._state.context.clock
+        if self._mode.has_candidate:
+            await self._edit_candidate(edit)
+        await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
+        self.is_touched, started_s = True, clock.boot_s()
+        send = self._commit if self._mode.has_candidate else partial(self._editor.edit, "running", edit)
+        try:
+            # The first write gives up its locks instead, which the sync may be waiting for.
+            await (state.wait_while_busy(send) if self._writes else send())
+        except NetconfRefused as refusal:
+            return refusal
+        self._writes += 1
+        self._took_s = clock.boot_s() - started_s
+        return None
+
+    async def _restart_timer(self, *, has_next_stage: bool) -> None:
+        """It is not known when the timer of a slow commit started, and the next stage may be as slow."""
+        state = self._state
+        if has_next_stage:
+            state.timer_s = state.options.confirm_timeout_s + min(2 * round(self._took_s), _MAX_EXTENSION_S)
+        await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
+        with suppress(NetconfRefused):
+            await self._commit()
+
+    async def _commit(self) -> None:
+        if not self._mode.has_rollback_timer:
+            await self._editor.commit()
+            return
+        timeout_s, persist_id = self._state.timer_s, self._state.attempt.persist_id
+        await self._editor.commit_confirmed(timeout_s, persist_id=persist_id, follows=self._is_pending)
+        self._is_pending = True
+
+    async def _edit_candidate(self, edit: etree._Element) -> None:
+        # No separate <validate>: a commit validates, and netconfd silently drops a candidate that it has validated.
+        state = self._state
+        await state.record(TransactionStep.COMMITTING if self.is_touched else TransactionStep.EDITING, after_digest="")
+        send = partial(self._editor.edit, "candidate", edit)
+        try:
+            await (state.wait_while_busy(send) if self._writes else send())
+        except NetconfRefused as refusal:
+            raise await self._explain(refusal, TransactionReason.EDIT_REFUSED) from None
+        candidate = await state.read(self._editor, "candidate")
+        self.is_verified = await state.check_applied(candidate)
+        if self.is_verified:
+            state.update(after_digest=candidate.digest)
+        elif self._change.steps is None:
+            detail = "the device accepted the edit, but its candidate lacks it"
+            raise ChangeFailed(TransactionReason.VERIFICATION_FAILED, detail)
+
+    async def _postpone(self, refusal: NetconfRefused) -> etree._Element:
+        """Return the refused edit without the commands that may work later; raises ChangeFailed."""
+        steps, commands = self._change.steps, [text for error in refusal.errors for text in error.bad_commands]
+        smaller = await run_callback(partial(steps.postpone, commands)) if steps and commands else None
+        if smaller is None:
+            reason = TransactionReason.COMMIT_REFUSED if self._mode.has_candidate else TransactionReason.EDIT_REFUSED
+            raise await self._explain(refusal, reason)
+        self._refusal = self._refusal or refusal
+        if self._mode.has_candidate:
+            await self._editor.discard_changes()
+        return smaller
+
+    async def _explain(self, refusal: NetconfRefused, reason: TransactionReason) -> ChangeFailed:
+        busy = find_busy_reason(refusal)
+        if busy is None and not any(error.path or error.bad_commands for error in refusal.errors):
+            with suppress(NetconfRefused):
+                busy = TransactionReason.SYNCING if await self._editor.read_sync_state() is SyncState.BUSY else None
+        if busy is not None:
+            return ChangeFailed(busy, f"the datastore is in use: {refusal.message}")
+        # The first refusal is that of the change itself; a later one may be due to how it was split.
+        refusal = self._refusal or refusal
+        self._state.error_paths = tuple(error.path for error in refusal.errors if error.path)
+        return ChangeFailed(reason, f"the device refused the change: {refusal.message}")
+
+    async def undo(self) -> Snapshot:
+        """Take back what was sent, and return running as it is after the device's sync."""
+        state, editor = self._state, self._editor
+        if self._mode.has_candidate:
+            # A refused commit leaves the edit in the candidate, where it would block every later commit.
+            await state.wait_while_busy(editor.discard_changes)
+        if self._mode.has_rollback_timer:
+            # Also after a refusal: some servers start the timer although the commit failed.
+            await cancel_commit(state, editor)
+        else:
+            for target in (*reversed(self._stages), self.before):
+                await self._reverse(target)
+        running = await self._read_synced()
+        # A timer covers neither what was confirmed before nor, on some servers, what preceded a follow-up commit.
+        is_covered = self._mode.has_rollback_timer and self._writes <= 1 and (self._is_pending or not self._writes)
+        for _ in range(0 if is_covered else _MAX_REVERSALS - 1):
+            if state.is_old(running):
+                break
+            with suppress(DeviceBusy):
+                await self.lock_again()
+                await self._reverse(self.before, within=running)
+            running = await self._read_synced()
+        if self._mode.has_rollback_timer and state.is_old(running):
+            await discard_own_changes(state, editor, running)
+        return running
+
+    async def lock_again(self) -> None:
+        """Take the locks for another write after they were released; raises DeviceBusy."""
+        await lock_device(self._state, self._editor)
+        if self._mode.has_candidate:
+            await require_clean_candidate(self._state, self._editor, await self._state.read_all(self._editor))
+
+    async def _read_synced(self) -> Snapshot:
+        await self._editor.unlock()
+        await await_sync(self._state, self._editor)
+        return await self._state.read(self._editor)
+
+    async def _reverse(self, target: etree._Element | None, within: Snapshot | None = None) -> None:
+        """Edit running back to `target`. Where others may have written too, only within the filter."""
+        state, build = self._state, self._change.build_reverse
+        if build is None:
+            return
+        if within is None and state.running_locked:
+            now = await state.read_all(self._editor)
+        else:
+            target, now = state.before_native, (within or await state.read(self._editor)).native
+        if (edit := await run_callback(partial(build, target, now))) is not None:
+            datastore: Final = "candidate" if self._mode.has_candidate else "running"
+            await state.wait_while_busy(partial(self._editor.edit, datastore, drop_unreadable(edit)))
+            if self._mode.has_candidate:
+                await state.wait_while_busy(self._editor.commit)

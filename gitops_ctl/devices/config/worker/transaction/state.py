@@ -1,0 +1,194 @@
+"""State of one transaction, shared by its first run and its recovery."""
+
+import asyncio
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
+from typing import Any, Final, TypeVar
+
+import msgspec
+import structlog
+from lxml import etree
+
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.devices.access.netconf.client import NetconfRefused
+from gitops_ctl.devices.access.netconf.editor import Datastore, NetconfEditor, is_busy_refusal
+from gitops_ctl.devices.config.worker.transaction.compare import compute_digest
+from gitops_ctl.devices.config.worker.transaction.context import TransactionContext
+from gitops_ctl.devices.config.worker.transaction.model import (
+    AppliedCheck,
+    Attempt,
+    TransactionMode,
+    TransactionOutcome,
+    TransactionReason,
+    TransactionResult,
+    TransactionStep,
+)
+
+log = structlog.get_logger(__name__)
+
+T = TypeVar("T")
+
+RETRY_S: Final = 10.0
+SYNC_POLL_S: Final = 2.0
+SYNC_POLLS: Final = 60
+_BUSY_POLLS: Final = 300
+_CALLBACK_TIMEOUT_S: Final = 120.0
+_MAX_DETAIL: Final = 1000
+
+
+class CallbackError(Exception):
+    """Carries an error of the caller's callback past the handlers for errors of the device."""
+
+    def __init__(self, error: Exception) -> None:
+        super().__init__()
+        self.error = error
+
+
+async def await_callback(call: Awaitable[T]) -> T:
+    """Await a callback of the caller. The wait is bounded, because the device is locked meanwhile."""
+    try:
+        async with asyncio.timeout(_CALLBACK_TIMEOUT_S):
+            return await call
+    except Exception as error:
+        raise CallbackError(error) from error
+
+
+async def run_callback(call: Callable[[], T]) -> T:
+    """Run a callback of the caller in a thread."""
+    return await await_callback(asyncio.to_thread(call))
+
+
+@dataclass(frozen=True, slots=True)
+class Snapshot:
+    """A filtered read of a datastore."""
+
+    native: etree._Element | None = field(repr=False)
+    digest: str
+
+
+class TransactionState:
+    """Keeps the write-ahead record, classifies reads against it, and builds outcomes from it."""
+
+    def __init__(
+        self, context: TransactionContext, attempt: Attempt | None = None, is_applied: AppliedCheck | None = None
+    ) -> None:
+        self.context = context
+        self.options = context.options
+        self.is_applied = is_applied
+        self.mode: TransactionMode | None = attempt.mode if attempt else None
+        self.running_locked = attempt.running_locked if attempt else True
+        self.error_paths: tuple[str, ...] = ()
+        self.before_native: etree._Element | None = None
+        """The filtered configuration before the change. It is not stored, so a recovery lacks it."""
+        self.filter_digest = compute_digest(context.filter, context.digest_key)
+        self.is_recorded = attempt is not None
+        self.timer_s = self.options.confirm_timeout_s
+        self._attempt = attempt
+        self._has_waited = False
+
+    @property
+    def attempt(self) -> Attempt:
+        assert self._attempt is not None
+        return self._attempt
+
+    @property
+    def is_comparable(self) -> bool:
+        """False if the filter or the key changed since the digests were recorded."""
+        return self.attempt.filter_digest == self.filter_digest
+
+    def begin(self, attempt: Attempt) -> None:
+        """Set the fields that every record of this transaction has. Nothing is stored yet."""
+        self._attempt = attempt
+
+    def update(self, **changes: Any) -> None:
+        """Change the record in memory, for the next `record` or the outcome."""
+        if "detail" in changes:
+            changes["detail"] = changes["detail"][:_MAX_DETAIL]
+        self._attempt = msgspec.structs.replace(self.attempt, **changes)
+
+    async def record(self, step: TransactionStep, **changes: Any) -> None:
+        """Store the record of a step before it is sent."""
+        self.update(step=step, **changes)
+        await await_callback(self.context.record(self.attempt))
+        self.is_recorded = True
+        log.debug("transaction step", device=self.context.endpoint.name, step=step.value)
+
+    def compute_deadline(self) -> datetime:
+        """Return the end of a timer that starts now: the latest end of one that is already running."""
+        return self.context.clock.wall() + timedelta(seconds=self.timer_s)
+
+    def compute_overdue_s(self) -> float:
+        """Return the seconds since the recorded deadline; negative before it."""
+        return (self.context.clock.wall() - self.attempt.deadline).total_seconds()
+
+    @asynccontextmanager
+    async def connect(self) -> AsyncIterator[NetconfEditor]:
+        """Open a new connection and log in."""
+        is_finished = False
+        try:
+            async with self.context.client.session(self.context.endpoint) as session:
+                yield NetconfEditor(session, self._list_secrets)
+                is_finished = True
+        except GitopsError:
+            # A session that does not close in time takes nothing away from the work done in it.
+            if not is_finished:
+                raise
+
+    async def read(self, editor: NetconfEditor, source: Datastore = "running") -> Snapshot:
+        native = await self.wait_while_busy(lambda: editor.read(source, self.context.filter))
+        return Snapshot(native, await asyncio.to_thread(compute_digest, native, self.context.digest_key))
+
+    async def read_all(self, editor: NetconfEditor, source: Datastore = "running") -> etree._Element | None:
+        """Read `native` without the filter."""
+        return await self.wait_while_busy(lambda: editor.read(source, etree.Element(self.context.filter.tag)))
+
+    async def wait_while_busy(self, send: Callable[[], Awaitable[T]]) -> T:
+        """Repeat a request that a busy device refuses. Once running is changed, there is no better way than to wait."""
+        is_changed = self._attempt is not None and self._attempt.step is not TransactionStep.EDITING
+        for _ in range(_BUSY_POLLS if is_changed else 0):
+            try:
+                return await send()
+            except NetconfRefused as refusal:
+                if not is_busy_refusal(refusal):
+                    raise
+            self._has_waited = True
+            await self.context.clock.sleep(SYNC_POLL_S)
+        return await send()
+
+    def find_cause(self, cause: TransactionReason) -> TransactionReason:
+        """Return why a change is rolled back. It is not at fault if waiting for the device has used up the timer."""
+        is_late = self.attempt.mode.has_rollback_timer and self.compute_overdue_s() > -self.options.margin_s
+        is_excused = self._has_waited and is_late and cause is not TransactionReason.MANAGEMENT_LOST
+        return TransactionReason.SYNCING if is_excused else cause
+
+    def is_old(self, snapshot: Snapshot) -> bool:
+        return self.is_comparable and snapshot.digest == self.attempt.before_digest
+
+    async def is_new(self, snapshot: Snapshot) -> bool:
+        if self.is_comparable and snapshot.digest == self.attempt.after_digest:
+            return True
+        # The check cannot compare secrets, so it would take the old state for the result of a rotation.
+        return not self.is_old(snapshot) and await self.check_applied(snapshot)
+
+    async def check_applied(self, snapshot: Snapshot) -> bool:
+        return self.is_applied is not None and await await_callback(asyncio.to_thread(self.is_applied, snapshot.native))
+
+    def build_outcome(
+        self, result: TransactionResult, reason: TransactionReason, message: str, **fields: Any
+    ) -> TransactionOutcome:
+        """Return an outcome that ends the attempt."""
+        if result is TransactionResult.BLOCKED:
+            fields.setdefault("check_at", self.context.clock.wall() + timedelta(seconds=RETRY_S))
+        if self._attempt is not None:
+            fields.update(cli_sent=self._attempt.cli_sent, cli_failed=self._attempt.cli_current)
+        fields.update(running_locked=self.running_locked, error_paths=self.error_paths)
+        return TransactionOutcome(result, reason, message, self.mode, **fields)
+
+    def keep_attempt(self, outcome: TransactionOutcome, wait_s: float = RETRY_S) -> TransactionOutcome:
+        """Return `outcome` with the record kept, to be recovered after `wait_s`."""
+        return replace(outcome, attempt=self.attempt, check_at=self.context.clock.wall() + timedelta(seconds=wait_s))
+
+    def _list_secrets(self) -> tuple[str, ...]:
+        return (*self.context.list_secrets(), self._attempt.persist_id if self._attempt else "")

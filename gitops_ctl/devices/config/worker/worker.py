@@ -1,0 +1,114 @@
+"""Controller for the IOSXEConfigs of one namespace. It runs inside the network worker.
+
+An object is enqueued when its spec, its grant or its `requested-at` annotation changes, and when its next check is due.
+The cache keeps a summary only: each reconcile reads its object afresh, so memory does not grow with the size of the fleet's
+configuration.
+"""
+
+import asyncio
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.api.predicates import reconcile_triggers
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.config.worker.reconciler import ConfigReconciler
+from gitops_ctl.kube.resources import IOSXE_CONFIG
+from gitops_ctl.kube.runtime.async_queue import AsyncQueue
+from gitops_ctl.kube.runtime.cache import CacheChange
+from gitops_ctl.kube.runtime.controller import Controller, RetryIntervals
+from gitops_ctl.kube.runtime.informer import Informer
+from gitops_ctl.kube.runtime.workqueue import WorkQueue
+
+MAX_CONCURRENT_RECONCILES: Final = 16
+_PAGE_SIZE: Final = 20
+_FLUSH_S: Final = 2.0
+_DEVICE_INDEX: Final = "device"
+
+
+@dataclass(frozen=True, slots=True)
+class ConfigSummary:
+    """The informer's summary of an IOSXEConfig. A change of `inputs` calls for a reconcile."""
+
+    device: str
+    phase: str
+    is_current: bool
+    inputs: tuple[object, ...]
+
+
+class ConfigWorker:
+    """Runs until `stop` is called."""
+
+    def __init__(self, deps: ConfigWorkerDependencies) -> None:
+        worker = deps.worker
+        self._deps = deps
+        self._informer = Informer(
+            worker.client, IOSXE_CONFIG, trim=_summarize, namespace=worker.namespace, page_size=_PAGE_SIZE
+        )
+        self._informer.cache.add_index(_DEVICE_INDEX, lambda _key, config: (config.device,))
+        self._informer.add_handler(self._handle_change)
+        self.queue: AsyncQueue[NamespacedName] = AsyncQueue(
+            WorkQueue(workers=MAX_CONCURRENT_RECONCILES, random_fn=worker.client.draw), clock=worker.clock
+        )
+
+    def count_phases(self) -> Counter[str]:
+        """Return the number of objects in each phase."""
+        return Counter(config.phase or "Pending" for _, config in self._informer.cache.items())
+
+    async def run(self) -> None:
+        """Reconcile until stopped. A write that outlasts the drain deadline is recovered by the next worker."""
+        poll_s = self._deps.worker.intervals.worker_poll_s
+        sending = asyncio.create_task(self._deps.events.run(), name="configuration events")
+        # Planning holds the interpreter lock, so more threads would only take time from the event loop.
+        planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner")
+        reconciler = ConfigReconciler(self._deps, planning)
+        controller = Controller(
+            "iosxeconfig",
+            self.queue,
+            reconciler.reconcile,
+            workers=MAX_CONCURRENT_RECONCILES,
+            intervals=RetryIntervals(blocked_s=poll_s, terminal_s=20 * poll_s),
+        )
+        try:
+            await controller.run_with_informers(self._informer)
+            with suppress(TimeoutError):
+                await asyncio.wait_for(self._deps.events.flush(), _FLUSH_S)
+        finally:
+            planning.shutdown(wait=False, cancel_futures=True)
+            sending.cancel()
+            await asyncio.gather(sending, return_exceptions=True)
+
+    def stop(self) -> None:
+        """Start no new reconcile, and end once the running ones are over."""
+        self.queue.close()
+
+    def retry_device(self, device: NamespacedName) -> None:
+        """Reconcile the device's objects that are not in sync. A rejected login is otherwise retried after minutes."""
+        cache = self._informer.cache
+        for key in cache.by_index(_DEVICE_INDEX, device.name):
+            if (config := cache.get(key)) is not None and (config.phase != "InSync" or not config.is_current):
+                self.queue.add(key)
+
+    def _handle_change(self, change: CacheChange[ConfigSummary]) -> None:
+        old, new = change.values
+        if old is None and new is not None and new.is_current:
+            # After a restart, unfinished work comes first and routine checks are spread out.
+            worker = self._deps.worker
+            self.queue.add_after(change.key, worker.intervals.spread_s * worker.client.draw())
+        elif old is None or new is None or old.inputs != new.inputs:
+            self.queue.add(change.key)
+
+
+def _summarize(obj: JsonObject) -> ConfigSummary:
+    status = get_object(obj, "status")
+    is_observed = status.get("observedGeneration") == get_object(obj, "metadata").get("generation")
+    return ConfigSummary(
+        device=get_str(obj, "spec", "deviceRef", "name"),
+        phase=get_str(status, "phase"),
+        is_current=is_observed and "attempt" not in status,
+        inputs=(*reconcile_triggers(obj), get_object(status, "grant")),
+    )

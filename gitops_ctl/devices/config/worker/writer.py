@@ -1,0 +1,240 @@
+"""Run or recover one transaction: hold the mutation Lease, record each step in status, then record the outcome."""
+
+import asyncio
+import base64
+import math
+import zlib
+from collections.abc import Awaitable, Iterable
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Final
+
+import msgspec
+from lxml import etree
+
+from gitops_ctl.api.cisco.iosxe_config_status import PublishedPlan
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.worker.change_steps import PlanSteps
+from gitops_ctl.devices.config.worker.cli_blocks import mark_blocks
+from gitops_ctl.devices.config.worker.decision import describe_failure, find_failure, permits_plan
+from gitops_ctl.devices.config.worker.device_access import DeviceAccess
+from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked, Readiness, WriteRecord, encode_record
+from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec
+from gitops_ctl.devices.config.worker.refusal import locate_refusal
+from gitops_ctl.devices.config.worker.status import FinishedWrite, record_write
+from gitops_ctl.devices.config.worker.store import ConfigStore
+from gitops_ctl.devices.config.worker.transaction.context import TransactionContext
+from gitops_ctl.devices.config.worker.transaction.model import (
+    AppliedCheck,
+    Attempt,
+    PreparedChange,
+    RunningConfig,
+    TransactionOptions,
+    TransactionOutcome,
+    TransactionResult,
+    TransactionStep,
+    decode_attempt,
+    encode_attempt,
+)
+from gitops_ctl.devices.config.worker.transaction.run import recover_transaction, run_transaction
+from gitops_ctl.devices.worker.network.maintenance import LeaseUnavailable, hold_for_write, release_after_write
+
+LEASE_MARGIN_S: Final = 600
+"""How much longer than the rollback timer the Lease lasts."""
+_RENEW_S: Final = 60.0
+_VERIFYING: Final = Readiness("Verifying", "Verifying", "reading the device again after the write")
+
+
+class PlanOutdated(Exception):
+    """The spec, the grant or the device changed between planning and writing. Nothing was written."""
+
+
+@dataclass(slots=True)
+class _LockedPlan:
+    """The plan that was made under the device's lock."""
+
+    published: PublishedPlan
+    comparison: Comparison
+    steps: PlanSteps
+    pending_ownership: str
+
+
+class DeviceWriter:
+    """One transaction of one IOSXEConfig.
+
+    `write` and `recover` return the seconds until the object must be reconciled again. Both raise ConfigBlocked if
+    the device is as before and another try is worthwhile.
+    """
+
+    def __init__(
+        self, store: ConfigStore, device: DeviceAccess, record: WriteRecord, *, mask_key: bytes, secrets: Iterable[str]
+    ) -> None:
+        self._store = store
+        self._device = device
+        self._record = record
+        self._worker = device.deps.worker
+        self._locked: _LockedPlan | None = None
+        self._renew_at_s = -math.inf
+        self._lease_lock = asyncio.Lock()
+        self._context = TransactionContext(
+            client=device.deps.netconf,
+            endpoint=device.endpoint,
+            filter=etree.fromstring(zlib.decompress(base64.b64decode(record.filter))),
+            record=self._record_step,
+            clock=self._worker.clock,
+            digest_key=mask_key,
+            # `permits_plan` checks the opt-in, on the grant as it is right before the first step.
+            options=TransactionOptions(
+                confirm_timeout_s=record.confirm_timeout_s,
+                write_startup=record.write_startup,
+                allow_without_timer=True,
+                # What looks like drift may be the device's own form, shown only since its last sync.
+                force_sync=record.trigger == "Drift" and any(record.counts.values()),
+            ),
+            list_secrets=lambda: secrets,
+        )
+
+    async def write(self, planner: ConfigPlanner, published: PublishedPlan, planned: Comparison) -> float:
+        """Write the published plan, provided that planning under the device's lock gives the same one.
+
+        Raises:
+            PlanOutdated: it does not, or the grant no longer covers it.
+        """
+
+        async def prepare(observation: RunningConfig) -> PreparedChange:
+            comparison = await planner.compare(observation)
+            if (comparison.digest, comparison.mode) != (planned.digest, planned.mode):
+                raise PlanOutdated
+            steps, change, pending_ownership = await planner.prepare(
+                comparison, is_repair=self._record.trigger != "Change"
+            )
+            self._locked = _LockedPlan(published, comparison, steps, pending_ownership)
+            return change
+
+        await self._device.verify_chassis()
+        await self._hold_lease()
+        outcome = await self._run(run_transaction(self._context, prepare))
+        ownership, pointer = None, ""
+        if self._locked is not None and outcome.result is TransactionResult.APPLIED:
+            comparison = self._locked.comparison
+            after = outcome.running if comparison.changes else comparison.observation.native
+            with suppress(InvalidSpec):  # the outcome must be recorded; the next check reports the limit
+                ownership = await planner.settle(self._locked.steps, after)
+        if outcome.result is TransactionResult.REJECTED:
+            pointer = locate_refusal(planned.changes, outcome.error_paths, outcome.message)
+        elif self._locked is not None and self._locked.steps.failed_value is not None:
+            pointer = self._locked.steps.failed_value.pointer
+        return await self._finish(
+            FinishedWrite(record=self._record, outcome=outcome, ownership=ownership, pointer=pointer)
+        )
+
+    async def recover(self, is_applied: AppliedCheck | None) -> float:
+        """Finish the recorded transaction. `is_applied` recognizes the change also where the device rewrote it."""
+        if self._record.reported:
+            # No timer is running any more. Leave the Lease alone for as long as the device is unreachable.
+            await self._device.verify_chassis()
+        await self._hold_lease()
+        outcome = await self._run(
+            recover_transaction(self._context, decode_attempt(self._record.transaction), is_applied)
+        )
+        return await self._finish(FinishedWrite(record=self._record, outcome=outcome))
+
+    async def _run(self, transaction: Awaitable[TransactionOutcome]) -> TransactionOutcome:
+        clock = self._worker.clock
+        started_s = clock.boot_s()
+        renewal = asyncio.create_task(self._renew_lease())
+        try:
+            try:
+                outcome = await transaction
+            finally:
+                renewal.cancel()
+        except Exception:
+            if not self._store.status.attempt:
+                await self._release_lease()
+            raise
+        self._device.deps.observe_write(self._record.trigger, outcome.result.value, clock.boot_s() - started_s)
+        return outcome
+
+    async def _renew_lease(self) -> None:
+        """One commit can take longer than the Lease lasts. A failure here is met again at the next step."""
+        while True:
+            await self._worker.clock.sleep(_RENEW_S)
+            with suppress(ConfigBlocked, GitopsError):
+                await self._hold_lease()
+
+    async def _hold_lease(self) -> None:
+        async with self._lease_lock:
+            now_s = self._worker.clock.boot_s()
+            if now_s < self._renew_at_s:
+                return
+            duration_s = self._record.confirm_timeout_s + LEASE_MARGIN_S
+            try:
+                await hold_for_write(self._worker, self._device.context, uid=self._store.uid, duration_s=duration_s)
+            except LeaseUnavailable as error:
+                raise ConfigBlocked(
+                    "LeaseUnavailable", error.message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S
+                ) from None
+            self._renew_at_s = now_s + _RENEW_S
+
+    async def _release_lease(self) -> None:
+        await release_after_write(self._worker, self._device.context, uid=self._store.uid)
+
+    async def _record_step(self, attempt: Attempt) -> None:
+        store, locked = self._store, self._locked
+        await self._hold_lease()
+        is_first = not store.status.attempt
+        update: dict[str, object] = {}
+        if is_first:
+            assert locked is not None
+            is_current = await store.refresh()
+            if not is_current or not permits_plan(store.status.grant, locked.published, locked.comparison.mode):
+                raise PlanOutdated
+            update["ownership"] = locked.pending_ownership or None
+        phase: Final = (
+            "Verifying" if attempt.step in (TransactionStep.CONFIRMING, TransactionStep.ROLLING_BACK) else "Applying"
+        )
+        readiness = Readiness(phase, attempt.step.value, f"writing generation {self._record.generation} to the device")
+        # The manager withdraws a grant only while no attempt is recorded, so exactly one of the two writes wins.
+        await self._store_attempt(attempt, readiness, update, exclusive=is_first)
+
+    async def _store_attempt(
+        self, attempt: Attempt, readiness: Readiness, update: dict[str, object], *, exclusive: bool = False
+    ) -> None:
+        store, now = self._store, to_rfc3339(self._worker.clock.wall())
+        record = msgspec.structs.replace(self._record, transaction=encode_attempt(attempt))
+        current = attempt.cli_current if attempt.step is TransactionStep.SENDING_CLI else ""
+        cli = mark_blocks(store.status.cli, sent=attempt.cli_sent, current=current, current_state="Sending", at=now)
+        status = store.status.model_copy(update={**update, "attempt": encode_record(record), "cli": cli})
+        await store.update(store.apply_readiness(status, readiness), exclusive=exclusive)
+
+    async def _finish(self, write: FinishedWrite) -> float:
+        store, outcome, now = self._store, write.outcome, self._worker.clock.wall()
+        if outcome.result is TransactionResult.PENDING and outcome.attempt is not None:
+            await self._store_attempt(
+                outcome.attempt, Readiness("Verifying", outcome.reason.value, outcome.message), {}
+            )
+            return max(1.0, ((outcome.check_at or now) - now).total_seconds())
+        # Released first: a worker that dies in between recovers again, whereas a forgotten Lease would have to expire.
+        await self._release_lease()
+        status = record_write(store.status, write, to_seconds(store.spec.drift_detect_interval), now)
+        # A request from before this outcome was known must not count as one to send a failed generation again.
+        update = {"last_handled_reconcile_at": store.request or None}
+        # A save that failed is tried again through `status.unsaved`, which does not hold up later changes.
+        if outcome.attempt is not None and outcome.result is not TransactionResult.APPLIED:
+            transaction = encode_attempt(outcome.attempt)
+            record = msgspec.structs.replace(self._record, transaction=transaction, reported=write.result)
+            update["attempt"] = encode_record(record)
+        failure = find_failure(status, store.generation)
+        readiness = describe_failure(failure) if failure else _VERIFYING
+        await store.update(store.apply_readiness(status.model_copy(update=update), readiness))
+        is_unsaved = write.result == "Applied" and self._record.write_startup and not outcome.saved
+        if write.result == "Blocked" or is_unsaved or store.status.attempt:
+            raise ConfigBlocked(outcome.reason.value, outcome.message)
+        return 0.0
+
+
+def encode_filter(subtree: etree._Element) -> str:
+    """Return a subtree filter in the form that a WriteRecord holds."""
+    return base64.b64encode(zlib.compress(etree.tostring(subtree))).decode()

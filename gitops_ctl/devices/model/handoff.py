@@ -1,0 +1,52 @@
+"""Reads how far a CiscoDevice has come in its handoff, which releases it from the manager and the workers."""
+
+import enum
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
+from gitops_ctl.devices.model import names
+
+REQUEST: Final = "topology.cisco.vk/request-legacy-handoff"
+"""Annotation of a CiscoDevice. Its value is the UID of the Node to release."""
+NODE_MARKER: Final = "topology.cisco.vk/legacy-handoff"
+"""Annotation of a released Node. Its value is the Node's UID."""
+RECORD: Final = "legacyHandoff"
+RECORDED_BY: Final = "gitops-ctl"
+"""Tells our records from those of cisco-virtual-kubelet, which uses the same status field."""
+
+
+class HandoffPhase(enum.StrEnum):
+    """The phases in their order. None is ever left for an earlier one."""
+
+    NONE = ""
+    PREPARING = "Preparing"
+    RELEASING = "Releasing"
+    COMPLETE = "Complete"
+
+    @property
+    def is_released(self) -> bool:
+        """True if no worker may serve the device any more."""
+        return self in (HandoffPhase.RELEASING, HandoffPhase.COMPLETE)
+
+
+_PHASES: Final = {phase.value: phase for phase in HandoffPhase}
+
+
+def get_request(device: JsonObject) -> str:
+    """Return the Node UID that the device's handoff request names, or ""."""
+    return get_str(device, "metadata", "annotations", REQUEST)
+
+
+def get_handoff_phase(device: JsonObject) -> HandoffPhase:
+    """Return the phase of a device's handoff.
+
+    A device that has the request from the start counts as Complete. A cluster that is rebuilt from Git has no status,
+    and must not take the device back.
+    """
+    status = get_object(device, "status")
+    if get_str(status, RECORD, "recordedBy") == RECORDED_BY:
+        return _PHASES.get(get_str(status, RECORD, "phase"), HandoffPhase.PREPARING)
+    if not get_request(device) or "nodeIdentity" in status:
+        return HandoffPhase.NONE
+    is_enrolling = names.DEVICE_FINALIZER in get_list(device, "metadata", "finalizers")
+    return HandoffPhase.NONE if is_enrolling else HandoffPhase.COMPLETE

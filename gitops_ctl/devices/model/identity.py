@@ -1,0 +1,79 @@
+"""Physical identities of devices, and identifiers derived from names and UIDs."""
+
+import re
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.devices.model.encoding import sha256_hex, sha256_text
+from gitops_ctl.devices.model.names import DEVICE_KEY, MUTATION_LEASE
+
+MAX_IDENTITY_LENGTH: Final = 128
+MAX_NAME_LENGTH: Final = 253
+_IDENTITY: Final = re.compile(r"[A-Za-z0-9](?:[A-Za-z0-9._:/-]*[A-Za-z0-9])?")
+_SUFFIX_LENGTH: Final = 8
+
+
+def canonical_identity(text: str) -> str:
+    """Return the canonical, lowercase form of a physical identity.
+
+    Raises:
+        Refused: it exceeds 128 bytes or has characters other than letters, digits and inner `. _ : / -`. Whitespace is
+            not trimmed.
+    """
+    if len(text) > MAX_IDENTITY_LENGTH or _IDENTITY.fullmatch(text) is None:
+        shown = text if len(text) <= MAX_IDENTITY_LENGTH else f"{text[:MAX_IDENTITY_LENGTH]}…"
+        raise Refused(f"{shown!r} is not a valid physical identity", code=ErrorCode.PHYSICAL_IDENTITY_INVALID)
+    return text.lower()
+
+
+def observed_identity(machine_id: str, system_uuid: str) -> str:
+    """Return the canonical chassis identity that a Node reports.
+
+    Raises:
+        Refused: both values are missing, one is malformed, or they differ.
+    """
+    identities = {canonical_identity(text) for text in (machine_id, system_uuid) if text}
+    if len(identities) == 1:
+        return identities.pop()
+    message = (
+        "the Node's machineID and systemUUID differ"
+        if identities
+        else "the Node reports neither machineID nor systemUUID"
+    )
+    raise Refused(message, code=ErrorCode.PHYSICAL_IDENTITY_INVALID)
+
+
+def device_identity_hash(canonical: str) -> str:
+    """Hash a canonical identity as a raw string, without JSON quotes."""
+    return sha256_text(canonical)
+
+
+def device_key(namespace: str, name: str) -> str:
+    """Return the name prefix of a device's Leases."""
+    return DEVICE_KEY + sha256_hex(f"{namespace}\0{name}")[:16]
+
+
+def mutation_lease_name(namespace: str, name: str) -> str:
+    """Return the name for a new mutation Lease. An existing Lease is adopted whatever its name."""
+    suffix = sha256_hex("\0".join((namespace, name, MUTATION_LEASE)))[:_SUFFIX_LENGTH]
+    return f"{device_key(namespace, name)}-{MUTATION_LEASE}-{suffix}"
+
+
+def reservation_id(rollout_uid: str, device_uid: str) -> str:
+    """Return the ID of a rollout's reservation for a device. Preparation and activation share it."""
+    return sha256_hex(f"{rollout_uid}/{device_uid}")[:32]
+
+
+def child_name(rollout: str, device: str, reservation: str) -> str:
+    """Return the name of the upgrade that a rollout creates for a device, at most 253 characters."""
+    return _fit_name(f"{rollout}-{device}", f"-{reservation[:_SUFFIX_LENGTH]}")
+
+
+def activation_child_name(prepared: str) -> str:
+    """Return the name of the upgrade that activates what the upgrade `prepared` staged."""
+    return _fit_name(prepared, f"-activate-{sha256_hex(prepared)[:_SUFFIX_LENGTH]}")
+
+
+def _fit_name(base: str, suffix: str) -> str:
+    return base[: MAX_NAME_LENGTH - len(suffix)].rstrip("-.") + suffix

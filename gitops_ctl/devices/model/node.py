@@ -1,0 +1,98 @@
+"""Typed view of a device's Node. As for devices, decoding never fails."""
+
+from collections.abc import Mapping
+from datetime import datetime
+
+from msgspec import Struct
+
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects
+from gitops_ctl.devices.model.json_fields import get_str_field, get_str_map, get_time
+from gitops_ctl.devices.model.names import APP_INVENTORY, MANAGED_WRITER, NO_SCHEDULE, UNINITIALIZED
+
+
+class NodeCondition(Struct, frozen=True):
+    """A Node condition. The API server's zero time is decoded as None."""
+
+    status: str
+    reason: str
+    message: str
+    heartbeat: datetime | None
+    transition: datetime | None
+
+
+class NodeTaint(Struct, frozen=True):
+    """A Node taint."""
+
+    key: str
+    value: str
+    effect: str
+
+
+class DeviceNode(Struct, frozen=True):
+    """A device's Node. `kernel_version` is the running software version, as reported by the node plane."""
+
+    name: str
+    uid: str
+    resource_version: str
+    labels: Mapping[str, str]
+    annotations: Mapping[str, str]
+    taints: tuple[NodeTaint, ...]
+    unschedulable: bool
+    ready: NodeCondition | None
+    managed_writer: NodeCondition | None
+    app_inventory: NodeCondition | None
+    machine_id: str
+    system_uuid: str
+    kernel_version: str
+    deleting: bool
+
+    @property
+    def has_initialization_guard(self) -> bool:
+        """True if the Node has the initialization taint, whatever its value."""
+        return any(taint.key == UNINITIALIZED and taint.effect == NO_SCHEDULE for taint in self.taints)
+
+    def taint(self, key: str) -> NodeTaint | None:
+        """Return the first taint with the given key, if any."""
+        return next((taint for taint in self.taints if taint.key == key), None)
+
+
+def decode_node(obj: JsonObject) -> DeviceNode:
+    """Decode a Node object."""
+    meta, spec, status = get_object(obj, "metadata"), get_object(obj, "spec"), get_object(obj, "status")
+    info = get_object(status, "nodeInfo")
+    conditions = {get_str_field(item, "type"): item for item in get_objects(status, "conditions")}
+    return DeviceNode(
+        name=get_str_field(meta, "name"),
+        uid=get_str_field(meta, "uid"),
+        resource_version=get_str_field(meta, "resourceVersion"),
+        labels=get_str_map(meta, "labels"),
+        annotations=get_str_map(meta, "annotations"),
+        taints=tuple(
+            NodeTaint(get_str_field(item, "key"), get_str_field(item, "value"), get_str_field(item, "effect"))
+            for item in get_objects(spec, "taints")
+        ),
+        unschedulable=get_bool(spec, "unschedulable"),
+        ready=_parse_condition(conditions.get("Ready")),
+        managed_writer=_parse_condition(conditions.get(MANAGED_WRITER)),
+        app_inventory=_parse_condition(conditions.get(APP_INVENTORY)),
+        machine_id=get_str_field(info, "machineID"),
+        system_uuid=get_str_field(info, "systemUUID"),
+        kernel_version=get_str_field(info, "kernelVersion"),
+        deleting="deletionTimestamp" in meta,
+    )
+
+
+def _parse_condition(obj: JsonObject | None) -> NodeCondition | None:
+    if obj is None:
+        return None
+    return NodeCondition(
+        get_str_field(obj, "status"),
+        get_str_field(obj, "reason"),
+        get_str_field(obj, "message"),
+        _drop_zero_time(get_time(obj, "lastHeartbeatTime")),
+        _drop_zero_time(get_time(obj, "lastTransitionTime")),
+    )
+
+
+def _drop_zero_time(timestamp: datetime | None) -> datetime | None:
+    return None if timestamp is None or timestamp.year <= 1 else timestamp

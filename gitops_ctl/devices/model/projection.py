@@ -1,0 +1,92 @@
+"""Computes the labels that a device's Node must have, and their hash."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.name_formats import is_label_value, is_qualified_name
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.encoding import encode_plain, sorted_map
+from gitops_ctl.devices.model.json_fields import get_str_map
+from gitops_ctl.devices.model.policy.model import FleetPolicy
+
+LABELS_MISSING: Final = "RequiredLabelsMissing"
+LABELS_DISAGREE: Final = "LegacyTopologyDisagrees"
+_TOPOLOGY_PREFIXES: Final = (names.TOPOLOGY, names.OPERATIONS, names.DISTRIBUTION)
+_LEGACY: Final = (("region", names.REGION), ("zone", names.ZONE))
+
+
+@dataclass(frozen=True, slots=True)
+class Projection:
+    """A Node's projected and identity labels, sorted by key, and their hash."""
+
+    labels: Mapping[str, str]
+    hash: str
+
+
+@dataclass(frozen=True, slots=True)
+class ProjectionProblem:
+    """A missing or conflicting label that prevents the projection."""
+
+    reason: str
+    message: str
+
+    @property
+    def is_conflict(self) -> bool:
+        return self.reason == LABELS_DISAGREE
+
+
+def projected_labels(device: Device, policy: FleetPolicy) -> Projection | ProjectionProblem:
+    """Combine the identity labels, `spec.labels` and the metadata labels that the policy projects."""
+    missing = [key for key in policy.required_keys if not device.labels.get(key)]
+    if missing:
+        return ProjectionProblem(LABELS_MISSING, f"the device lacks the label {', '.join(sorted(missing))}")
+    identity = identity_labels(device.node_name)
+    conflict = next(find_label_conflicts(device, identity), "")
+    if conflict:
+        return ProjectionProblem(LABELS_DISAGREE, conflict)
+    labels = {**_get_ordinary_labels(device), **{key: device.labels[key] for key in policy.projected_keys}, **identity}
+    return Projection(sorted_map(labels), projection_hash(labels))
+
+
+def projection_hash(labels: Mapping[str, str]) -> str:
+    """Hash a label map, independent of its order."""
+    return digest_bytes(encode_plain(sorted_map(labels)))
+
+
+def identity_labels(node_name: str) -> dict[str, str]:
+    """Return the labels that mark a Node as a managed device."""
+    return {
+        names.HOSTNAME: node_name,
+        names.PLATFORM: names.PLATFORM_XE,
+        names.PROVIDER: names.PROVIDER_APPHOSTING,
+        names.NODE_TYPE: names.TYPE_VIRTUAL,
+    }
+
+
+def _get_ordinary_labels(device: Device) -> dict[str, str]:
+    """Return `spec.labels` without topology keys. Those are legacy there; the metadata is authoritative."""
+    return {key: value for key, value in get_str_map(device.spec, "labels").items() if not _is_topology(key)}
+
+
+def _is_topology(key: str) -> bool:
+    return key in (names.REGION, names.ZONE) or key.startswith(_TOPOLOGY_PREFIXES)
+
+
+def find_label_conflicts(device: Device, identity: Mapping[str, str]) -> Iterator[str]:
+    """Yield a message for each spec value that contradicts the metadata or the Node's identity labels."""
+    for field, key in _LEGACY:
+        value = get_str(device.spec, field)
+        if value and value != device.labels.get(key):
+            yield f"spec.{field} is {value!r}, but the label {key} is {device.labels.get(key, '')!r}"
+    for key, value in get_str_map(device.spec, "labels").items():
+        if not is_qualified_name(key) or not is_label_value(value):
+            yield f"spec.labels: {key[:128]!r} with the value {value[:64]!r} is not a valid label"
+            continue
+        # The spec may add new labels, but not topology labels.
+        expected = identity.get(key, device.labels.get(key, "" if _is_topology(key) else value))
+        if expected != value:
+            yield f"spec.labels has {key}={value}, but the device's metadata or identity requires {expected!r}"

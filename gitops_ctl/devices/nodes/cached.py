@@ -1,0 +1,252 @@
+"""Informer entries for devices, Nodes, Leases and upgrades.
+
+A fleet has ten thousand of each, so an entry holds the object compressed to about a tenth of its size, plus the few
+values that event handlers need. Objects are unpacked for a reconcile, never just to find that only a heartbeat changed.
+"""
+
+import zlib
+from collections.abc import Iterator, Mapping
+from datetime import datetime
+from sys import intern
+from typing import Final, NamedTuple
+
+import msgspec
+
+from gitops_ctl.api.predicates import strip_managed_fields
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.apps import hosts_apps
+from gitops_ctl.devices.model.handoff import get_handoff_phase
+from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.model.jump_host import list_secret_names
+from gitops_ctl.devices.nodes.devices.plan.identity import IdentityClaim
+from gitops_ctl.devices.nodes.devices.plan.maintenance import get_holder, has_open_claim
+from gitops_ctl.devices.nodes.settlement import HOLDER_ROTATION
+from gitops_ctl.kube.runtime.cache import Cache
+
+_encode: Final = msgspec.json.Encoder(order="deterministic").encode
+_decode: Final = msgspec.json.Decoder(dict[str, object]).decode
+_LEVEL: Final = 1
+_TIMESTAMP_LENGTH: Final = len("2026-01-01T00:00:00Z")
+
+
+class PackedObject(NamedTuple):
+    """A compressed object. `zdict` is a preset dictionary shared with many others."""
+
+    data: bytes
+    zdict: bytes
+
+    def unpack(self) -> JsonObject:
+        """Return the object."""
+        result: JsonObject = _decode(zlib.decompressobj(zdict=self.zdict).decompress(self.data))  # type: ignore[assignment]
+        return result
+
+
+class _Packer:
+    """Compresses objects of one kind. They are very similar, so an earlier one serves as the dictionary."""
+
+    def __init__(self) -> None:
+        self._zdict = b""
+
+    def __call__(self, obj: JsonObject) -> PackedObject:
+        """Compress without managedFields. An object 25% longer than the dictionary replaces it."""
+        text = _encode(strip_managed_fields(obj))
+        if 4 * len(text) > 5 * len(self._zdict):
+            self._zdict = text
+        compressor = zlib.compressobj(_LEVEL, zdict=self._zdict)
+        return PackedObject(compressor.compress(text) + compressor.flush(), self._zdict)
+
+
+_pack_device, _pack_node, _pack_lease = _Packer(), _Packer(), _Packer()
+
+
+def _fingerprint(value: JsonValue) -> int:
+    """Return a hash that is stable within this process."""
+    return hash(_encode(value))
+
+
+class CachedDevice(NamedTuple):
+    """Informer entry for a device.
+
+    Attributes:
+        trigger_key: fingerprint of everything but our own evidence. If it is unchanged, no reconcile is needed.
+        structure_key: the same without the worker's network sample.
+        spec_key: fingerprint of the spec.
+        claim: its claim to a chassis and Node.
+        has_finalizer: it has our finalizer.
+        secrets: the Secrets that it refers to.
+        app_node: the Node that is bound to it, if it hosts applications.
+        is_released: a handoff has taken it from the workers.
+        is_settled: it is Ready and the node plane is proven, so heartbeats matter only once evidence is due.
+        observed_at: when its evidence was last renewed.
+        heartbeat_floor: all Node heartbeats from this time on prove the same; empty if there is no such time.
+    """
+
+    packed: PackedObject
+    trigger_key: int
+    structure_key: int
+    spec_key: int
+    claim: IdentityClaim
+    has_finalizer: bool
+    secrets: tuple[str, ...]
+    app_node: str
+    is_released: bool
+    is_settled: bool
+    observed_at: str
+    heartbeat_floor: str
+
+    def unpack(self) -> JsonObject:
+        """Return the device."""
+        return self.packed.unpack()
+
+
+def trim_device(obj: JsonObject) -> CachedDevice:
+    """Build the informer entry for a device."""
+    metadata, status = get_object(obj, "metadata"), get_object(obj, "status")
+    health = get_object(status, "healthObservation")
+    own: JsonObject = {key: value for key, value in metadata.items() if key not in ("resourceVersion", "managedFields")}
+    rest: JsonObject = {key: value for key, value in status.items() if key != "healthObservation"}
+    spec = get_object(obj, "spec")
+    is_proven = bool(get_str(status, "workerRevision", "readyHeartbeatTime"))
+    structure_key = _fingerprint([own, spec, rest])
+    return CachedDevice(
+        packed=_pack_device(obj),
+        trigger_key=_fingerprint([structure_key, get_object(health, "network"), bool(health)]),
+        structure_key=structure_key,
+        spec_key=_fingerprint(spec),
+        claim=IdentityClaim.from_device(obj),
+        has_finalizer=names.DEVICE_FINALIZER in get_list(metadata, "finalizers"),
+        secrets=list_secret_names(spec),
+        app_node=get_str(status, "nodeIdentity", "nodeName") if hosts_apps(spec) else "",
+        is_released=get_handoff_phase(obj).is_released,
+        is_settled=get_str(status, "phase") == "Ready" and is_proven,
+        observed_at=get_str(health, "observedAt"),
+        heartbeat_floor=_latest(
+            get_str(health, "nodeReadyHeartbeatTime"), get_str(status, "topologyProjection", "lastSuccessfulTime")
+        ),
+    )
+
+
+class CachedDeviceNode(NamedTuple):
+    """Informer entry for a Node.
+
+    `trigger_key` ignores what a heartbeat changes. `heartbeat` is the older of the two writers' heartbeats, or empty
+    unless both are set.
+    """
+
+    packed: PackedObject
+    trigger_key: int
+    heartbeat: str
+
+    def unpack(self) -> JsonObject:
+        """Return the Node."""
+        return self.packed.unpack()
+
+
+def trim_node(obj: JsonObject) -> CachedDeviceNode:
+    """Build the informer entry for a Node."""
+    metadata, status = get_object(obj, "metadata"), get_object(obj, "status")
+    fields = ("type", "status", "reason", "lastTransitionTime")
+    conditions: list[JsonValue] = [[item.get(name) for name in fields] for item in get_objects(status, "conditions")]
+    parts: list[JsonValue] = [
+        *(metadata.get(name) for name in ("labels", "annotations", "deletionTimestamp")),
+        *(obj.get("spec"), status.get("nodeInfo"), conditions),
+    ]
+    beats = {get_str(item, "type"): get_str(item, "lastHeartbeatTime") for item in get_objects(status, "conditions")}
+    heartbeat = _earliest(beats.get("Ready", ""), beats.get(names.MANAGED_WRITER, ""))
+    return CachedDeviceNode(_pack_node(obj), _fingerprint(parts), heartbeat)
+
+
+def _latest(*times: str) -> str:
+    return max(times) if all(map(_is_sortable, times)) else ""
+
+
+def _earliest(*times: str) -> str:
+    return min(times) if all(map(_is_sortable, times)) else ""
+
+
+def _is_sortable(time: str) -> bool:
+    """Return True for whole seconds in UTC, the format that sorts correctly as a string."""
+    return len(time) == _TIMESTAMP_LENGTH and time.endswith("Z")
+
+
+class CachedLease(NamedTuple):
+    """Informer entry for a device's Lease. `trigger_key` ignores renewals.
+
+    `packed` is None for Node heartbeat Leases: a fleet renews a thousand per second, and only their existence matters.
+    """
+
+    packed: PackedObject | None
+    trigger_key: int
+    device: NamespacedName
+    key: str
+    purpose: str
+    is_fenced: bool
+
+    def unpack(self) -> JsonObject | None:
+        """Return the Lease, if it is kept."""
+        return None if self.packed is None else self.packed.unpack()
+
+
+def trim_lease(obj: JsonObject) -> CachedLease:
+    """Build the informer entry for a Lease."""
+    metadata = get_object(obj, "metadata")
+    annotations = get_object(metadata, "annotations")
+    parts: list[JsonValue] = [get_str(obj, "spec", "holderIdentity"), metadata.get("labels"), annotations]
+    purpose = intern(get_str(annotations, names.LEASE_PURPOSE))
+    return CachedLease(
+        None if purpose == names.LEASE_NODE_HEARTBEAT else _pack_lease(obj),
+        _fingerprint(parts),
+        NamespacedName(intern(get_str(annotations, names.DEVICE_NAMESPACE)), get_str(annotations, names.DEVICE_NAME)),
+        get_str(metadata, "labels", names.LEASE_DEVICE),
+        purpose,
+        get_holder(obj) == HOLDER_ROTATION,
+    )
+
+
+class CachedUpgrade(NamedTuple):
+    """Informer entry for an upgrade: its device, and enough progress to enqueue the device on each step.
+
+    Attributes:
+        ended_at: its completion time, until it is settled.
+    """
+
+    device: NamespacedName
+    step: tuple[str, ...]
+    is_claimed: bool
+    ended_at: datetime | None
+
+
+def trim_upgrade(obj: JsonObject) -> CachedUpgrade:
+    """Build the informer entry for an upgrade."""
+    annotations, status = get_object(obj, "metadata", "annotations"), get_object(obj, "status")
+    device = NamespacedName(get_str(annotations, names.DEVICE_NAMESPACE), get_str(annotations, names.DEVICE_NAME))
+    step = (
+        get_str(status, "phase"),
+        get_str(status, "managerAdmission", "state"),
+        str(len(get_list(status, "managedMutationClaims"))),
+        str("managerRecovery" in status),
+        get_str(status, "completionTime"),
+    )
+    is_settled = get_str(status, "managerAdmission", "state") == "Settled"
+    return CachedUpgrade(device, step, has_open_claim(obj), None if is_settled else get_time(status, "completionTime"))
+
+
+class SecretVersions(Mapping[str, str]):
+    """Live view of the resourceVersions of a namespace's Secrets, by name."""
+
+    def __init__(self, namespace: str, cache: Cache[str]) -> None:
+        self._namespace, self._cache = namespace, cache
+
+    def __getitem__(self, name: str) -> str:
+        result = self._cache.get(NamespacedName(self._namespace, name))
+        if result is None:
+            raise KeyError(name)
+        return result
+
+    def __iter__(self) -> Iterator[str]:
+        return (key.name for key in self._cache)
+
+    def __len__(self) -> int:
+        return len(self._cache)

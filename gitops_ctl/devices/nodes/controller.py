@@ -1,0 +1,273 @@
+"""Controller for the fleet policy, CiscoDevices and their workers.
+
+A device is enqueued when it, its Node, Leases, upgrades or Secrets, its namespace's workers or the policy change, and
+when its evidence is due. Nothing is written while a cisco-virtual-kubelet manager is the leader, or before the
+admission policies are verified.
+"""
+
+from collections.abc import Callable, Mapping
+
+import structlog
+
+from gitops_ctl.core.errors import BlockedError, GitopsError, TransientError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_int
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.devices.nodes.admission_check import verify_policies
+from gitops_ctl.devices.nodes.cached import CachedDevice, CachedDeviceNode, CachedLease, CachedUpgrade
+from gitops_ctl.devices.nodes.caches import TopologyCaches, TopologyInformers
+from gitops_ctl.devices.nodes.daemon_sets import DaemonSetReconciler
+from gitops_ctl.devices.nodes.dependencies import BindPolicy, TopologyDependencies, VerifyAdmission
+from gitops_ctl.devices.nodes.devices.plan.health import EvidenceNeeds, get_freshness_limit, is_due
+from gitops_ctl.devices.nodes.devices.reconciler import DeviceReconciler
+from gitops_ctl.devices.nodes.foreign_leader import require_no_foreign_leader
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.devices.nodes.workers.observed import WorkerDeployments
+from gitops_ctl.devices.nodes.workers.reconciler import WorkersReconciler
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
+from gitops_ctl.kube.runtime.cache import CacheChange
+from gitops_ctl.kube.runtime.controller import RetryIntervals
+from gitops_ctl.kube.runtime.events import Emit, discard_event
+from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
+
+log = structlog.get_logger(__name__)
+
+
+class ManagedTopologyController(ManagedController):
+    """Maintains the Nodes, health evidence and workers of managed devices.
+
+    Attributes:
+        policy: the current fleet policy, or None if there is no usable one.
+        timing: informer timing.
+        verify_admission: called before the first write; raises while an admission policy is not enforced.
+    """
+
+    def __init__(  # noqa: PLR0913  what a manager may choose
+        self,
+        client: KubeClient,
+        *,
+        bind: BindPolicy,
+        options: ManagedTopologyOptions | None = None,
+        emit: Emit = discard_event,
+        require: Callable[[], None] = lambda: None,
+        timing: InformerTiming | None = None,
+        pace: RetryIntervals | None = None,
+        prove: VerifyAdmission = verify_policies,
+    ) -> None:
+        """`require_leader` raises LeadershipLost once the manager may no longer write."""
+        self.options, self.timing = options or ManagedTopologyOptions(), timing
+        self.policy: FleetPolicy | None = None
+        self.caches = TopologyCaches(client, options=self.options, timing=timing)
+        self._client, self._bind, self._emit = client, bind, emit
+        self._retry = pace or RetryIntervals(blocked_s=self.options.resync_s)
+        self._may_write, self._epoch = False, ""
+        self._require_leader, self.verify_admission = require, prove
+        self._deployments = WorkerDeployments(self.caches, self.options)
+        deps = TopologyDependencies(
+            client=client,
+            caches=self.caches,
+            workers=self._deployments,
+            clock=client.clock,
+            emit=emit,
+            policy=lambda: self.policy,
+            epoch=lambda: self._epoch,
+            require_leader=self.require_writable,
+            options=self.options,
+        )
+        self._devices, self._workers = DeviceReconciler(deps), WorkersReconciler(deps)
+        self._daemon_sets = DaemonSetReconciler(deps)
+        self._informers = TopologyInformers(self.caches, on_synced=self._enqueue_all, connect=self._add_secret_handler)
+        controllers = (
+            ControllerBuilder(name, client, workers=workers, intervals=self._retry).build(reconcile)
+            for name, workers, reconcile in (
+                ("fleetpolicy", 1, self._reconcile_policy),
+                ("ciscodevice", 8, self._devices.reconcile),
+                ("deviceworkers", 2, self._workers.reconcile),
+                ("daemonset", 1, self._daemon_sets.reconcile),
+            )
+        )
+        super().__init__(*controllers, informer_manager=self._informers.run)
+        self._add_handlers()
+
+    def reconcile_counts(self) -> Mapping[str, int]:
+        """Return device reconciles by resulting phase, for metrics."""
+        return self._devices.counts
+
+    def require_writable(self) -> None:
+        """Check that writing is allowed.
+
+        Raises:
+            LeadershipLost: another replica may be the leader.
+            BlockedError: the foreign leader check or the admission check has not passed yet.
+        """
+        self._require_leader()
+        if not self._may_write:
+            raise BlockedError(
+                "the checks for another fleet manager and for the admission policies have not passed yet"
+            )
+
+    # ---- policy ----
+
+    async def _reconcile_policy(self, key: NamespacedName) -> float | None:
+        """Load the policy. An unusable one stops all work until it is fixed."""
+        obj = self.caches.policies.cache.get(key)
+        try:
+            if self.caches.is_needed and not self._may_write:
+                self._require_leader()
+                await require_no_foreign_leader(self._client)
+                self._epoch = await self.verify_admission(self._client, self.options.namespace)
+                self._may_write = True
+                self._enqueue_devices()
+            policy = await self._bind(key.namespace, key.name) if obj is not None and self._may_write else None
+        except TransientError:
+            raise  # says nothing about the policy, so keep the current one
+        except GitopsError as error:
+            self.policy = None
+            log.warning("no usable fleet policy", code=error.code.name, error=error.message)
+            if obj is not None:
+                self._emit(obj, "Warning", error.reason, f"{error.message}; {error.hint}")
+            raise
+        if policy != self.policy:
+            self.policy = policy
+            self._enqueue_all()
+        return None
+
+    def _enqueue_all(self) -> None:
+        self._enqueue_policy()
+        self._enqueue_devices()
+
+    def _enqueue_devices(self) -> None:
+        for key in list(self.caches.devices.cache):
+            self.queues["ciscodevice"].add(key)
+            self.enqueue_workers(key.namespace)
+        for key in list(self.caches.accounts.cache):
+            self.enqueue_workers(key.namespace)
+
+    def _enqueue_policy(self) -> None:
+        if self.policy is None:
+            self.queues["fleetpolicy"].add(NamespacedName(self.options.namespace, self.options.policy))
+
+    def enqueue_workers(self, namespace: str) -> None:
+        """Enqueue the workers of a namespace."""
+        self.queues["deviceworkers"].add(NamespacedName(namespace, ""))
+
+    # ---- event handlers ----
+
+    def _add_handlers(self) -> None:
+        caches, devices = self.caches, self.queues["ciscodevice"]
+        caches.policies.add_handler(self._on_policy)
+        caches.devices.add_handler(self._on_device, on_error=devices.add)
+        caches.nodes.add_handler(self._on_node)
+        caches.leases.add_handler(self._on_lease)
+        caches.daemon_sets.add_handler(self._on_daemon_set)
+        caches.upgrades.add_handler(self._on_upgrade)
+        caches.rollouts.add_handler(self._on_rollout)
+        for informer in (caches.pods, caches.deployments):
+            informer.add_handler(self._on_worker)
+        caches.accounts.add_handler(lambda change: self.enqueue_workers(change.key.namespace))
+        for bindings in caches.bindings:
+            bindings.add_handler(self._on_binding)
+
+    def _on_binding(self, change: CacheChange[frozenset[str]]) -> None:
+        if self.policy is None:
+            return
+        accounts = (self.policy.app_hosting_account, self.policy.network_management_account)
+        for user in {user for subjects in change.values for user in subjects or ()}:
+            namespace, _, account = user.removeprefix("system:serviceaccount:").partition(":")
+            if account in accounts and namespace in self.caches.secrets:
+                self.enqueue_workers(namespace)
+
+    def _add_secret_handler(self, namespace: str, informer: Informer[str]) -> None:
+        def changed(change: CacheChange[str]) -> None:
+            for key in self.caches.find_secret_users(change.key):
+                self.queues["ciscodevice"].add(key)
+
+        informer.add_handler(changed)
+
+    def _on_policy(self, change: CacheChange[JsonObject]) -> None:
+        if change.key == NamespacedName(self.options.namespace, self.options.policy):
+            self.queues["fleetpolicy"].add(change.key)
+
+    def _on_device(self, change: CacheChange[CachedDevice]) -> None:
+        old, new = change.values
+        if old is not None and new is not None and old.trigger_key == new.trigger_key:
+            return  # only our own evidence changed, and that reconcile scheduled the next one
+        self._enqueue_policy()
+        self.queues["ciscodevice"].add(change.key)
+        if old is not None and new is not None and _get_worker_inputs(old) == _get_worker_inputs(new):
+            return
+        self.enqueue_workers(change.key.namespace)
+        # A device that lost a claim to this one may win it now.
+        for device in (item for item in (old, new) if item is not None):
+            for key in self.caches.find_competing_keys(device.claim):
+                self.queues["ciscodevice"].add(key)
+
+    def _on_node(self, change: CacheChange[CachedDeviceNode]) -> None:
+        old, new = change.values
+        is_heartbeat = old is not None and new is not None and old.trigger_key == new.trigger_key
+        for key in self.caches.find_devices_by_node(change.key.name):
+            if not is_heartbeat or self._needs_heartbeat(key):
+                self.queues["ciscodevice"].add(key)
+
+    def _needs_heartbeat(self, key: NamespacedName) -> bool:
+        """Return True if a heartbeat alone is a reason to reconcile the device."""
+        device = self.caches.devices.cache.get(key)
+        if device is None or self.policy is None or not device.is_settled or self.caches.upgraded_at(key):
+            return True
+        observed, claim = {"observedAt": device.observed_at}, device.claim
+        limit_s = get_freshness_limit(
+            claim, policy_s=self.policy.health_freshness_s, rollouts=self.caches.list_evidence_needs()
+        )
+        return is_due(observed, now=self._client.clock.wall(), freshness_s=limit_s)
+
+    def _on_daemon_set(self, change: CacheChange[JsonObject]) -> None:
+        old, new = change.values
+        if old != new:
+            self.queues["daemonset"].add(change.key)
+
+    def _on_lease(self, change: CacheChange[CachedLease]) -> None:
+        old, new = change.values
+        if old is not None and new is not None and old.trigger_key == new.trigger_key:
+            return  # only renewed
+        for lease in (item for item in (old, new) if item is not None):
+            self.queues["ciscodevice"].add(lease.device)
+            if lease.is_fenced:
+                self.enqueue_workers(lease.device.namespace)
+
+    def _on_upgrade(self, change: CacheChange[CachedUpgrade]) -> None:
+        old, new = change.values
+        if old == new:
+            return
+        for upgrade in (item for item in (old, new) if item is not None):
+            self.queues["ciscodevice"].add(upgrade.device)
+        if old is not None and old.is_claimed and not (new is not None and new.is_claimed):
+            self.enqueue_workers(change.key.namespace)
+
+    def _on_rollout(self, change: CacheChange[EvidenceNeeds | None]) -> None:
+        """Handle a change of a rollout's evidence limits or image source Secrets."""
+        old, new = change.values
+        if old == new:
+            return
+        self.enqueue_workers(change.key.namespace)
+        limits = {item.policy_s if item is not None else 0 for item in (old, new)}
+        # An epoch stricter than the policy needs fresher evidence from every device, and nothing else enqueues them.
+        is_strict = self.policy is not None and 0 < max(limits) < self.policy.health_freshness_s and len(limits) > 1
+        needs_fresher = new is not None and self.policy is not None and new.age_s < self.policy.health_freshness_s
+        for key in list(self.caches.devices.cache):
+            if is_strict or (needs_fresher and key.namespace == change.key.namespace):
+                self.queues["ciscodevice"].add(key)
+
+    def _on_worker(self, change: CacheChange[JsonObject]) -> None:
+        self._deployments.forget(change.key.namespace)
+        for key in list(self.caches.devices.cache):
+            if key.namespace == change.key.namespace:
+                self.queues["ciscodevice"].add(key)
+        old, new = change.values
+        generations = [get_int(obj, "metadata", "generation") for obj in (old, new) if obj is not None]
+        if len(generations) < 2 or generations[0] != generations[1]:
+            self.enqueue_workers(change.key.namespace)
+
+
+def _get_worker_inputs(device: CachedDevice) -> tuple[object, ...]:
+    return device.spec_key, device.app_node, device.is_released

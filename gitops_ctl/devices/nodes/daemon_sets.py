@@ -1,0 +1,107 @@
+"""Reports DaemonSets that put a Pod on the Node of a device.
+
+A device runs no Pod of a DaemonSet, so the Pod never starts, counts as unavailable, and can stall every rolling update of its
+DaemonSet. A Node cannot opt out: `NodeShouldRunDaemonPod` in kubernetes/pkg/controller/daemon/daemon_controller.go
+considers only the Pod's node name, node selector, node affinity and tolerations.
+"""
+
+from collections.abc import Mapping
+from typing import Final
+
+import structlog
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.label_selector import OPERATORS, matches_expression
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.json_fields import get_str_map
+from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
+from gitops_ctl.devices.nodes.devices.plan.taints import Taint
+
+REASON: Final = "PodsOnDeviceNodes"
+REPEAT_S: Final = 1800.0
+"""The API server keeps an Event for an hour by default."""
+
+_OS: Final = "kubernetes.io/os"
+
+log = structlog.get_logger(__name__)
+
+
+class DaemonSetReconciler:
+    """Emits a warning Event on each such DaemonSet, and repeats it until the DaemonSet is corrected."""
+
+    def __init__(self, deps: TopologyDependencies) -> None:
+        self._deps = deps
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Check one DaemonSet against the Nodes of all devices."""
+        caches = self._deps.caches
+        daemon_set = caches.daemon_sets.cache.get(key)
+        if daemon_set is None:
+            return None
+        if not caches.nodes.usable:
+            return self._deps.options.resync_s
+        nodes = (node.unpack() for _, node in caches.nodes.cache.items())
+        devices = (node for node in nodes if names.MANAGED in get_object(node, "metadata", "annotations"))
+        pod = get_object(daemon_set, "spec", "template", "spec")
+        if node := next((node for node in devices if targets_node(pod, node)), None):
+            note = describe_fix(key, node)
+            log.warning("a DaemonSet targets the Nodes of devices", daemonset=str(key), note=note)
+            self._deps.emit(daemon_set, "Warning", REASON, note)
+        return REPEAT_S
+
+
+def targets_node(pod: JsonObject, node: JsonObject) -> bool:
+    """Return True if a DaemonSet with this Pod spec creates a Pod for the Node once the Node is healthy."""
+    name, labels = get_str(node, "metadata", "name"), get_str_map(node, "metadata", "labels")
+    if get_str(pod, "nodeName") not in ("", name) or not get_str_map(pod, "nodeSelector").items() <= labels.items():
+        return False
+    required = get_object(pod, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+    if required and not any(_matches(term, name, labels) for term in get_objects(required, "nodeSelectorTerms")):
+        return False
+    return all(
+        any(_tolerates(toleration, taint) for toleration in get_objects(pod, "tolerations"))
+        for taint in map(Taint.from_json, get_objects(node, "spec", "taints"))
+        # Kubernetes adds tolerations for most of its own taints, and the others are temporary.
+        if taint.effect != "PreferNoSchedule" and not taint.key.startswith("node.kubernetes.io/")
+    )
+
+
+def describe_fix(key: NamespacedName, node: JsonObject) -> str:
+    """Return the note of the Event, with a selector that excludes this Node."""
+    if get_str_map(node, "metadata", "labels").get(_OS) == "linux":
+        term = f"{{key: {names.NODE_TYPE}, operator: NotIn, values: [{names.TYPE_VIRTUAL}]}}"
+        selector = f"the required node affinity {term}"
+    else:
+        selector = f"nodeSelector: {{{_OS}: linux}}"
+    return (
+        f"DaemonSet {key} puts Pods on the Nodes of network devices, such as {get_str(node, 'metadata', 'name')}. "
+        f"They never start, so they use up maxUnavailable and stall its updates; add {selector} to its Pod template"
+    )
+
+
+def _matches(term: JsonObject, name: str, labels: Mapping[str, str]) -> bool:
+    """An empty term matches no Node."""
+    checks = [_meets(item, labels) for item in get_objects(term, "matchExpressions")]
+    checks += [_meets(item, {"metadata.name": name}) for item in get_objects(term, "matchFields")]
+    return bool(checks) and all(checks)
+
+
+def _meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
+    key, operator = get_str(requirement, "key"), get_str(requirement, "operator")
+    values = tuple(map(str, get_list(requirement, "values")))
+    if operator in OPERATORS:
+        return matches_expression(key, operator, values, labels)
+    try:
+        difference = int(labels[key]) - int(values[0])
+    except (LookupError, ValueError):
+        return False
+    return difference > 0 if operator == "Gt" else difference < 0
+
+
+def _tolerates(toleration: JsonObject, taint: Taint) -> bool:
+    return (
+        get_str(toleration, "effect") in ("", taint.effect)
+        and get_str(toleration, "key") in ("", taint.key)
+        and (get_str(toleration, "operator") == "Exists" or get_str(toleration, "value") == taint.value)
+    )

@@ -1,0 +1,116 @@
+"""Computes a device's phase and conditions."""
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.core.conditions import Condition, Status, get_condition
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
+from gitops_ctl.devices.model.projection import Projection
+from gitops_ctl.devices.nodes.devices.plan.identity import check_chassis
+from gitops_ctl.devices.nodes.devices.plan.node import check_status_writer, is_bound, is_guarded, is_projected
+from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
+
+CONFLICTS: Final = (DeviceReason.LABELS_DISAGREE, DeviceReason.RECLASSIFICATION)
+"""Reasons that make a projection conflicting rather than incomplete."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TopologyState:
+    """Identity and topology of a device, as evaluated by one reconcile.
+
+    Attributes:
+        identity: set if the identity or the Node cannot be used.
+        problem: set if the labels cannot be projected.
+        projection: the labels that the Node must have; None if there is a problem.
+        projected_at: when the current projection was recorded, if it was.
+    """
+
+    device: JsonObject
+    node: JsonObject | None
+    identity: DeviceProblem | None
+    problem: DeviceProblem | None
+    projection: Projection | None
+    projected_at: datetime | None
+
+    @property
+    def is_identified(self) -> bool:
+        """True if the Node and the device refer to each other."""
+        recorded = get_str(self.device, "status", "nodeIdentity", "nodeUID")
+        return self.identity is None and self.node is not None and bool(recorded) and is_bound(self.device, self.node)
+
+    def get_guard_reason(self) -> tuple[DeviceReason, str]:
+        """Return why the initialization taint must stay. The message is empty if it can be removed."""
+        guarded = DeviceReason.INITIALIZATION_GUARD_ACTIVE
+        if get_handoff_phase(self.device) is HandoffPhase.PREPARING:
+            return DeviceReason.HANDOFF_IN_PROGRESS, "the device is being released, so its Node takes no new Pods"
+        problem = self.identity or self.problem
+        if problem is not None or self.node is None or self.projection is None or not self.is_identified:
+            return guarded, problem.message if problem is not None else "the Node is not bound yet"
+        if not is_projected(self.node, self.projection):
+            return guarded, "the projection is being written"
+        if message := check_status_writer(self.node, projected_at=self.projected_at):
+            return DeviceReason.MANAGED_WRITER_HANDOFF_PENDING, message
+        return guarded, check_chassis(self.device, self.node)
+
+
+def identity_condition(topology: TopologyState) -> Condition:
+    """Build the NodeIdentityReady condition."""
+    if topology.identity is not None:
+        return Condition(names.NODE_IDENTITY_READY, "False", topology.identity.reason, topology.identity.message)
+    if not topology.is_identified:
+        return Condition(names.NODE_IDENTITY_READY, "False", DeviceReason.NODE_PENDING, "the Node is not bound yet")
+    return Condition(
+        names.NODE_IDENTITY_READY, "True", DeviceReason.UID_BOUND, "Node name and UID are bound to this CiscoDevice"
+    )
+
+
+def topology_conditions(topology: TopologyState) -> tuple[Condition, Condition, Condition]:
+    """Build the TopologyReady, TopologyIncomplete and TopologyConflict conditions."""
+    complete = DeviceReason.PROJECTION_COMPLETE
+    problem = topology.problem
+    is_conflict = problem is not None and problem.reason in CONFLICTS
+    incomplete = Condition(names.TOPOLOGY_INCOMPLETE, "False", complete, "every required topology label is there")
+    conflict = Condition(names.TOPOLOGY_CONFLICT, "False", complete, "nothing contradicts the topology labels")
+    if problem is not None and is_conflict:
+        conflict = Condition(names.TOPOLOGY_CONFLICT, "True", problem.reason, problem.message)
+    elif problem is not None:
+        incomplete = Condition(names.TOPOLOGY_INCOMPLETE, "True", problem.reason, problem.message)
+    return _ready_condition(topology, is_conflict=is_conflict), incomplete, conflict
+
+
+def _ready_condition(topology: TopologyState, *, is_conflict: bool) -> Condition:
+    if topology.problem is not None:
+        reason = DeviceReason.TOPOLOGY_CONFLICT if is_conflict else DeviceReason.TOPOLOGY_INCOMPLETE
+        return Condition(names.TOPOLOGY_READY, "False", reason, topology.problem.message)
+    reason, problem = topology.get_guard_reason()
+    if problem:
+        return Condition(names.TOPOLOGY_READY, "False", reason, problem)
+    if topology.node is not None and is_guarded(topology.node):
+        return Condition(names.TOPOLOGY_READY, "False", reason, "the initialization taint is being removed")
+    message = "the required topology is projected, and the Node reports the declared chassis"
+    return Condition(names.TOPOLOGY_READY, "True", DeviceReason.PROJECTION_COMPLETE, message)
+
+
+def compute_phase(device: JsonObject, topology: TopologyState, conditions: tuple[Condition, ...]) -> str:
+    """Return Deleting, Error (a user must act), Pending (no Node yet), Provisioning (tainted) or Ready."""
+    if get_str(device, "metadata", "deletionTimestamp"):
+        return "Deleting"
+    if topology.identity is not None or topology.problem is not None:
+        return "Error"
+    if not topology.is_identified:
+        return "Pending"
+    true_types = {condition.type for condition in conditions if condition.status == "True"}
+    return "Ready" if {names.NODE_IDENTITY_READY, names.TOPOLOGY_READY} <= true_types else "Provisioning"
+
+
+def get_stored_condition(device: JsonObject, kind: str) -> Condition | None:
+    """Return a stored condition, for use when it could not be checked in this reconcile."""
+    stored = get_condition(get_object(device, "status"), kind)
+    if stored is None:
+        return None
+    statuses: dict[str, Status] = {"True": "True", "False": "False"}
+    status = statuses.get(get_str(stored, "status"), "Unknown")
+    return Condition(kind, status, get_str(stored, "reason"), get_str(stored, "message"))

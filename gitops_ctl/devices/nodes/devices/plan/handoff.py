@@ -1,0 +1,125 @@
+"""Plans the handoff of a device: what it waits for, its record, and the Node that is left behind."""
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import Condition, merge_conditions
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.apps import hosts_apps, is_device_clean, is_run_by_worker
+from gitops_ctl.devices.model.handoff import NODE_MARKER, RECORD, RECORDED_BY, REQUEST, HandoffPhase, get_request
+from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
+from gitops_ctl.devices.nodes.devices.plan.taints import GUARD, plan_taints
+from gitops_ctl.devices.nodes.reasons import DeviceReason
+from gitops_ctl.devices.nodes.settlement import find_device_blocker, find_upgrade_blocker, format_object
+from gitops_ctl.kube.merge_patch import build_merge_patch
+
+RELEASED: Final = "Released"
+"""The condition of a device with a handoff request."""
+
+_TIMES: Final = {
+    HandoffPhase.PREPARING: "acceptedAt",
+    HandoffPhase.RELEASING: "releasedAt",
+    HandoffPhase.COMPLETE: "completedAt",
+}
+_MANAGED_FIELDS: Final = ("phase", "topologyProjection", "workerRevision", "networkWorkerRevision")
+_BINDING: Final = (
+    *(names.MANAGED, names.DEVICE_NAMESPACE, names.DEVICE_NAME, names.DEVICE_UID, names.NODE_UID),
+    *(names.WORKER_USERNAME, names.WORKER_PROTOCOL, names.WORKER_OBSERVED_REVISION),
+    *(names.PROJECTED_KEYS, names.PROJECTION_HASH, names.MANAGED_TAINTS),
+    *(names.APP_WORKER_USERNAME, names.APP_WORKER_POD_NAME, names.APP_WORKER_POD_UID),
+    *(names.NETWORK_WORKER_USERNAME, names.NETWORK_WORKER_POD_NAME, names.NETWORK_WORKER_POD_UID),
+)
+
+
+def check_request(device: JsonObject) -> Condition | None:
+    """Return a condition if the request cannot be accepted as it is."""
+    bound, record = get_str(device, "status", "nodeIdentity", "nodeUID"), get_object(device, "status", RECORD)
+    if get_request(device) != bound:
+        fix = f"set it to {bound}, or remove it" if bound else "remove it"
+        message = f"{REQUEST} does not name the UID of this device's Node, so the device stays managed: {fix}"
+    elif record and "Complete" not in (record.get("phase"), record.get("state")):
+        message = "cisco-virtual-kubelet has begun a handoff of this device: let it finish that one"
+    else:
+        return None
+    return Condition(RELEASED, "False", ErrorCode.HANDOFF_REJECTED.reason, message)
+
+
+def find_rollout_blocker(device: JsonObject, upgrades: Iterable[JsonObject]) -> str:
+    """Return why a rollout still needs the device, or "". `upgrades` are those of its namespace."""
+    uid = get_str(device, "metadata", "uid")
+    own = [obj for obj in upgrades if get_str(obj, "metadata", "annotations", names.DEVICE_UID) == uid]
+    if message := find_device_blocker(device) or next(filter(None, map(find_upgrade_blocker, own)), ""):
+        return message
+    retained = [] if "retired" in get_object(device, "status") else find_retained(tuple(map(decode_upgrade, own)))
+    if not retained:
+        return ""
+    return f"{names.UPGRADE_KIND} {retained[0].name} has prepared an image: activate or invalidate it"
+
+
+def find_pod_blocker(device: JsonObject, pods: Sequence[JsonObject]) -> str:
+    """Return a message if a Pod on the Node has, or may get, an application that no worker would remove later."""
+    for pod in pods:
+        is_refused = any(owner.get("kind") == "DaemonSet" for owner in get_objects(pod, "metadata", "ownerReferences"))
+        has_ended = get_str(pod, "status", "phase") in ("Succeeded", "Failed")
+        may_run = hosts_apps(get_object(device, "spec")) and not has_ended
+        if (is_run_by_worker(pod) or may_run) and not is_device_clean(pod) and not is_refused:
+            return f"{format_object('Pod', pod)} is on the Node: delete or evict it"
+    return ""
+
+
+def build_blocked_condition(message: str) -> Condition:
+    """Build the condition of a handoff that waits."""
+    return Condition(RELEASED, "False", ErrorCode.HANDOFF_BLOCKED.reason, message)
+
+
+def plan_record(device: JsonObject, phase: HandoffPhase, *, now: datetime) -> JsonObject:
+    """Return the status patch that moves the handoff to `phase`."""
+    old = get_object(device, "status")
+    record: JsonObject = get_object(old, RECORD)
+    if phase is HandoffPhase.PREPARING:
+        record = {"recordedBy": RECORDED_BY, **get_object(old, "nodeIdentity")}
+    status: dict[str, JsonValue] = {**old, RECORD: {**record, "phase": phase.value, _TIMES[phase]: to_rfc3339(now)}}
+    if phase.is_released:
+        status = {name: value for name, value in status.items() if name not in _MANAGED_FIELDS}
+        condition = (
+            Condition(RELEASED, "True", DeviceReason.HANDOFF_COMPLETE, "the device and its Node are not managed")
+            if phase is HandoffPhase.COMPLETE
+            else Condition(RELEASED, "False", DeviceReason.HANDOFF_IN_PROGRESS, "the Node is being released")
+        )
+        status["conditions"] = _build_conditions(device, condition, now=now)
+    return {"status": build_merge_patch(old, status)}
+
+
+def plan_not_enrolled(device: JsonObject, *, now: datetime) -> JsonObject | None:
+    """Return the status patch for a device that had the request from the start, or None if it has conditions.
+
+    They are this one, or those of the device's next owner.
+    """
+    if get_objects(device, "status", "conditions"):
+        return None
+    message = f"the device is not managed while it has the annotation {REQUEST}"
+    conditions = _build_conditions(device, Condition(RELEASED, "True", DeviceReason.NOT_ENROLLED, message), now=now)
+    return {"status": {"conditions": conditions}}
+
+
+def _build_conditions(device: JsonObject, condition: Condition, *, now: datetime) -> list[JsonValue]:
+    """The condition names no generation. It is never renewed, so a Sync would wait for it after a change of the spec."""
+    (entry,) = merge_conditions(get_object(device, "status"), desired=(condition,), generation=0, now=now)
+    return [{name: value for name, value in entry.items() if name != "observedGeneration"}]
+
+
+def plan_node_release(node: JsonObject) -> JsonObject | None:
+    """Return the patch that unbinds the Node, or None if it is released.
+
+    Labels, a cordon and other taints stay. So does the initialization taint, because nothing runs Pods there now.
+    """
+    annotations, uid = get_object(node, "metadata", "annotations"), get_str(node, "metadata", "uid")
+    if annotations.get(NODE_MARKER) == uid and names.MANAGED not in annotations:
+        return None
+    marks: dict[str, JsonValue] = {**dict.fromkeys(_BINDING), NODE_MARKER: uid}
+    taints = plan_taints(node, desired=(GUARD,), managed="")
+    return {"metadata": {"annotations": marks}, "spec": {"taints": taints}}

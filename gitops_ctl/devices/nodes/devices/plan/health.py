@@ -1,0 +1,182 @@
+"""Plans a device's health snapshot.
+
+The snapshot is renewed after a third of the freshness limit, and earlier only for a cause. It ages with the heartbeat
+in it, so a silent Node gets no new snapshot.
+"""
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Final
+
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S, conditions_hash, freshness_limit
+from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.model.network_gate import ExpectedProducer, NetworkRules, check_sample
+from gitops_ctl.devices.nodes.devices.plan.identity import IdentityClaim
+
+_NO_RULES: Final = NetworkRules(require_complete=False)
+"""Check only a sample's origin, age and format."""
+FINISHED: Final = ("Succeeded", "Cancelled")
+"""Phases in which a rollout needs no evidence. A Failed rollout still needs it to settle claimed work."""
+
+
+@dataclass(frozen=True, slots=True)
+class EvidenceNeeds:
+    """What an unfinished rollout requires of health evidence.
+
+    Attributes:
+        device_uids: its targets. None until they are frozen, which means all devices in its namespace.
+        age_s: maximum evidence age for its targets.
+        secrets: the Secrets of its image sources.
+        policy_s: maximum evidence age for the whole fleet under its policy epoch, or 0 before the first epoch.
+    """
+
+    namespace: str
+    device_uids: frozenset[str] | None
+    age_s: int
+    secrets: frozenset[str] = frozenset()
+    policy_s: int = 0
+
+    def covers(self, claim: IdentityClaim) -> bool:
+        """Return True if the device is a target or may become one."""
+        return claim.namespace == self.namespace if self.device_uids is None else claim.uid in self.device_uids
+
+
+def parse_evidence_needs(rollout: JsonObject) -> EvidenceNeeds | None:
+    """Return the needs of an IOSXESoftwareRollout, or None if it has finished."""
+    if get_str(rollout, "status", "phase") in FINISHED:
+        return None
+    plan = get_object(rollout, "spec", "plan")
+    targets = get_objects(rollout, "status", "frozenPlan", "targets")
+    age = get_object(plan, "health").get("maxObservationAgeSeconds")
+    secrets = (get_str(source, "urlSecretRef", "name") for source in get_objects(plan, "image", "sources"))
+    return EvidenceNeeds(
+        namespace=get_str(rollout, "metadata", "namespace"),
+        device_uids=frozenset(get_str(target, "deviceUID") for target in targets) if targets else None,
+        age_s=age if isinstance(age, int) and age > 0 else DEFAULT_OBSERVATION_AGE_S,
+        secrets=frozenset(name for name in secrets if name),
+        policy_s=get_int(rollout, "status", "effectivePolicy", "policy", "healthFreshnessSeconds"),
+    )
+
+
+def get_freshness_limit(device: IdentityClaim, *, policy_s: int, rollouts: Iterable[EvidenceNeeds]) -> int:
+    """Return a device's strictest limit in seconds. An epoch's covers the fleet, a plan's its targets."""
+    known = tuple(rollouts)
+    strictest_s = min([policy_s, *(item.policy_s for item in known if item.policy_s)])
+    return min((freshness_limit(strictest_s, item.age_s) for item in known if item.covers(device)), default=strictest_s)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SnapshotInputs:
+    """Inputs of a health snapshot.
+
+    Attributes:
+        phase, conditions: the values written together with the snapshot.
+        checked: the condition types that this reconcile checked.
+        freshness_s: the effective limit.
+        upgraded_at: the completion time of an unsettled upgrade.
+    """
+
+    phase: str
+    conditions: Collection[JsonObject]
+    checked: Collection[str]
+    node: JsonObject
+    now: datetime
+    freshness_s: int
+    upgraded_at: datetime | None = None
+
+
+def plan_snapshot(old: JsonObject, inputs: SnapshotInputs) -> JsonObject:
+    """Return the snapshot to store, without network samples. The old one is kept while it is current.
+
+    There is no snapshot before the first heartbeat, nor before the binding is stored: creating an identity is not
+    evidence.
+    """
+    ready = get_condition(get_object(inputs.node, "status"), "Ready") or {}
+    heartbeat = get_str(ready, "lastHeartbeatTime")
+    digest = conditions_hash(inputs.phase, inputs.conditions)
+    has_new_heartbeat = get_str(ready, "status") == "True" and heartbeat != get_str(old, "nodeReadyHeartbeatTime")
+    is_same = get_str(old, "deviceConditionsHash") == digest
+    needs_renewal = (
+        is_due(old, now=inputs.now, freshness_s=inputs.freshness_s)
+        or became_ready_again(old, inputs.node)
+        or _predates_upgrade(old, inputs.upgraded_at)
+    )
+    if not heartbeat or (is_same and not (has_new_heartbeat and needs_renewal)):
+        return {name: value for name, value in old.items() if name not in ("network", "acceptedNetwork")}
+    return {
+        "observedAt": to_rfc3339(inputs.now),
+        "nodeReadyHeartbeatTime": heartbeat,
+        "deviceConditionsHash": digest,
+        "conditionObservations": [*_build_observations(old, inputs)],
+    }
+
+
+def _build_observations(old: JsonObject, inputs: SnapshotInputs) -> Iterable[JsonValue]:
+    """Yield one entry per required condition. An unchecked condition keeps its old time."""
+    before = {get_str(item, "type"): item for item in get_objects(old, "conditionObservations")}
+    for condition in sorted(inputs.conditions, key=lambda item: get_str(item, "type")):
+        kind = get_str(condition, "type")
+        if kind not in names.REQUIRED_CONDITIONS:
+            continue
+        at = to_rfc3339(inputs.now) if kind in inputs.checked else get_str(before.get(kind, {}), "observedAt")
+        if at:
+            fields = {name: condition[name] for name in ("status", "observedGeneration") if name in condition}
+            yield {"type": kind, **fields, "observedAt": at}
+
+
+def became_ready_again(old: JsonObject, node: JsonObject) -> bool:
+    """Return True if the Node became Ready after the snapshot's heartbeat, which voids that heartbeat."""
+    ready = get_condition(get_object(node, "status"), "Ready") or {}
+    since, heartbeat = get_time(ready, "lastTransitionTime"), get_time(old, "nodeReadyHeartbeatTime")
+    return get_str(ready, "status") == "True" and since is not None and (heartbeat is None or since > heartbeat)
+
+
+def _predates_upgrade(old: JsonObject, upgraded_at: datetime | None) -> bool:
+    """Return True if the snapshot is older than an upgrade's end. Other targets wait for a newer one."""
+    times = (get_time(old, key) for key in ("observedAt", "nodeReadyHeartbeatTime"))
+    return upgraded_at is not None and any(at is None or at <= upgraded_at for at in times)
+
+
+def is_due(old: JsonObject, *, now: datetime, freshness_s: int) -> bool:
+    """Return True if a third of the limit has passed, or the observation is dated in the future."""
+    observed = get_time(old, "observedAt")
+    return observed is None or not timedelta(0) <= now - observed < timedelta(seconds=freshness_s / 3)
+
+
+def seconds_until_due(old: JsonObject, *, now: datetime, freshness_s: int) -> float:
+    """Return the seconds until renewal. Without a snapshot, that is a third of the limit."""
+    observed = get_time(old, "observedAt")
+    period_s = freshness_s / 3
+    return period_s if observed is None else min(period_s, max(0.0, period_s - (now - observed).total_seconds()))
+
+
+def is_newer_sample(accepted: JsonObject, sample: JsonObject) -> bool:
+    """Return True if a sample comes from another Pod or has a higher sequence than the accepted one."""
+    if not accepted:
+        return True
+    if get_str(accepted, "workerPodUID") != get_str(sample, "workerPodUID"):
+        return True
+    old, new = accepted.get("sampleSequence"), sample.get("sampleSequence")
+    return isinstance(new, int) and (not isinstance(old, int) or new > old)
+
+
+def select_accepted_sample(
+    accepted: JsonObject, sample: JsonObject, *, expected: ExpectedProducer, now: datetime, freshness_s: int
+) -> JsonObject:
+    """Return the new sample if it is newer and its origin, age and format are valid, else the old one.
+
+    A plan's rules (completeness, interfaces, headroom, neighbors) are checked where they are needed. A stale sample is
+    kept but proves nothing.
+    """
+    if not sample or not is_newer_sample(accepted, sample):
+        return accepted
+    return (
+        accepted
+        if check_sample(sample, rules=_NO_RULES, expected=expected, now=now, freshness_s=freshness_s)
+        else sample
+    )

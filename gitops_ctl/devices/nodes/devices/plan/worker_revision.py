@@ -1,0 +1,230 @@
+"""Verifies that the running worker has loaded a device's current configuration.
+
+Proof takes three things: the Deployment has the desired template and is complete, exactly one of its Pods is ready, and
+that Pod reported the revision. An available Deployment is not enough, and neither is a heartbeat from before the Pod
+started.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cached_property
+from typing import Final
+
+from gitops_ctl.core.conditions import Condition, get_condition
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
+from gitops_ctl.devices.model.worker_revision import get_device_secrets, worker_revision
+from gitops_ctl.devices.nodes.devices.plan.node import WorkerIdentity
+from gitops_ctl.devices.nodes.reasons import DeviceReason
+from gitops_ctl.devices.nodes.workers.plan import Plane, get_template_digest, pod_labels
+
+_TIMES: Final = ("readyHeartbeatTime", "podReadyTime", "observedAt")
+
+
+@dataclass(frozen=True)
+class WorkerDeployment:
+    """Observed state of one worker plane in a namespace.
+
+    Attributes:
+        digest: digest of the desired Pod template.
+        deployment: None if it does not exist.
+        pods: the Pods with the plane's labels.
+    """
+
+    plane: Plane
+    account: str
+    username: str
+    digest: str
+    deployment: JsonObject | None
+    pods: tuple[JsonObject, ...]
+
+    @cached_property
+    def worker(self) -> WorkerIdentity:
+        """The identity to bind. It has a Pod only if the Deployment is complete and exactly one is ready."""
+        pod = self.sole_pod if not self.deployment_problem else None
+        if pod is None:
+            return WorkerIdentity(self.username)
+        return WorkerIdentity(self.username, *(get_str(pod, "metadata", key) for key in ("name", "uid")))
+
+    @cached_property
+    def deployment_problem(self) -> str:
+        """A message if the Deployment is missing, outdated or incomplete, else ""."""
+        deployment = self.deployment
+        if deployment is None:
+            return f"Deployment {self.account} does not exist yet"
+        if get_template_digest(deployment) != self.digest:
+            return f"Deployment {self.account} still has an outdated template"
+        status = get_object(deployment, "status")
+        is_observed = get_int(status, "observedGeneration") >= get_int(deployment, "metadata", "generation")
+        counts = [get_int(status, f"{prefix}eplicas") for prefix in ("r", "updatedR", "readyR", "availableR")]
+        if not is_observed or counts != [1, 1, 1, 1] or get_int(deployment, "spec", "replicas", default=1) != 1:
+            return f"Deployment {self.account} is not complete"
+        return ""
+
+    @cached_property
+    def sole_pod(self) -> JsonObject | None:
+        """The plane's only ready Pod, or None if there is none or another Pod is still running."""
+        alive = [pod for pod in self.pods if get_str(pod, "status", "phase") not in ("Succeeded", "Failed")]
+        ready = [pod for pod in alive if _is_ready(pod) and not get_str(pod, "metadata", "deletionTimestamp")]
+        return ready[0] if len(ready) == 1 == len(alive) and self._is_own(ready[0]) else None
+
+    def _is_own(self, pod: JsonObject) -> bool:
+        """Check the Pod's template digest, ServiceAccount, labels and owning ReplicaSet."""
+        labels = get_object(pod, "metadata", "labels")
+        return (
+            get_str(pod, "metadata", "annotations", names.WORKER_TEMPLATE_DIGEST) == self.digest
+            and get_str(pod, "spec", "serviceAccountName") == self.account
+            and all(labels.get(key) == value for key, value in pod_labels(self.account, self.plane).items())
+            and any(
+                get_str(owner, "kind") == "ReplicaSet"
+                and get_str(owner, "name").startswith(f"{self.account}-")
+                and get_bool(owner, "controller")
+                for owner in get_objects(pod, "metadata", "ownerReferences")
+            )
+        )
+
+
+def _is_ready(pod: JsonObject) -> bool:
+    condition = get_condition(get_object(pod, "status"), "Ready")
+    return condition is not None and get_str(condition, "status") == "True"
+
+
+def desired_revision(device: JsonObject, *, digest: str, versions: Mapping[str, str]) -> str:
+    """Return the revision that a worker must prove. `versions` maps Secret names to resourceVersions."""
+    spec = get_object(device, "spec")
+    credential, tls, provisioning, jump_host = (
+        versions.get(name, "") if name else "" for name in (*get_device_secrets(spec), get_jump_secret(spec))
+    )
+    revision = worker_revision(template_digest=digest, credential=credential, tls=tls, provisioning=provisioning)
+    return add_jump_version(revision, jump_host)
+
+
+@dataclass(frozen=True, slots=True)
+class RevisionProof:
+    """A plane's revision status, and a message if the revision is not proven yet."""
+
+    revision: JsonObject
+    problem: str
+
+
+def prove_network_revision(
+    device: JsonObject, worker: WorkerDeployment, *, desired: str, now: datetime
+) -> RevisionProof:
+    """Check the network plane's revision using the worker report in the device's status."""
+    report = get_object(device, "status", "workerReport")
+    pod = worker.sole_pod
+    observed = ""
+    if pod is not None and get_str(report, "podUID") == get_str(pod, "metadata", "uid"):
+        observed = get_str(report, "observedRevision")
+    ready = get_condition(get_object(pod or {}, "status"), "Ready") or {}
+    since = get_str(ready, "lastTransitionTime")
+    message = "the worker has not reported for this device yet" if not observed else ""
+    old = get_object(device, "status", "networkWorkerRevision")
+    return _build_proof(worker, old, (desired, observed, "podReadyTime", since, message), now=now)
+
+
+def prove_app_revision(
+    device: JsonObject, node: JsonObject | None, worker: WorkerDeployment, *, desired: str, now: datetime
+) -> RevisionProof:
+    """Check the node plane's revision using the Node's annotation and heartbeat."""
+    pod = worker.sole_pod
+    annotations = get_object(node or {}, "metadata", "annotations")
+    writer = get_condition(get_object(node or {}, "status"), names.MANAGED_WRITER) or {}
+    heartbeat, started = get_time(writer, "lastHeartbeatTime"), get_time(get_object(pod or {}, "status"), "startTime")
+    message = ""
+    if pod is None or get_str(annotations, names.APP_WORKER_POD_UID) != get_str(pod, "metadata", "uid"):
+        message = "the Node is not bound to the worker's Pod yet"
+    elif heartbeat is None or started is None or heartbeat < started:
+        message = "the worker's Pod has not sent a heartbeat yet"
+    observed = "" if message else get_str(annotations, names.WORKER_OBSERVED_REVISION)
+    old = get_object(device, "status", "workerRevision")
+    since = get_str(writer, "lastHeartbeatTime") if not message else ""
+    return _build_proof(worker, old, (desired, observed, "readyHeartbeatTime", since, message), now=now)
+
+
+def _build_proof(
+    worker: WorkerDeployment, old: JsonObject, inputs: tuple[str, str, str, str, str], *, now: datetime
+) -> RevisionProof:
+    desired, observed, time_field, since, message = inputs
+    pod, deployment = worker.sole_pod or {}, worker.deployment or {}
+    fields: dict[str, JsonValue] = {
+        "desiredRevision": desired,
+        "observedRevision": observed,
+        "deploymentUID": get_str(deployment, "metadata", "uid"),
+        "deploymentGeneration": get_int(deployment, "metadata", "generation"),
+        "podUID": get_str(pod, "metadata", "uid"),
+        "podStartTime": get_str(pod, "status", "startTime"),
+    }
+    stable = {name: value for name, value in fields.items() if value}
+    problem = worker.deployment_problem or ("" if pod else "the worker does not have exactly one ready Pod") or message
+    if not problem and observed != desired:
+        problem = "the worker has loaded an older configuration of this device"
+    if problem:
+        return RevisionProof(stable, problem)
+    # A later heartbeat from the same Pod proves nothing new. Keep the times to avoid a write.
+    if {name: value for name, value in old.items() if name not in _TIMES} == stable and old.get(time_field):
+        return RevisionProof(old, "")
+    return RevisionProof({**stable, time_field: since, "observedAt": to_rfc3339(now)}, "")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class GnoiInputs:
+    """Inputs of the GNOIConfigurationReady condition.
+
+    Attributes:
+        spec_problem: set if the device's spec cannot be used for gNOI.
+        versions: resourceVersion of each Secret in the namespace, by name.
+        proof: the network plane's revision.
+        quarantine: set if the account of a worker is in quarantine.
+    """
+
+    device: JsonObject
+    spec_problem: str
+    versions: Mapping[str, str]
+    proof: RevisionProof
+    quarantine: str = ""
+
+
+def gnoi_condition(inputs: GnoiInputs) -> Condition:
+    """Build GNOIConfigurationReady from metadata and the worker's report, without contacting the device."""
+    reason, message = _check_gnoi(inputs)
+    if message:
+        return Condition(names.GNOI_READY, "False", reason, message)
+    message = "the Secrets exist, and the worker that runs has loaded them; the device was not asked"
+    return Condition(names.GNOI_READY, "True", DeviceReason.VALIDATED, message)
+
+
+def _check_gnoi(inputs: GnoiInputs) -> tuple[DeviceReason, str]:
+    if inputs.quarantine:
+        return DeviceReason.WORKER_QUARANTINED, inputs.quarantine
+    if inputs.spec_problem:
+        return DeviceReason.SPEC_INVALID, inputs.spec_problem
+    secrets = list_secret_names(get_object(inputs.device, "spec"))
+    if missing := [name for name in secrets if name not in inputs.versions]:
+        return DeviceReason.SECRET_MISSING, f"Secret {', '.join(missing)} does not exist"
+    if inputs.proof.problem:
+        return DeviceReason.WORKER_ROLLOUT_PENDING, inputs.proof.problem
+    report = get_object(inputs.device, "status", "workerReport")
+    if not get_bool(report, "materialValid"):
+        message = get_str(report, "message") or "the worker could not use the contents of the Secrets"
+        return DeviceReason.MATERIAL_INVALID, message
+    return DeviceReason.VALIDATED, ""
+
+
+def validate_gnoi_spec(device: JsonObject) -> str:
+    """Return a message for a spec that passes the schema but cannot be used for gNOI, or ""."""
+    spec = get_object(device, "spec")
+    if get_str(spec, "driver") != "XE":
+        return f"driver {get_str(spec, 'driver') or 'none'} does not support gNOI; only XE does"
+    if any(get_str(taint, "key") == names.UNINITIALIZED for taint in get_objects(spec, "taints")):
+        return f"spec.taints must not use {names.UNINITIALIZED}"
+    pods = get_int(spec, "maxPods", default=16)
+    if not 1 <= pods <= 110:
+        return f"spec.maxPods is {pods}, but must be 1 to 110"
+    if not get_str(spec, "credentialSecretRef", "name"):
+        return "spec.credentialSecretRef does not name a Secret"
+    return ""

@@ -1,0 +1,417 @@
+"""Reconciles one CiscoDevice: its Node, its Leases and its status.
+
+Every write is conditional on the resourceVersion that it was planned from. Order matters: a taint is added before
+anything relies on it and removed only after the status allows it; a Node is bound before its identity is recorded; and
+a maintenance session is acknowledged only on a tainted Node.
+"""
+
+from collections import Counter
+from collections.abc import Hashable
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import Condition, get_condition
+from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.handoff import get_handoff_phase
+from gitops_ctl.devices.model.json_fields import get_str_map, get_time
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, matches_fleet
+from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
+from gitops_ctl.devices.nodes.devices import leases
+from gitops_ctl.devices.nodes.devices.handoff import DeviceHandoff, HandoffStep
+from gitops_ctl.devices.nodes.devices.plan.conditions import TopologyState
+from gitops_ctl.devices.nodes.devices.plan.health import get_freshness_limit, seconds_until_due
+from gitops_ctl.devices.nodes.devices.plan.identity import (
+    IdentityClaim,
+    check_competing_claims,
+    check_declaration,
+    get_node_name,
+)
+from gitops_ctl.devices.nodes.devices.plan.maintenance import (
+    MaintenanceInputs,
+    MaintenanceStep,
+    find_deletion_blocker,
+    get_upgrade_ref,
+    is_open,
+    plan_maintenance,
+)
+from gitops_ctl.devices.nodes.devices.plan.node import (
+    DesiredNode,
+    build_node,
+    check_ownership,
+    is_owned,
+    plan_node_patch,
+    plan_projection,
+)
+from gitops_ctl.devices.nodes.devices.plan.taints import MAINTENANCE, has_taint
+from gitops_ctl.devices.nodes.devices.plan.worker_revision import (
+    GnoiInputs,
+    WorkerDeployment,
+    desired_revision,
+    gnoi_condition,
+    prove_app_revision,
+    prove_network_revision,
+    validate_gnoi_spec,
+)
+from gitops_ctl.devices.nodes.devices.status import (
+    DeviceResult,
+    build_status,
+    build_status_patch,
+    find_changed_conditions,
+)
+from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
+from gitops_ctl.kube.errors import KindNotServed
+from gitops_ctl.kube.resources import DEVICE, NODE, UPGRADE
+from gitops_ctl.kube.runtime.cache import CacheEntry
+from gitops_ctl.kube.runtime.expectations import Expectations
+from gitops_ctl.kube.runtime.expectations import ExpectedWrite as WrittenVersion
+
+
+class DeviceReconciler:
+    """Reconciles CiscoDevices.
+
+    Attributes:
+        counts: reconciles by resulting phase, for metrics.
+    """
+
+    def __init__(self, deps: TopologyDependencies) -> None:
+        self.counts: Counter[str] = Counter()
+        self._deps = deps
+        self._written = PendingWrites(deps)
+        self._handoff = DeviceHandoff(deps.client, emit=deps.emit, require_leader=deps.require_leader)
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Reconcile one device and its Node.
+
+        Returns:
+            Seconds until the next reconcile, or None to wait for an event.
+        """
+        device = self._deps.caches.devices.cache.get(key)
+        if device is None:
+            self._written.forget(key)
+            return None
+        caches, resync_s = self._deps.caches, self._deps.options.resync_s
+        if not caches.usable or caches.get_secret_versions(key.namespace) is None:
+            return resync_s if caches.is_needed else None
+        if self._written.is_pending(key):
+            return resync_s
+        return await self._reconcile_device(device.unpack())
+
+    async def _reconcile_device(self, device: JsonObject) -> float | None:
+        policy = self._deps.policy()
+        is_ours = names.DEVICE_FINALIZER in get_list(device, "metadata", "finalizers")
+        if get_handoff_phase(device).is_released:
+            if is_ours or (policy is not None and matches_fleet(policy, get_str_map(device, "metadata", "labels"))):
+                await self._advance_handoff(device)
+            return None
+        if get_str(device, "metadata", "deletionTimestamp"):
+            message = find_deletion_blocker(device)
+            if is_ours and not message:
+                await self._finalize(device)
+            if not is_ours or not message:
+                return None
+            self._deps.emit(device, "Warning", "DeletionBlocked", message)
+        if policy is None or not (is_ours or matches_fleet(policy, get_str_map(device, "metadata", "labels"))):
+            return None
+        if not is_ours:
+            device = await self._add_finalizer(device)
+        handoff = await self._advance_handoff(device)
+        if handoff.written is not None:
+            return None
+        context = _DeviceContext(self._deps, policy, self._written, device, handoff.condition)
+        requeue_after_s = await context.run()
+        self.counts[context.phase] += 1
+        return requeue_after_s
+
+    async def _advance_handoff(self, device: JsonObject) -> HandoffStep:
+        """The watch event of a write enqueues the device for the next step."""
+        step = await self._handoff.advance(device)
+        if step.written is not None:
+            self._written.add(NamespacedName.from_object(device), step.written)
+        return step
+
+    async def _add_finalizer(self, device: JsonObject) -> JsonObject:
+        """Must run before anything is created for the device."""
+        finalizers = [*get_list(device, "metadata", "finalizers"), names.DEVICE_FINALIZER]
+        self._deps.require_leader()
+        written = await self._deps.client.patch_merge(
+            _path(device),
+            {"metadata": {**_preconditions(device), "finalizers": finalizers}},
+            manager=FIELD_MANAGER_TOPOLOGY,
+        )
+        self._written.add(NamespacedName.from_object(device), written)
+        return written
+
+    async def _finalize(self, device: JsonObject) -> None:
+        """Delete the Node and the Leases, then remove the finalizer. Works without a policy."""
+        deps, key = self._deps, NamespacedName.from_object(device)
+        deps.require_leader()
+        name = get_node_name(device)
+        node = await deps.client.find(NODE.path("", name))
+        if node is not None and is_owned(device, node):
+            await deps.client.delete(NODE.path("", name), uid=get_str(node, "metadata", "uid"))
+        await leases.remove(deps, key)
+        finalizers = [item for item in get_list(device, "metadata", "finalizers") if item != names.DEVICE_FINALIZER]
+        try:
+            await deps.client.patch_merge(
+                _path(device),
+                {"metadata": {**_preconditions(device), "finalizers": finalizers}},
+                manager=FIELD_MANAGER_TOPOLOGY,
+            )
+        except KindNotServed:
+            raise
+        except NotFound:
+            return
+
+
+class _DeviceContext:
+    """One reconcile of a device that is not being finalized."""
+
+    def __init__(
+        self,
+        deps: TopologyDependencies,
+        policy: FleetPolicy,
+        written: "PendingWrites",
+        device: JsonObject,
+        handoff: Condition | None,
+    ) -> None:
+        self._handoff = handoff
+        self._deps, self._policy, self._written, self._device = deps, policy, written, device
+        self._key = key = NamespacedName.from_object(device)
+        self.phase = ""
+        self._now: datetime = deps.clock.wall()
+        self._planes = deps.workers.get(policy, key.namespace)
+
+    async def run(self) -> float | None:
+        client, device = self._deps.client, self._device
+        name = get_node_name(device)
+        # A Node that lost its label, or was never ours, is not in the cache.
+        node = self._deps.caches.node(name) or await client.find(NODE.path("", name))
+        operation = get_upgrade_ref(device, self._get_lease())
+        upgrade = (
+            await client.find(UPGRADE.path(operation.namespace, operation.name)) if operation is not None else None
+        )
+        topology = self._evaluate(node)
+        step = self._plan_maintenance(topology, upgrade)
+        written = await self._write_node(topology, step)
+        # A handoff deletes the mutation Lease to keep the workers from the device.
+        if topology.identity is None and written is not None and not get_handoff_phase(device):
+            await leases.ensure(self._deps, self._policy, device, written)
+        if written is not node:
+            topology = self._evaluate(written)
+            step = self._plan_maintenance(topology, upgrade)
+        status = build_status(self._build_result(topology, step))
+        await self._write_status(status)
+        self.phase = get_str(status, "phase")
+        return self._get_requeue_delay(status)
+
+    # ---- evaluation ----
+
+    def _evaluate(self, node: JsonObject | None) -> TopologyState:
+        device = self._device
+        projection, problem = plan_projection(device, self._policy)
+        stored = get_object(device, "status", "topologyProjection")
+        is_current = projection is not None and get_str(stored, "effectiveLabelHash") == projection.hash
+        return TopologyState(
+            device=device,
+            node=node,
+            identity=self._check_identity(node),
+            problem=problem,
+            projection=projection,
+            projected_at=get_time(stored, "lastSuccessfulTime") if is_current else None,
+        )
+
+    def _check_identity(self, node: JsonObject | None) -> DeviceProblem | None:
+        device, claim = self._device, IdentityClaim.from_device(self._device)
+        if claim.is_retired or not matches_fleet(self._policy, get_str_map(device, "metadata", "labels")):
+            message = "the device is retired" if claim.is_retired else "the fleet selector does not match the device"
+            return DeviceProblem(
+                DeviceReason.OUTSIDE_FLEET, f"{message}, so it is outside the fleet and its Node stays tainted"
+            )
+        return (
+            check_declaration(device)
+            or check_competing_claims(claim, self._deps.caches.find_competing_claims(claim))
+            or check_ownership(device, node, belongs_to_other=self._belongs_to_other(node))
+        )
+
+    def _belongs_to_other(self, node: JsonObject | None) -> bool:
+        annotations = get_str_map(node or {}, "metadata", "annotations")
+        other = NamespacedName(annotations.get(names.DEVICE_NAMESPACE, ""), annotations.get(names.DEVICE_NAME, ""))
+        return other != self._key and self._deps.caches.has_device(other, annotations.get(names.DEVICE_UID, ""))
+
+    def _get_lease(self) -> JsonObject | None:
+        entries = self._deps.caches.find_leases(self._key, purpose=names.LEASE_MUTATION)
+        return next((entry.value.unpack() for entry in entries.values()), None)
+
+    def _plan_maintenance(self, topology: TopologyState, upgrade: JsonObject | None) -> MaintenanceStep:
+        node = topology.node or {}
+        return plan_maintenance(
+            MaintenanceInputs(
+                device=self._device,
+                node_name=get_str(node, "metadata", "name"),
+                node_uid=get_str(node, "metadata", "uid"),
+                guarded=topology.is_identified and has_taint(node, MAINTENANCE),
+                lease=self._get_lease(),
+                upgrade=upgrade,
+                now=self._now,
+            )
+        )
+
+    def _build_result(self, topology: TopologyState, step: MaintenanceStep) -> DeviceResult:
+        device = self._device
+        versions = self._deps.caches.get_secret_versions(self._key.namespace) or {}
+        app, network = self._planes
+        node_proof = prove_app_revision(
+            device, topology.node, app, desired=self._get_desired_revision(app), now=self._now
+        )
+        proof = prove_network_revision(device, network, desired=self._get_desired_revision(network), now=self._now)
+        gnoi = GnoiInputs(
+            device=device,
+            spec_problem=validate_gnoi_spec(device),
+            versions=versions,
+            proof=proof,
+            quarantine=self._deps.workers.get_quarantine(self._key.namespace),
+        )
+        return DeviceResult(
+            topology=topology,
+            maintenance=step,
+            gnoi=gnoi_condition(gnoi),
+            app=node_proof,
+            network=proof,
+            now=self._now,
+            freshness_s=self._freshness_s,
+            upgraded_at=self._deps.caches.upgraded_at(self._key),
+            handoff=self._handoff,
+        )
+
+    def _get_desired_revision(self, plane: WorkerDeployment) -> str:
+        versions = self._deps.caches.get_secret_versions(self._key.namespace) or {}
+        return desired_revision(self._device, digest=plane.digest, versions=versions)
+
+    @property
+    def _freshness_s(self) -> int:
+        needs, policy_s = self._deps.caches.list_evidence_needs(), self._policy.health_freshness_s
+        return get_freshness_limit(IdentityClaim.from_device(self._device), policy_s=policy_s, rollouts=needs)
+
+    # ---- writes ----
+
+    async def _write_node(self, topology: TopologyState, step: MaintenanceStep) -> JsonObject | None:
+        """Create or patch the Node and return its new state. A foreign Node is not touched."""
+        client, device, node = self._deps.client, self._device, topology.node
+        app, network = (plane.worker for plane in self._planes)
+        if node is None:
+            if topology.identity is not None or topology.projection is None:
+                return None
+            self._deps.require_leader()
+            manifest = build_node(device, topology.projection, app=app, network=network)
+            node = await client.create(NODE.path(), manifest, manager=FIELD_MANAGER_TOPOLOGY)
+            self._written.add(self._key, node)
+        elif topology.identity is not None and not is_owned(device, node):
+            return node
+        desired = DesiredNode(
+            projection=topology.projection if topology.identity is None else None,
+            app=app,
+            network=network,
+            guard=bool(topology.get_guard_reason()[1]),
+            # The taint is removed only after the status shows the session as settled.
+            maintenance=step.guard or is_open(get_object(device, "status", "maintenanceSession")),
+        )
+        patch = plan_node_patch(device, node, desired)
+        if patch is None:
+            return node
+        self._deps.require_leader()
+        node = await client.patch_merge(NODE.path("", get_node_name(device)), patch, manager=FIELD_MANAGER_TOPOLOGY)
+        self._written.add(self._key, node)
+        return node
+
+    async def _write_status(self, status: JsonObject) -> None:
+        patch = build_status_patch(self._device, status)
+        if patch is None:
+            return
+        self._deps.require_leader()
+        written = await self._deps.client.patch_merge(
+            _path(self._device), patch, manager=FIELD_MANAGER_TOPOLOGY, subresource="status"
+        )
+        self._written.add(self._key, written)
+        before = get_object(self._device, "status")
+        for kind, (word, reason, message) in find_changed_conditions(before, status).items():
+            is_bad = (word == "True") is (kind in (names.TOPOLOGY_INCOMPLETE, names.TOPOLOGY_CONFLICT))
+            if kind == names.MAINTENANCE_READY and _is_about_write(status if is_bad else before):
+                continue  # the IOSXEConfig announces its own write
+            if is_bad or kind in (names.TOPOLOGY_READY, names.MAINTENANCE_READY):
+                self._deps.emit(self._device, "Warning" if is_bad else "Normal", reason, message)
+
+    @property
+    def _is_handoff_waiting(self) -> bool:
+        return self._handoff is not None and self._handoff.reason == ErrorCode.HANDOFF_BLOCKED.reason
+
+    def _get_requeue_delay(self, status: JsonObject) -> float | None:
+        """Requeue soon while anything is not ready, otherwise when the evidence is due."""
+        true_types = {
+            get_str(item, "type")
+            for item in get_list(status, "conditions")
+            if isinstance(item, dict) and get_str(item, "status") == "True"
+        }
+        missing = {*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY} - true_types
+        reason = get_str(get_condition(status, names.TOPOLOGY_READY) or {}, "reason")
+        # Only a write to the Node ends this wait, and that enqueues the device. Without a node worker it lasts for good.
+        awaits_node_worker = reason == DeviceReason.MANAGED_WRITER_HANDOFF_PENDING and missing == {names.TOPOLOGY_READY}
+        if self._is_handoff_waiting or (missing and not awaits_node_worker):
+            return self._deps.options.resync_s
+        if awaits_node_worker:
+            return self._freshness_s / 3
+        health = get_object(status, "healthObservation")
+        left_s = seconds_until_due(health, now=self._now, freshness_s=self._freshness_s)
+        return left_s or None  # due, but nothing new: the next heartbeat enqueues it
+
+
+class PendingWrites:
+    """Tracks writes that the caches do not show yet, so that no plan is based on stale objects."""
+
+    def __init__(self, deps: TopologyDependencies) -> None:
+        self._deps = deps
+        self._expected: Expectations[NamespacedName] = Expectations()
+
+    def add(self, device: NamespacedName, obj: JsonObject) -> None:
+        """Record the server's response to a device or Node write made for `device`."""
+        metadata, now_s = get_object(obj, "metadata"), self._deps.clock.boot_s()
+        version = WrittenVersion(get_str(metadata, "uid"), get_str(metadata, "resourceVersion"), now_s)
+        self._expected.record_write(device, target=NamespacedName.from_object(obj), written=version)
+
+    def is_pending(self, device: NamespacedName) -> bool:
+        """Return True if a write for `device` has not reached the caches yet."""
+        caches = self._deps.caches
+        return self._expected.is_pending(
+            device,
+            now_s=self._deps.clock.boot_s(),
+            get_cached=partial(self._entry, device),
+            listed_s=min(caches.devices.listed_s, caches.nodes.listed_s),
+        )
+
+    def _entry(self, device: NamespacedName, target: Hashable) -> CacheEntry[Any] | None:
+        assert isinstance(target, NamespacedName)
+        informer = self._deps.caches.devices if target == device else self._deps.caches.nodes
+        return informer.cache.get_entry(target)
+
+    def forget(self, device: NamespacedName) -> None:
+        """Drop the records of a deleted device."""
+        self._expected.forget(device)
+
+
+def _path(device: JsonObject) -> str:
+    return DEVICE.path(get_str(device, "metadata", "namespace"), get_str(device, "metadata", "name"))
+
+
+def _preconditions(device: JsonObject) -> dict[str, str]:
+    return {name: get_str(device, "metadata", name) for name in ("uid", "resourceVersion")}
+
+
+def _is_about_write(status: JsonObject) -> bool:
+    """Return True if only a configuration write blocks maintenance. The Lease may have been released since."""
+    is_write = names.HOLDER_WRITE in get_str(get_condition(status, names.MAINTENANCE_READY) or {}, "message")
+    return is_write and not is_open(get_object(status, "maintenanceSession"))

@@ -1,0 +1,181 @@
+"""Builds the manager's part of a device's status from the results of the other planners.
+
+It is written in one request, so that the hash in the health snapshot always matches the conditions.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.core.conditions import Condition, merge_conditions
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
+from gitops_ctl.devices.model.network_gate import ExpectedProducer
+from gitops_ctl.devices.nodes.devices.plan.conditions import (
+    TopologyState,
+    compute_phase,
+    get_stored_condition,
+    identity_condition,
+    topology_conditions,
+)
+from gitops_ctl.devices.nodes.devices.plan.health import SnapshotInputs, plan_snapshot, select_accepted_sample
+from gitops_ctl.devices.nodes.devices.plan.maintenance import MaintenanceStep
+from gitops_ctl.devices.nodes.devices.plan.node import is_bound, is_projected
+from gitops_ctl.devices.nodes.devices.plan.worker_revision import RevisionProof
+from gitops_ctl.kube.merge_patch import build_merge_patch
+
+OWNED_FIELDS: Final = (
+    *("phase", "conditions", "nodeIdentity", "topologyProjection", "healthObservation"),
+    *("workerRevision", "networkWorkerRevision", "maintenanceSession"),
+)
+"""Status fields that this controller writes. Rollouts own `topologyLock` and `retired`."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DeviceResult:
+    """Results of one device reconcile.
+
+    Attributes:
+        gnoi: None if it could not be checked.
+        now: the manager's time.
+        freshness_s: the effective evidence limit.
+        upgraded_at: the completion time of an unsettled upgrade.
+        handoff: the condition of a handoff that is rejected or waits.
+    """
+
+    topology: TopologyState
+    maintenance: MaintenanceStep
+    gnoi: Condition | None
+    app: RevisionProof
+    network: RevisionProof
+    now: datetime
+    freshness_s: int
+    upgraded_at: datetime | None = None
+    handoff: Condition | None = None
+
+
+def build_status(result: DeviceResult) -> JsonObject:
+    """Return the desired values of `OWNED_FIELDS`."""
+    device = result.topology.device
+    old = get_object(device, "status")
+    conditions = tuple(_build_conditions(result))
+    phase = compute_phase(device, result.topology, conditions)
+    merged: list[JsonObject] = [
+        *merge_conditions(old, desired=conditions, generation=get_int(device, "metadata", "generation"), now=result.now)
+    ]
+    session = result.maintenance.session or get_object(old, "maintenanceSession")
+    desired: dict[str, JsonObject] = {
+        "nodeIdentity": _build_node_identity(result.topology),
+        "topologyProjection": _build_projection(result),
+        "healthObservation": _build_health(result, phase, merged),
+        "workerRevision": result.app.revision,
+        "networkWorkerRevision": result.network.revision,
+        "maintenanceSession": session,
+    }
+    return {"phase": phase, "conditions": merged, **{name: value for name, value in desired.items() if value}}
+
+
+def build_status_patch(device: JsonObject, status: JsonObject) -> JsonObject | None:
+    """Return a conditional merge patch for the status subresource, or None if nothing changed."""
+    old = get_object(device, "status")
+    patch = build_merge_patch(old, status, keep=[name for name in old if name not in OWNED_FIELDS])
+    if not patch:
+        return None
+    versions = {name: get_str(device, "metadata", name) for name in ("uid", "resourceVersion")}
+    return {"metadata": versions, "status": patch}
+
+
+def _build_conditions(result: DeviceResult) -> Iterable[Condition]:
+    yield identity_condition(result.topology)
+    yield from topology_conditions(result.topology)
+    yield result.maintenance.condition
+    gnoi = result.gnoi or get_stored_condition(result.topology.device, names.GNOI_READY)
+    if gnoi is not None:
+        yield gnoi
+    if result.handoff is not None:
+        yield result.handoff
+
+
+def _build_node_identity(topology: TopologyState) -> JsonObject:
+    """Set once, when the Node has both UID annotations, and immutable afterwards."""
+    stored = get_object(topology.device, "status", "nodeIdentity")
+    node = topology.node
+    if stored or topology.identity is not None or node is None or not is_bound(topology.device, node):
+        return stored
+    return {
+        "nodeName": get_str(node, "metadata", "name"),
+        "nodeUID": get_str(node, "metadata", "uid"),
+        "deviceUID": get_str(topology.device, "metadata", "uid"),
+        "physicalIdentity": canonical_identity(get_str(topology.device, "spec", "physicalIdentity")),
+    }
+
+
+def _build_projection(result: DeviceResult) -> JsonObject:
+    """Describe the projection on the Node. Its version and time change only with the hash."""
+    topology = result.topology
+    stored = get_object(topology.device, "status", "topologyProjection")
+    node, projection = topology.node, topology.projection
+    if node is None or projection is None or topology.identity is not None or not is_projected(node, projection):
+        return stored
+    if get_str(stored, "effectiveLabelHash") == projection.hash:
+        return stored
+    return {
+        "effectiveLabelHash": projection.hash,
+        "sourceResourceVersion": get_str(topology.device, "metadata", "resourceVersion"),
+        "lastSuccessfulTime": to_rfc3339(result.now),
+    }
+
+
+def _build_health(result: DeviceResult, phase: str, conditions: list[JsonObject]) -> JsonObject:
+    topology = result.topology
+    old = get_object(topology.device, "status", "healthObservation")
+    if topology.node is None or not get_object(topology.device, "status", "nodeIdentity"):
+        return old
+    checked = {names.NODE_IDENTITY_READY, names.TOPOLOGY_READY, *((names.GNOI_READY,) if result.gnoi else ())}
+    inputs = SnapshotInputs(
+        phase=phase,
+        conditions=conditions,
+        checked=checked,
+        node=topology.node,
+        now=result.now,
+        freshness_s=result.freshness_s,
+        upgraded_at=result.upgraded_at,
+    )
+    new: dict[str, JsonValue] = dict(plan_snapshot(old, inputs))
+    network = get_object(old, "network")
+    accepted = select_accepted_sample(
+        get_object(old, "acceptedNetwork"),
+        network,
+        expected=_expected_producer(result),
+        now=result.now,
+        freshness_s=result.freshness_s,
+    )
+    return {**new, **{name: obj for name, obj in (("network", network), ("acceptedNetwork", accepted)) if obj}}
+
+
+def _expected_producer(result: DeviceResult) -> ExpectedProducer:
+    revision = result.network.revision if not result.network.problem else {}
+    chassis = get_str(result.topology.device, "status", "nodeIdentity", "physicalIdentity")
+    return ExpectedProducer(
+        producer_revision=get_str(revision, "observedRevision"),
+        worker_pod_uid=get_str(revision, "podUID"),
+        device_identity_hash=device_identity_hash(chassis) if chassis else "",
+    )
+
+
+def find_changed_conditions(old: JsonObject, new: JsonObject) -> Mapping[str, tuple[str, str, str]]:
+    """Return status, reason and message, by type, of the conditions whose status or reason changed."""
+
+    def read(status: JsonObject) -> dict[str, tuple[str, str, str]]:
+        conditions = status.get("conditions")
+        objects = [item for item in conditions if isinstance(item, Mapping)] if isinstance(conditions, list) else []
+        return {
+            get_str(item, "type"): (get_str(item, "status"), get_str(item, "reason"), get_str(item, "message"))
+            for item in objects
+        }
+
+    before = read(old)
+    return {kind: values for kind, values in read(new).items() if values[:2] != before.get(kind, ("", "", ""))[:2]}

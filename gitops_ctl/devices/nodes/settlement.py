@@ -1,0 +1,62 @@
+"""Decides whether a device may still be changing. Account rotations and handoffs wait until it is not."""
+
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.apps import HOLDER_APP
+from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.nodes.devices.plan.maintenance import get_holder, has_open_claim, is_open
+
+HOLDER_ROTATION: Final = "worker-rotation"
+"""The manager holds a namespace's mutation Leases under this name while it replaces the network worker."""
+
+
+def format_object(kind: str, obj: JsonObject) -> str:
+    """Return the kind with the object's namespace and name."""
+    location = (get_str(obj, "metadata", field) for field in ("namespace", "name"))
+    return f"{kind} {'/'.join(filter(None, location))}"
+
+
+def is_mutation_lease(lease: JsonObject) -> bool:
+    """Return True for the Lease that a worker holds while it changes a device."""
+    return get_str(lease, "metadata", "annotations", names.LEASE_PURPOSE) == names.LEASE_MUTATION
+
+
+def awaits_outcome(upgrade: JsonObject) -> bool:
+    """Return True if a worker is observing a claim. A retired device's claim stays open unobserved."""
+    return has_open_claim(upgrade) and get_str(upgrade, "status", "managerAdmission", "state") != "Settled"
+
+
+def find_upgrade_blocker(upgrade: JsonObject) -> str:
+    """Return a message if the upgrade is admitted, or has a claim without an outcome."""
+    state = get_str(upgrade, "status", "managerAdmission", "state")
+    is_active = state in ("Pending", "Granted") or awaits_outcome(upgrade)
+    return f"{format_object(names.UPGRADE_KIND, upgrade)} is not settled" if is_active else ""
+
+
+def find_device_blocker(device: JsonObject) -> str:
+    """Return a message if a rollout or a session holds the device. A lock outlasts its ledger reservation."""
+    name = format_object(names.DEVICE_KIND, device)
+    if lock := get_object(device, "status", "topologyLock"):
+        return f"{name} is locked by rollout {get_str(lock, 'campaignNamespace')}/{get_str(lock, 'campaignName')}"
+    is_in_session = is_open(get_object(device, "status", "maintenanceSession"))
+    return f"{name} has an open maintenance session" if is_in_session else ""
+
+
+def find_lease_blocker(lease: JsonObject, *, now: datetime) -> str:
+    """Return a message if a worker holds the Lease.
+
+    As for the workers, the hold of a configuration write or an application step expires, and that of an upgrade does
+    not.
+    """
+    holder = get_holder(lease)
+    if holder in ("", HOLDER_ROTATION):
+        return ""
+    spec = get_object(lease, "spec")
+    renewed = get_time(spec, "renewTime")
+    is_expired = renewed is not None and (now - renewed).total_seconds() >= get_int(spec, "leaseDurationSeconds")
+    if is_expired and holder.startswith((names.HOLDER_WRITE, HOLDER_APP)):
+        return ""
+    return f"{format_object('Lease', lease)} is held by {holder}"

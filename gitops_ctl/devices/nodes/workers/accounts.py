@@ -1,0 +1,202 @@
+"""Replaces a worker's ServiceAccount when it is from another epoch or was exposed.
+
+The order is: revoke its bindings, delete it, which invalidates its tokens, and wait until none of its Pods is left. Only
+then may the new account exist. Each step follows from the objects that are left, so any manager can continue.
+"""
+
+import enum
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+import structlog
+
+from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.devices.nodes.settlement import format_object
+from gitops_ctl.devices.nodes.workers.audit import (
+    GRANTS,
+    AccessObjects,
+    AccountAudit,
+    Exposure,
+    audit_account,
+    fetch_access,
+    uses_account,
+)
+from gitops_ctl.devices.nodes.workers.fence import MutationFence
+from gitops_ctl.devices.nodes.workers.plan import (
+    ACCOUNT_EPOCH,
+    Plane,
+    WorkerNamespace,
+    desired_objects,
+    get_access,
+    is_worker_object,
+)
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, DEPLOYMENT, POD, ROLE_BINDING, SERVICE_ACCOUNT, Resource
+from gitops_ctl.kube.runtime.events import Emit
+
+QUARANTINED: Final = "topology.cisco.vk/quarantined"
+"""Annotation of an account, with the cause. It outlasts a crash after the evidence was deleted."""
+
+log = structlog.get_logger(__name__)
+
+
+class AccountState(enum.Enum):
+    """What may be applied for a plane."""
+
+    CURRENT = enum.auto()
+    """Everything, including a new account."""
+    OUTDATED = enum.auto()
+    """Everything but the account, whose rotation waits. A running rollout still needs its Secrets and its worker."""
+    WITHHELD = enum.auto()
+    """Nothing."""
+
+
+@dataclass(frozen=True, slots=True)
+class AccountVerdict:
+    """The state of a plane's account, and the cause if it is in quarantine."""
+
+    state: AccountState
+    quarantine: str = ""
+
+
+class AccountRotator:
+    """Removes the accounts that must be replaced; `WorkersReconciler` creates the new ones. Reads no cache."""
+
+    def __init__(
+        self, client: KubeClient, options: ManagedTopologyOptions, *, emit: Emit, require_leader: Callable[[], None]
+    ) -> None:
+        self._client, self._options, self._emit, self._require_leader = client, options, emit, require_leader
+        self.fence = MutationFence(client, require_leader=require_leader)
+
+    async def advance(self, tenant: WorkerNamespace) -> dict[Plane, AccountVerdict]:
+        """Take the steps that are possible now, for both planes."""
+        observed = await fetch_access(self._client, tenant) if self._options.quarantine else None
+        planes = [plane for plane in Plane if get_access(plane, self._options) is not WorkerAccess.DISABLED]
+        found = {plane: await self._inspect(tenant, plane, observed) for plane in planes}
+        verdicts = dict.fromkeys(Plane, AccountVerdict(AccountState.CURRENT))
+        # Exposed accounts first, so that an error in the other plane does not delay them.
+        for plane in sorted(planes, key=lambda plane: not found[plane][1].exposures):
+            verdicts[plane] = await self._advance_plane(tenant, plane, *found[plane])
+        return verdicts
+
+    async def _inspect(
+        self, tenant: WorkerNamespace, plane: Plane, observed: AccessObjects | None
+    ) -> tuple[JsonObject | None, AccountAudit]:
+        account = await self._client.find(SERVICE_ACCOUNT.path(tenant.namespace, tenant.accounts[plane]))
+        recorded = _get_annotation(account, GRANTS)
+        return account, audit_account(observed, tenant, plane, recorded=recorded) if observed else AccountAudit()
+
+    async def _advance_plane(
+        self, tenant: WorkerNamespace, plane: Plane, account: JsonObject | None, audit: AccountAudit
+    ) -> AccountVerdict:
+        if account is not None and not is_worker_object(account):
+            return AccountVerdict(AccountState.CURRENT)  # applying it reports the collision
+        if cause := format_list(list(map(str, audit.exposures)), limit=3) or _get_annotation(account, QUARANTINED):
+            await self._quarantine(tenant, plane, account, audit.exposures, cause)
+            return AccountVerdict(AccountState.WITHHELD, cause)
+        for resource, binding in audit.retired:
+            await self._delete(resource, binding)
+        if account is not None and not _is_terminating(account):
+            is_current = _get_annotation(account, ACCOUNT_EPOCH) == tenant.epoch
+            state = AccountState.CURRENT if is_current else await self._rotate(tenant, plane, account)
+            if state is not AccountState.WITHHELD and _get_annotation(account, GRANTS) != audit.grants:
+                await self._annotate(account, GRANTS, audit.grants)  # before any of them is applied
+            return AccountVerdict(state)
+        left = await self._stop_workloads(tenant, plane) or (
+            account and format_object(SERVICE_ACCOUNT.gvk.kind, account)
+        )
+        if left:
+            note = f"the new account is created once {left} is gone"
+            self._emit(_build_ref(tenant, plane), "Normal", "WorkerStopping", note)
+        return AccountVerdict(AccountState.WITHHELD if left else AccountState.CURRENT)
+
+    async def _rotate(self, tenant: WorkerNamespace, plane: Plane, account: JsonObject) -> AccountState:
+        is_network = plane is Plane.NETWORK
+        if blocker := await (self.fence.acquire(tenant) if is_network else self.fence.find_app_step(tenant)):
+            code = ErrorCode.ROTATION_PENDING
+            self._emit(account, "Normal", code.reason, f"the account is from another epoch, and stays while {blocker}")
+            return AccountState.OUTDATED
+        await self._revoke(tenant, plane, account)
+        self._emit(account, "Normal", "WorkerAccountRevoked", "the account was from another epoch, and is replaced")
+        await self._stop_workloads(tenant, plane)
+        return AccountState.WITHHELD
+
+    async def _quarantine(
+        self,
+        tenant: WorkerNamespace,
+        plane: Plane,
+        account: JsonObject | None,
+        exposures: Sequence[Exposure],
+        cause: str,
+    ) -> None:
+        """Waits for no mutation: the next worker reads its claim from the journal, and does not send it again."""
+        code = ErrorCode.WORKER_QUARANTINED
+        self._emit(account or _build_ref(tenant, plane), "Warning", code.reason, f"{cause}; {code.fix}")
+        if account is not None and not _get_annotation(account, QUARANTINED):
+            log.warning("worker account quarantined", namespace=tenant.namespace, plane=plane.value, cause=cause)
+            await self._annotate(account, QUARANTINED, cause)
+        removable = [item for item in exposures if item.is_removable]
+        for grant in (item for item in removable if item.resource is not POD):
+            await self._delete(grant.resource, grant.obj)
+        await self._revoke(tenant, plane, account)
+        await self._stop_workloads(tenant, plane)
+        for pod in (item for item in removable if item.resource is POD):
+            await self._delete(POD, pod.obj)
+
+    async def _annotate(self, account: JsonObject, key: str, value: str) -> None:
+        """Only the UID is a precondition, so that other writes to the account cannot delay this one."""
+        namespace, name, uid = (get_str(account, "metadata", field) for field in ("namespace", "name", "uid"))
+        patch: JsonObject = {"metadata": {"uid": uid, "annotations": {key: value or None}}}
+        self._require_leader()
+        await self._client.patch_merge(SERVICE_ACCOUNT.path(namespace, name), patch, manager=FIELD_MANAGER_TOPOLOGY)
+
+    async def _revoke(self, tenant: WorkerNamespace, plane: Plane, account: JsonObject | None) -> None:
+        for item in desired_objects(tenant, self._options):
+            if item.plane is plane and item.resource in (ROLE_BINDING, CLUSTER_ROLE_BINDING):
+                binding = await self._client.find(item.resource.path(item.namespace, item.name))
+                if binding is not None and is_worker_object(binding):
+                    await self._delete(item.resource, binding)
+        if account is not None:
+            await self._delete(SERVICE_ACCOUNT, account)
+
+    async def _stop_workloads(self, tenant: WorkerNamespace, plane: Plane) -> str:
+        """Delete the plane's Deployment, and return an object that still uses the account, or ""."""
+        account = tenant.accounts[plane]
+        deployment = await self._client.find(DEPLOYMENT.path(tenant.namespace, account))
+        if deployment is not None and is_worker_object(deployment):
+            await self._delete(DEPLOYMENT, deployment)
+        else:
+            deployment = None
+        pods = await self._client.collect(
+            POD.path(tenant.namespace), keep=lambda pod: format_object("Pod", pod) if uses_account(pod, account) else ""
+        )
+        return next(filter(None, pods.items), format_object("Deployment", deployment) if deployment else "")
+
+    async def _delete(self, resource: Resource, obj: JsonObject) -> None:
+        """Delete exactly this object, with its usual grace period."""
+        if _is_terminating(obj):
+            return
+        namespace, name, uid = (get_str(obj, "metadata", field) for field in ("namespace", "name", "uid"))
+        self._require_leader()
+        # A Deployment stays until its ReplicaSets are gone, which could otherwise start a Pod under the new account.
+        await self._client.delete(
+            resource.path(namespace, name), uid=uid, propagation="Foreground" if resource is DEPLOYMENT else None
+        )
+
+
+def _get_annotation(account: JsonObject | None, name: str) -> str:
+    return get_str(account or {}, "metadata", "annotations", name)
+
+
+def _is_terminating(obj: JsonObject) -> bool:
+    return bool(get_str(obj, "metadata", "deletionTimestamp"))
+
+
+def _build_ref(tenant: WorkerNamespace, plane: Plane) -> JsonObject:
+    metadata: JsonObject = {"namespace": tenant.namespace, "name": tenant.accounts[plane]}
+    return {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata}

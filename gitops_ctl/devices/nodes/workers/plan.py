@@ -1,0 +1,360 @@
+"""Plans a namespace's workers: a Deployment, a ServiceAccount and RBAC objects for each plane.
+
+Workers read Secrets through the API, so adding a device or rotating a Secret restarts nothing and changes at most a
+Role.
+"""
+
+import enum
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, replace
+from typing import Final
+
+from gitops_ctl.api.names import RBAC_GROUP
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.encoding import sha256_json
+from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
+from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.devices.nodes.workers.rbac import PODS_ROLE
+from gitops_ctl.kube.resources import (
+    CLUSTER_ROLE_BINDING,
+    DEPLOYMENT,
+    PERSISTENT_VOLUME_CLAIM,
+    ROLE,
+    ROLE_BINDING,
+    SERVICE_ACCOUNT,
+    Resource,
+)
+from gitops_ctl.kube.worker_pod import ADDRESS_ARGS, GRACE_PERIOD_S, build_probes
+
+OWNED: Final = {"app.kubernetes.io/managed-by": "gitops-ctl", "app.kubernetes.io/part-of": "managed-topology"}
+"""Labels on all worker objects."""
+PLANE_LABEL: Final = "app.kubernetes.io/component"
+ACCOUNT_EPOCH: Final = "topology.cisco.vk/worker-account-epoch"
+"""Annotation of a worker's ServiceAccount: the epoch in which it was created."""
+JOURNAL_DIR: Final = "/var/lib/gitops-ctl/journal"
+SPOOL_DIR: Final = "/var/cache/gitops-ctl/spool"
+_IMAGE_CA_DIR: Final = "/etc/gitops-ctl/image-source-ca"
+ROLE_PREFIX: Final = "cisco-virtual-kubelet-"
+"""Prefix of the workers' ClusterRoles. Their names are shared with cisco-virtual-kubelet."""
+
+NODE_LEASES: Final = "kube-node-lease"
+"""Namespace of Node heartbeat Leases."""
+
+_DEFAULTS: Final = ManagedTopologyOptions()
+"""Also the worker's own defaults."""
+
+
+class Plane(enum.StrEnum):
+    """The role of a worker."""
+
+    NETWORK = "network"
+    NODE = "node"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WorkerNamespace:
+    """A namespace with devices.
+
+    Attributes:
+        accounts: each plane's ServiceAccount name, which is also its Deployment name.
+        secrets: the Secrets used by its devices, image sources and IOSXEConfigs.
+        lease_namespace: holds the Leases of its devices.
+        freshness_s: maximum evidence age under the fleet policy.
+        app_nodes: the Nodes of its devices that host applications.
+        epoch: identifies the admission policies that protect the accounts.
+    """
+
+    namespace: str
+    accounts: Mapping[Plane, str]
+    secrets: Collection[str]
+    lease_namespace: str
+    freshness_s: int = DEFAULT_OBSERVATION_AGE_S
+    app_nodes: Collection[str] = ()
+    epoch: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class DesiredObject:
+    """An object that must exist, or must be absent if `manifest` is None."""
+
+    resource: Resource
+    namespace: str
+    name: str
+    manifest: JsonObject | None
+    plane: Plane
+
+
+def is_worker_object(live: JsonObject) -> bool:
+    """Return True if the object has the labels that the manager gives to a worker's objects."""
+    labels = get_object(live, "metadata", "labels")
+    return all(labels.get(key) == value for key, value in OWNED.items())
+
+
+def username(namespace: str, account: str) -> str:
+    """Return the user name of a ServiceAccount."""
+    return f"system:serviceaccount:{namespace}:{account}"
+
+
+def get_access(plane: Plane, options: ManagedTopologyOptions) -> WorkerAccess:
+    """Return a plane's access level."""
+    return options.network if plane is Plane.NETWORK else options.app_hosting
+
+
+def has_pod(plane: Plane, options: ManagedTopologyOptions) -> bool:
+    """Return True if the plane runs a worker. A read-only node plane has only an identity."""
+    access = get_access(plane, options)
+    return access is WorkerAccess.READ_WRITE or (plane is Plane.NETWORK and access is WorkerAccess.READ_ONLY)
+
+
+def desired_objects(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> tuple[DesiredObject, ...]:
+    """Return both planes' objects in apply order. Those of a disabled plane must be absent."""
+    objects: list[DesiredObject] = []
+    for plane in Plane:
+        objects += _plane_objects(
+            tenant, plane, options, exists=get_access(plane, options) is not WorkerAccess.DISABLED
+        )
+    objects += _app_hosting_objects(tenant, options)
+    order = (SERVICE_ACCOUNT, ROLE, ROLE_BINDING, CLUSTER_ROLE_BINDING, PERSISTENT_VOLUME_CLAIM, DEPLOYMENT)
+    return tuple(sorted(objects, key=lambda item: order.index(item.resource)))
+
+
+def plan_teardown(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> tuple[DesiredObject, ...]:
+    """Return the objects to delete from a namespace without devices, in reverse apply order.
+
+    The journal is kept: its record of what was sent is needed if a device returns or is replaced.
+    """
+    gone = (item for item in desired_objects(tenant, options) if item.resource is not PERSISTENT_VOLUME_CLAIM)
+    return tuple(reversed([replace(item, manifest=None) for item in gone]))
+
+
+def _plane_objects(
+    tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions, *, exists: bool
+) -> Iterable[DesiredObject]:
+    account, namespace = tenant.accounts[plane], tenant.namespace
+
+    def build(
+        resource: Resource, name: str, body: JsonObject, *, keep: bool = exists, at: str = namespace
+    ) -> DesiredObject:
+        return _build_object(resource, at, name, plane, body if keep else None)
+
+    stamp: JsonObject = {"annotations": {ACCOUNT_EPOCH: tenant.epoch}}
+    yield build(SERVICE_ACCOUNT, account, {"metadata": stamp, "automountServiceAccountToken": True})
+    has_secrets = exists and bool(tenant.secrets)
+    rule: JsonObject = {
+        "apiGroups": [""],
+        "resources": ["secrets"],
+        "verbs": ["get"],
+        "resourceNames": sorted(tenant.secrets),
+    }
+    yield build(ROLE, f"{account}-secrets", {"rules": [rule]}, keep=has_secrets)
+    yield build(
+        ROLE_BINDING,
+        f"{account}-secrets",
+        _build_binding("Role", f"{account}-secrets", tenant, account),
+        keep=has_secrets,
+    )
+    for name, role, at in _role_bindings(tenant, plane, options):
+        resource = ROLE_BINDING if at else CLUSTER_ROLE_BINDING
+        yield build(
+            resource, name, _build_binding("ClusterRole", f"{ROLE_PREFIX}{role}", tenant, account), at=at or namespace
+        )
+    has_worker = exists and has_pod(plane, options) and bool(options.worker_image)
+    if plane is Plane.NETWORK and exists:
+        # The journal outlives its worker, its plane and its last device. Only an administrator deletes it.
+        yield build(PERSISTENT_VOLUME_CLAIM, f"{account}-journal", {"spec": _build_claim_spec(options)})
+    yield build(DEPLOYMENT, account, {"spec": _build_deployment_spec(tenant, plane, options)}, keep=has_worker)
+
+
+def _app_hosting_objects(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> Iterable[DesiredObject]:
+    """Yield the node plane's permissions on Pods and mutation Leases, which exist only while a device needs them."""
+    account, namespace = tenant.accounts[Plane.NODE], tenant.namespace
+    exists = bool(tenant.app_nodes) and has_pod(Plane.NODE, options)
+    everywhere, nodes = f"{namespace}-{account}", f"{account}-nodes"
+    rule = {"apiGroups": [names.GROUP], "resources": ["nodes"], "verbs": ["host"]}
+    pods, leases = f"{ROLE_PREFIX}{PODS_ROLE}", f"{ROLE_PREFIX}network-management-lease-read-write"
+    bodies: tuple[tuple[Resource, str, str, JsonObject], ...] = (
+        (ROLE, namespace, nodes, {"rules": [{**rule, "resourceNames": sorted(tenant.app_nodes)}]}),
+        (ROLE_BINDING, namespace, nodes, _build_binding("Role", nodes, tenant, account)),
+        (
+            ROLE_BINDING,
+            tenant.lease_namespace,
+            f"{everywhere}-leases",
+            _build_binding("ClusterRole", leases, tenant, account),
+        ),
+        (CLUSTER_ROLE_BINDING, "", f"{everywhere}-pods", _build_binding("ClusterRole", pods, tenant, account)),
+    )
+    for resource, at, name, body in bodies:
+        yield _build_object(resource, at, name, Plane.NODE, body if exists else None)
+
+
+def _build_object(resource: Resource, at: str, name: str, plane: Plane, body: JsonObject | None) -> DesiredObject:
+    """Return an object with this body, or one that must be absent."""
+    scope = {"namespace": at} if resource.namespaced else {}
+    labels = {**OWNED, PLANE_LABEL: plane.value}
+    head: JsonObject = {
+        "apiVersion": resource.gvk.api_version,
+        "kind": resource.gvk.kind,
+        "metadata": {"name": name, **scope, "labels": labels, **get_object(body or {}, "metadata")},
+    }
+    return DesiredObject(resource, scope.get("namespace", ""), name, None if body is None else {**body, **head}, plane)
+
+
+def _build_claim_spec(options: ManagedTopologyOptions) -> JsonObject:
+    storage_class = {"storageClassName": options.worker_storage_class} if options.worker_storage_class else {}
+    return {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}, **storage_class}
+
+
+def _role_bindings(
+    tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions
+) -> Iterable[tuple[str, str, str]]:
+    """Yield the binding name, the ClusterRole without its prefix, and the namespace ("" for cluster-wide)."""
+    account, suffix = tenant.accounts[plane], _ROLE_SUFFIXES[get_access(plane, options)]
+    everywhere = f"{tenant.namespace}-{account}"
+    if plane is Plane.NODE:
+        yield everywhere, f"app-hosting-{suffix}", ""
+        yield f"{account}-devices", "app-hosting-device-read", tenant.namespace
+        # Only in that namespace: a cluster-wide permission would cover other programs' Leases.
+        yield f"{everywhere}-heartbeats", f"network-management-lease-{suffix}", NODE_LEASES
+        return
+    yield f"{everywhere}-read", "network-management-global-read", ""
+    yield account, f"network-management-{suffix}", tenant.namespace
+    # All namespaces use the same account name, so a shared Lease namespace needs qualified binding names.
+    leases = account if tenant.lease_namespace == tenant.namespace else everywhere
+    yield f"{leases}-leases", f"network-management-lease-{suffix}", tenant.lease_namespace
+
+
+_ROLE_SUFFIXES: Final = {
+    WorkerAccess.READ_WRITE: "read-write",
+    WorkerAccess.READ_ONLY: "read-only",
+    WorkerAccess.DISABLED: "read-only",
+}
+
+
+def _build_binding(kind: str, name: str, tenant: WorkerNamespace, account: str) -> JsonObject:
+    subject = {"kind": "ServiceAccount", "name": account, "namespace": tenant.namespace}
+    return {"roleRef": {"apiGroup": RBAC_GROUP, "kind": kind, "name": name}, "subjects": [subject]}
+
+
+def _build_deployment_spec(tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions) -> JsonObject:
+    return {
+        "replicas": 1,
+        "strategy": {"type": "Recreate"},
+        "selector": {"matchLabels": pod_labels(tenant.accounts[plane], plane)},
+        "template": pod_template(tenant, plane, options, digest=desired_digest(tenant, plane, options)),
+    }
+
+
+def pod_labels(account: str, plane: Plane) -> dict[str, JsonValue]:
+    """Return the labels of a plane's Pods."""
+    return {**OWNED, PLANE_LABEL: plane.value, "app.kubernetes.io/instance": account}
+
+
+def desired_digest(tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions) -> str:
+    """Return the digest of a plane's desired Pod template."""
+    return template_digest(pod_template(tenant, plane, options))
+
+
+def pod_template(
+    tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions, *, digest: str = ""
+) -> JsonObject:
+    """Build a plane's Pod template. If `digest` is given, add it as an annotation and a variable."""
+    mounts, volumes, arguments = _build_storage(tenant, plane, options)
+    if get_access(plane, options) is WorkerAccess.READ_ONLY:
+        arguments.append("--read-only")
+    arguments += _build_option_args(tenant, plane, options)
+    container: JsonObject = {
+        "name": "worker",
+        "image": options.worker_image,
+        "args": [
+            *("worker", "device", f"--plane={plane.value}", f"--namespace={tenant.namespace}"),
+            f"--lease-namespace={tenant.lease_namespace}",
+            *ADDRESS_ARGS,
+            *arguments,
+        ],
+        **build_probes(),
+        "env": _build_env(tenant, digest),
+        "securityContext": {
+            "allowPrivilegeEscalation": False,
+            "readOnlyRootFilesystem": True,
+            "capabilities": {"drop": ["ALL"]},
+        },
+        "volumeMounts": mounts,
+    }
+    pull_secrets: list[JsonValue] = [{"name": name} for name in options.worker_pull_secrets]
+    # A block volume is mounted as root, so the journal is writable only through a group.
+    group = {"fsGroup": options.worker_fs_group} if options.worker_fs_group else {}
+    annotations = {"annotations": {names.WORKER_TEMPLATE_DIGEST: digest}} if digest else {}
+    return {
+        "metadata": {"labels": pod_labels(tenant.accounts[plane], plane), **annotations},
+        "spec": {
+            "serviceAccountName": tenant.accounts[plane],
+            "terminationGracePeriodSeconds": GRACE_PERIOD_S,
+            "securityContext": {"runAsNonRoot": True, **group, "seccompProfile": {"type": "RuntimeDefault"}},
+            **({"imagePullSecrets": pull_secrets} if pull_secrets else {}),
+            "containers": [container],
+            "volumes": volumes,
+        },
+    }
+
+
+def _build_option_args(tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions) -> Iterable[str]:
+    """Pass only non-default options, because every added argument restarts the Pod."""
+    if plane is Plane.NODE:
+        is_strict = tenant.freshness_s < DEFAULT_OBSERVATION_AGE_S
+        # A heartbeat must be fresh when the snapshot is renewed, after a third of the limit, and stay so until the next
+        # renewal.
+        return [f"--heartbeat-interval={tenant.freshness_s / 5:g}"] if is_strict else []
+    args = [f"--image-source-allow={network}" for network in options.image_source_allow]
+    args += [f"--evidence-freshness={tenant.freshness_s}"] if tenant.freshness_s != DEFAULT_OBSERVATION_AGE_S else []
+    args += [] if options.unsaved_blocks else ["--unsaved-configuration=warn"]
+    args += [f"--worker-poll={options.worker_poll_s:g}"] if options.worker_poll_s != _DEFAULTS.worker_poll_s else []
+    args += [f"--preflight-interval={options.preflight_s:g}"] if options.preflight_s != _DEFAULTS.preflight_s else []
+    return args
+
+
+def _build_storage(
+    tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions
+) -> tuple[list[JsonValue], list[JsonValue], list[str]]:
+    """Return mounts, volumes and arguments. Only the network plane's journal is persistent."""
+    mounts: list[JsonValue] = [{"name": "tmp", "mountPath": "/tmp"}]  # noqa: S108  the container's own
+    volumes: list[JsonValue] = [{"name": "tmp", "emptyDir": {}}]
+    if plane is Plane.NODE:
+        return mounts, volumes, []
+    claim = {"claimName": f"{tenant.accounts[plane]}-journal"}
+    mounts += [{"name": "journal", "mountPath": JOURNAL_DIR}, {"name": "spool", "mountPath": SPOOL_DIR}]
+    volumes += [{"name": "journal", "persistentVolumeClaim": claim}, {"name": "spool", "emptyDir": {}}]
+    arguments = [f"--journal-dir={JOURNAL_DIR}", f"--spool-dir={SPOOL_DIR}"]
+    if options.image_source_ca:
+        # Optional, so that a namespace without the ConfigMap still has a worker.
+        volumes.append({"name": "image-source-ca", "configMap": {"name": options.image_source_ca, "optional": True}})
+        mounts.append({"name": "image-source-ca", "mountPath": _IMAGE_CA_DIR, "readOnly": True})
+        arguments.append(f"--image-source-ca-file={_IMAGE_CA_DIR}/ca.crt")
+    return mounts, volumes, arguments
+
+
+def _build_env(tenant: WorkerNamespace, digest: str) -> list[JsonValue]:
+    carried = [{"name": names.ENV_WORKER_TEMPLATE_DIGEST, "value": digest}] if digest else []
+    return [
+        {"name": names.ENV_MANAGED_TOPOLOGY, "value": "true"},
+        {"name": names.ENV_WORKER_NAMESPACE, "value": tenant.namespace},
+        *carried,
+    ]
+
+
+def template_digest(template: JsonObject) -> str:
+    """Hash a template that has no digest fields yet, independent of field order."""
+    return sha256_json(_sort_keys(template))
+
+
+def _sort_keys(value: JsonValue) -> JsonValue:
+    if isinstance(value, Mapping):
+        return {name: _sort_keys(value[name]) for name in sorted(value)}
+    if isinstance(value, (list, tuple)):
+        return [_sort_keys(item) for item in value]
+    return value
+
+
+def get_template_digest(deployment: JsonObject) -> str:
+    """Return the digest in a Deployment's Pod template."""
+    return get_str(deployment, "spec", "template", "metadata", "annotations", names.WORKER_TEMPLATE_DIGEST)

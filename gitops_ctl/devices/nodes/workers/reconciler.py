@@ -1,0 +1,177 @@
+"""Reconciles the ServiceAccounts, RBAC objects and Deployments of a namespace's workers."""
+
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError, Forbidden
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
+from gitops_ctl.devices.nodes.settlement import awaits_outcome
+from gitops_ctl.devices.nodes.workers.accounts import AccountRotator, AccountState
+from gitops_ctl.devices.nodes.workers.observed import build_worker_namespace
+from gitops_ctl.devices.nodes.workers.plan import (
+    ROLE_PREFIX,
+    DesiredObject,
+    Plane,
+    WorkerNamespace,
+    desired_objects,
+    get_template_digest,
+    is_worker_object,
+    plan_teardown,
+)
+from gitops_ctl.devices.nodes.workers.rbac import PODS_ROLE
+from gitops_ctl.kube.merge_patch import covers
+from gitops_ctl.kube.resources import DEPLOYMENT, PERSISTENT_VOLUME_CLAIM, SERVICE_ACCOUNT, UPGRADE
+
+AUDIT_S: Final = 300.0
+"""Time between audits for quarantine. Bindings are watched, but Roles, token Secrets and foreign Pods are not."""
+
+
+class WorkersReconciler:
+    """Reconciles the workers of a namespace. The key is `(namespace, "")`."""
+
+    def __init__(self, deps: TopologyDependencies) -> None:
+        self._deps = deps
+        self._accounts = AccountRotator(deps.client, deps.options, emit=deps.emit, require_leader=deps.require_leader)
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Create, update or delete the namespace's worker objects.
+
+        Raises:
+            BlockedError: a foreign object has a required name. Nothing further is written in this namespace.
+        """
+        deps, policy = self._deps, self._deps.policy()
+        if policy is None or not deps.options.worker_image:
+            return None
+        if not deps.caches.usable:
+            return deps.options.resync_s
+        config_secrets = deps.caches.list_config_secrets(key.namespace)
+        if config_secrets is None:
+            return 1.0  # a Role written now would briefly revoke access to these Secrets
+        cached = deps.caches.devices.cache.items()
+        devices = [device for at, device in cached if at.namespace == key.namespace and not device.is_released]
+        secrets = deps.caches.source_secrets(key.namespace)
+        named = {name for device in devices for name in device.secrets}
+        tenant = build_worker_namespace(policy, key.namespace, secrets={*secrets, *named, *config_secrets})
+        app_nodes = {device.app_node for device in devices if device.app_node}
+        tenant = replace(tenant, app_nodes=app_nodes, epoch=deps.epoch())
+        if devices:
+            return await self._maintain(key, tenant)
+        for item in plan_teardown(tenant, deps.options):
+            if await self._must_wait(key, item):
+                return deps.options.resync_s
+            await self._apply(item)
+        return None
+
+    async def _maintain(self, key: NamespacedName, tenant: WorkerNamespace) -> float | None:
+        deps, verdicts = self._deps, await self._accounts.advance(tenant)
+        deps.workers.set_quarantine(
+            key.namespace, verdicts[Plane.NETWORK].quarantine or verdicts[Plane.NODE].quarantine
+        )
+        is_done = all(verdict.state is AccountState.CURRENT for verdict in verdicts.values())
+        for item in desired_objects(tenant, deps.options):
+            state = verdicts[item.plane].state
+            if state is AccountState.WITHHELD or (state is AccountState.OUTDATED and item.resource is SERVICE_ACCOUNT):
+                continue
+            if await self._must_wait(key, item) or not await self._apply_if_allowed(key, item):
+                is_done = False
+        if verdicts[Plane.NETWORK].state is not AccountState.WITHHELD:
+            await self._accounts.fence.release(deps.caches.find_fenced_leases(key.namespace))
+        if not is_done:
+            return deps.options.resync_s
+        return AUDIT_S if deps.options.quarantine else None
+
+    async def _must_wait(self, key: NamespacedName, item: DesiredObject) -> bool:
+        """Return True, with an Event, if this would restart a network worker that is observing a claim."""
+        if item.resource is not DEPLOYMENT or item.plane is not Plane.NETWORK:
+            return False
+        if upgrade := await self._find_blocking_upgrade(item):
+            note = f"Deployment {item.name} waits for {upgrade}"
+            self._deps.emit(_namespace_ref(key), "Normal", "WorkerRolloutPending", note)
+        return bool(upgrade)
+
+    async def _apply_if_allowed(self, key: NamespacedName, desired: DesiredObject) -> bool:
+        """Return False if the chart does not allow app hosting, which must not keep the workers from running."""
+        try:
+            await self._apply(desired)
+        except Forbidden as error:
+            if get_str(desired.manifest or {}, "roleRef", "name") != f"{ROLE_PREFIX}{PODS_ROLE}":
+                raise
+            message = f"spec.appHosting needs the chart value managedTopology.appHosting: {error.message}"
+            self._deps.emit(_namespace_ref(key), "Warning", "AppHostingNotAllowed", message)
+            return False
+        return True
+
+    async def _find_blocking_upgrade(self, desired: DesiredObject) -> str:
+        """Return the upgrade that a change of the network plane's template must wait for, or ""."""
+        deps = self._deps
+        live = deps.caches.deployments.cache.get(NamespacedName(desired.namespace, desired.name))
+        if live is None or (
+            desired.manifest is not None and get_template_digest(live) == get_template_digest(desired.manifest)
+        ):
+            return ""
+        page = await deps.client.list_all(UPGRADE.path(desired.namespace))
+        claimed = sorted(get_str(upgrade, "metadata", "name") for upgrade in page.items if awaits_outcome(upgrade))
+        return f"IOSXESoftwareUpgrade {desired.namespace}/{claimed[0]}" if claimed else ""
+
+    async def _apply(self, desired: DesiredObject) -> None:
+        """Apply or delete one object. A foreign object is never touched."""
+        client, path = self._deps.client, desired.resource.path(desired.namespace, desired.name)
+        live = await client.find(path)
+        if live is not None and not is_worker_object(live):
+            if desired.manifest is None:
+                return
+            self._reject_foreign(desired, live)
+        if desired.manifest is None:
+            if live is not None:
+                self._deps.require_leader()
+                await client.delete(path, uid=get_str(live, "metadata", "uid"))
+            return
+        if live is not None and covers(live, desired.manifest):
+            return
+        if live is not None and desired.resource is PERSISTENT_VOLUME_CLAIM and _is_settled(live):
+            self._report_storage_class(desired.manifest, live)
+            return
+        self._deps.require_leader()
+        if live is not None and live.get("roleRef", {}) != desired.manifest.get("roleRef", {}):
+            # roleRef is immutable.
+            await client.delete(path, uid=get_str(live, "metadata", "uid"))
+        await client.apply(path, desired.manifest, manager=FIELD_MANAGER_TOPOLOGY, force=True)
+
+    def _report_storage_class(self, desired: JsonObject, live: JsonObject) -> None:
+        requested, present = (get_str(obj, "spec", "storageClassName") for obj in (desired, live))
+        if requested not in ("", present):
+            note = (
+                f"the claim keeps StorageClass {present or '(none)'}: Kubernetes cannot change it to {requested}. "
+                "If the claim is still Pending, delete it and restart the manager"
+            )
+            self._deps.emit(live, "Warning", "StorageClassKept", note)
+
+    def _reject_foreign(self, desired: DesiredObject, live: JsonObject) -> None:
+        kind = desired.resource.gvk.kind
+        location = f"{desired.namespace}/{desired.name}" if desired.namespace else desired.name
+        error = BlockedError(
+            f"{kind} {location} was not created by gitops-ctl",
+            code=ErrorCode.OBJECT_OCCUPIED,
+            subject=f"{kind}/{location}",
+        )
+        self._deps.emit(
+            {"apiVersion": desired.resource.gvk.api_version, "kind": kind, "metadata": get_object(live, "metadata")},
+            "Warning",
+            error.reason,
+            f"{error.message}; {error.hint}",
+        )
+        raise error
+
+
+def _is_settled(claim: JsonObject) -> bool:
+    """Return True once a claim has a class or a volume. From then on the server refuses another class or a smaller size."""
+    spec = get_object(claim, "spec")
+    return "storageClassName" in spec or "volumeName" in spec
+
+
+def _namespace_ref(key: NamespacedName) -> JsonObject:
+    return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": key.namespace}}

@@ -1,0 +1,68 @@
+"""Decides the next step for one Pod of a drain, from its record and its live object.
+
+A phase is recorded only after its effect is visible on the Pod, so a step that is repeated after a crash finds the
+effect and only records it.
+"""
+
+import enum
+from dataclasses import dataclass
+
+from gitops_ctl.core.json_value import JsonObject, get_list, get_str
+from gitops_ctl.devices.model.apps import is_device_clean
+from gitops_ctl.devices.upgrades.drain.model import FINALIZER
+
+
+class PodAction(enum.Enum):
+    """A step other than recording a phase."""
+
+    PROTECT = enum.auto()
+    EVICT = enum.auto()
+    UNPROTECT = enum.auto()
+    AWAIT_CLEAN = enum.auto()
+    AWAIT_DELETION = enum.auto()
+    LOST = enum.auto()
+    """The Pod lost its finalizer, so no evidence will come."""
+
+
+@dataclass(frozen=True, slots=True)
+class RecordPhase:
+    """Move the Pod's record to this phase."""
+
+    phase: str
+
+
+def plan_pod(  # noqa: C901, PLR0911  one table
+    phase: str, pod: JsonObject | None, *, is_recovering: bool, is_attested: bool
+) -> PodAction | RecordPhase:
+    """Return the next step for a Pod that is not Complete.
+
+    Args:
+        pod: None if no Pod with the recorded UID exists.
+        is_recovering: no eviction may start.
+        is_attested: two people attested the device's state, which replaces the worker's evidence.
+    """
+    is_protected = FINALIZER in get_list(pod or {}, "metadata", "finalizers")
+    is_terminating = bool(get_str(pod or {}, "metadata", "deletionTimestamp"))
+    match phase:
+        case "Selected" if is_protected:
+            return RecordPhase("Protected")
+        case "Selected" | "Released" if pod is None or is_recovering:
+            return RecordPhase("Complete")
+        case "Selected":
+            return PodAction.AWAIT_DELETION if is_terminating else PodAction.PROTECT
+        case "Protected" if not is_protected:
+            return RecordPhase("Released") if is_recovering else PodAction.LOST
+        case "Protected" if not is_terminating:
+            return PodAction.UNPROTECT if is_recovering else PodAction.EVICT
+        case "Protected" | "EvictionRequested":
+            return RecordPhase("TerminationObserved")
+        case "TerminationObserved" if pod is not None and is_device_clean(pod):
+            return RecordPhase("DeviceClean")
+        case "TerminationObserved" if not is_protected:
+            return PodAction.LOST
+        case "TerminationObserved":
+            return PodAction.UNPROTECT if is_attested else PodAction.AWAIT_CLEAN
+        case "DeviceClean":
+            return PodAction.UNPROTECT if is_protected else RecordPhase("Released")
+        case _:
+            return PodAction.AWAIT_DELETION

@@ -1,0 +1,170 @@
+"""Selects the upgrades that a reconcile works on: those that install, or those that activate.
+
+A PrepareOnly rollout has two stages over the same targets. The second starts once every device is prepared and
+released, and an approval of exactly these receipts is accepted. Each target then gets a separate activation upgrade.
+Activations start only while the window is open.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model.identity import activation_child_name
+from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade
+from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.evaluate.activation import AUTHORIZED, INVALID, ActivationState, evaluate_activation
+from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock
+from gitops_ctl.devices.upgrades.evaluate.status import (
+    RolloutPhase,
+    RolloutProgress,
+    TargetPhase,
+    TargetProgress,
+    initial_progress,
+)
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import Activation
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
+from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
+
+WINDOW_POLL_S: Final = 60
+"""Maximum time between checks of a window that is not open yet."""
+
+
+@dataclass(frozen=True, slots=True)
+class StageWait:
+    """A wait that ends the reconcile.
+
+    Attributes:
+        requeue: reconcile again immediately.
+        until: when to check the window again, if one is awaited.
+    """
+
+    progress: RolloutProgress
+    requeue: bool = False
+    until: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class RolloutStage:
+    """The stage that a reconcile works on.
+
+    Attributes:
+        activations: by device UID; empty in the first stage.
+        has_begun: an activation upgrade exists.
+        rejection: reason and message of a rejected approval.
+        record: the new `status.activation`, or None to leave it unchanged.
+    """
+
+    activations: Mapping[str, Activation] = field(default_factory=dict)
+    has_begun: bool = False
+    rejection: tuple[str, str] = ("", "")
+    record: JsonObject | None = None
+
+    def activation(self, target: FrozenTarget) -> Activation | None:
+        """Return what the target's upgrade activates, or None if it installs."""
+        return self.activations.get(target.device_uid)
+
+    def upgrade_name(self, target: FrozenTarget) -> str:
+        """Return the name of the target's upgrade in this stage."""
+        return activation_child_name(target.child_name) if self.activations else target.child_name
+
+    @property
+    def conflict_reason(self) -> str:
+        """The reason to report if an upgrade differs from the plan."""
+        return f"Activation{BlockReason.CHILD_CONFLICT}" if self.activations else str(BlockReason.CHILD_CONFLICT)
+
+    def check_wait(
+        self, rollout: FrozenRollout, before: Mapping[str, TargetProgress], *, now: datetime
+    ) -> StageWait | None:
+        """Return what the stage waits for, or None if it can proceed."""
+        if self.rejection[0]:
+            targets = [before.get(target.device_uid, initial_progress(target)) for target in rollout.targets]
+            phase = RolloutPhase.PAUSED if self.has_begun or self.rejection[0] == INVALID else RolloutPhase.SUCCEEDED
+            return StageWait(RolloutProgress(phase, targets, self.rejection[1], self.rejection[0], approved=True))
+        if not self.activations or self.has_begun:
+            return None
+        window = next(iter(self.activations.values()))
+        if now < window.not_before:
+            message = f"prepared; the activation window opens at {to_rfc3339(window.not_before)}"
+            targets = _mark_blocked(rollout, before, BlockReason.WINDOW_NOT_OPEN, message)
+            progress = RolloutProgress(
+                RolloutPhase.PAUSED, targets, message, BlockReason.WINDOW_NOT_OPEN, approved=True
+            )
+            return StageWait(progress, until=min(window.not_before, now + timedelta(seconds=WINDOW_POLL_S)))
+        if not any(
+            item.phase is TargetPhase.SUCCEEDED or item.reason == BlockReason.WINDOW_NOT_OPEN
+            for item in before.values()
+        ):
+            return None
+        message = f"the activation window is open until {to_rfc3339(window.not_after)}"
+        targets = _mark_blocked(rollout, before, AUTHORIZED, message)
+        return StageWait(RolloutProgress(RolloutPhase.EXECUTING, targets, message, approved=True), requeue=True)
+
+
+PREPARATION: Final = RolloutStage()
+
+
+def has_work_after_prepare(rollout: JsonObject) -> bool:
+    """Return True if a finished PrepareOnly rollout must still activate, cancel or invalidate receipts."""
+    spec, phase = get_object(rollout, "spec"), get_str(rollout, "status", "phase")
+    if get_str(spec, "plan", "strategy") != PREPARE_ONLY:
+        return False
+    if phase == RolloutPhase.CANCELLED:
+        return bool(get_object(spec, "preparationInvalidation"))
+    cancels = get_bool(spec, "control", "cancel") or "deletionTimestamp" in get_object(rollout, "metadata")
+    is_requested = cancels or bool(get_object(spec, "activationApproval"))
+    return phase == RolloutPhase.SUCCEEDED and is_requested and not _shows_activation(get_object(rollout, "status"))
+
+
+def _shows_activation(status: JsonObject) -> bool:
+    """Return True if the status lists the targets of the second stage."""
+    second = {
+        activation_child_name(get_str(item, "childName")) for item in get_objects(status, "frozenPlan", "targets")
+    }
+    return any(get_str(item, "leafName") in second for item in get_objects(status, "targets"))
+
+
+def select_stage(
+    rollout: FrozenRollout, block: GitBlock, upgrades: Mapping[str, Upgrade], *, now: datetime
+) -> RolloutStage:
+    """Return the stage for this reconcile.
+
+    Args:
+        block: `/spec/activationApproval` in Git.
+        upgrades: all upgrades of the rollout, by name.
+    """
+    if rollout.plan.strategy != PREPARE_ONLY:
+        return PREPARATION
+    prepared = {target.device_uid: upgrades.get(target.child_name) for target in rollout.targets}
+    released = {uid: upgrade for uid, upgrade in prepared.items() if upgrade is not None and upgrade.is_released}
+    if len(released) < len(rollout.targets):
+        return PREPARATION
+    has_begun = any(activation_child_name(target.child_name) in upgrades for target in rollout.targets)
+    decision = evaluate_activation(rollout, block, released, now=now, has_begun=has_begun)
+    match decision.state:
+        case ActivationState.AUTHORIZED:
+            return RolloutStage(decision.activations or {}, has_begun, record=decision.record)
+        case ActivationState.REFUSED:
+            activations = decision.activations or {} if has_begun else {}
+            return RolloutStage(
+                activations, has_begun, rejection=(decision.reason, decision.message), record=decision.record
+            )
+        case _:
+            return PREPARATION
+
+
+def find_unplanned(rollout: FrozenRollout, upgrades: Iterable[str]) -> list[str]:
+    """Return the names of upgrades that have the rollout's label but are not part of its plan."""
+    expected = {target.child_name for target in rollout.targets}
+    if rollout.plan.strategy == PREPARE_ONLY:
+        expected |= {activation_child_name(name) for name in expected}
+    return sorted(set(upgrades) - expected)
+
+
+def _mark_blocked(
+    rollout: FrozenRollout, before: Mapping[str, TargetProgress], reason: str, message: str
+) -> list[TargetProgress]:
+    previous = [before.get(target.device_uid, initial_progress(target)) for target in rollout.targets]
+    return [replace(item, phase=TargetPhase.BLOCKED, reason=reason, message=message) for item in previous]

@@ -1,0 +1,163 @@
+"""Evaluates pause, resume and cancel requests, and their acknowledgement by workers.
+
+A stricter control is honored from any source, because an emergency stop must always work. A looser one needs a commit.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_str
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.evaluate.authorization import NOT_FROM_GIT, GitBlock
+from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl, parse_control
+
+CANARY_RESUME: Final = "CanaryResumeRequired"
+CANARIES_PASSED: Final = "CanariesPassed"
+RESUME_AUTHORIZED: Final = "ResumeAuthorized"
+_FIELDS: Final = ("revision", "pause", "cancel")
+_ACKNOWLEDGES_PAUSE: Final = frozenset({"Paused", "Claimed", "Settled"})
+_ACKNOWLEDGES_CANCEL: Final = frozenset({"Cancelled", "Settled"})
+
+
+@dataclass(frozen=True, slots=True)
+class ControlDecision:
+    """The decision on a control.
+
+    Attributes:
+        control: the control that is now in effect.
+        rejection: the reason if the live control was rejected, else "".
+    """
+
+    control: RolloutControl
+    rejection: str = ""
+    message: str = ""
+
+
+def get_effective_control(rollout: JsonObject) -> RolloutControl:
+    """Return the last accepted control, from the status."""
+    status = get_object(rollout, "status", "control")
+    return RolloutControl(
+        revision=get_int(status, "requestedRevision"),
+        pause=get_bool(status, "paused") or get_bool(status, "pausePending"),
+        cancel=get_bool(status, "cancelled") or get_bool(status, "cancellationPending"),
+    )
+
+
+def evaluate_control(rollout: JsonObject, block: GitBlock) -> ControlDecision:
+    """Accept the live control if Git authorizes it or it is stricter. Otherwise keep the current one.
+
+    Args:
+        block: `/spec/control` in Git.
+    """
+    live, before = parse_control(get_object(rollout, "spec")), get_effective_control(rollout)
+    if live == before:
+        return ControlDecision(live)
+    obj = _normalize(get_object(rollout, "spec", "control"))
+    declared = GitBlock(block.known, _normalize(block.declared), block.introduced, block.message, block.revoked)
+    if declared.get_author(obj, verb="control", fields=_FIELDS) is not None and live.revision > before.revision:
+        return ControlDecision(live)
+    if is_stricter(live, before):
+        return ControlDecision(live)
+    if not block.known:
+        return ControlDecision(before, message="the accepted revision has not been read yet")
+    cause = block.message or "it is not in the accepted revision"
+    message = f"control revision {live.revision} has no effect: {cause}"
+    return ControlDecision(before, rejection=NOT_FROM_GIT, message=message)
+
+
+def _normalize(obj: JsonObject) -> JsonObject:
+    """Return the deciding fields with their defaults."""
+    return {"revision": get_int(obj, "revision"), "pause": get_bool(obj, "pause"), "cancel": get_bool(obj, "cancel")}
+
+
+def is_stricter(later: RolloutControl, before: RolloutControl) -> bool:
+    """Return True if a newer control stops at least as much as the previous one. Cancel includes pause.
+
+    Admission allows one revision step at a time, but the status may have missed some, and a resume in between may
+    already have reached the upgrades. Any higher revision is therefore accepted, including a pause after a pause.
+    """
+    return later.revision > before.revision and (later.cancel or (later.pause and not before.cancel))
+
+
+def control_status(control: RolloutControl, upgrades: Iterable[Upgrade]) -> JsonObject:
+    """Build `status.control`. The effective revision is 0 until every upgrade has acknowledged it."""
+    done = all(has_acknowledged(upgrade, control) for upgrade in upgrades)
+    obj: dict[str, JsonValue] = {
+        "requestedRevision": control.revision,
+        "effectiveRevision": control.revision if done else 0,
+    }
+    flags = {
+        "pausePending": control.pause and not done,
+        "paused": control.pause and done,
+        "cancellationPending": control.cancel and not done,
+        "cancelled": control.cancel and done,
+    }
+    return obj | {name: True for name, value in flags.items() if value}
+
+
+def has_acknowledged(upgrade: Upgrade, control: RolloutControl) -> bool:
+    """Return True if the upgrade's worker has seen the control and obeys it."""
+    if _needs_no_acknowledgement(upgrade):
+        return True
+    worker = upgrade.worker_control
+    if worker is None or worker.control_revision < control.revision:
+        return control.revision == 0
+    if control.cancel:
+        return worker.effective_state in _ACKNOWLEDGES_CANCEL
+    return not control.pause or worker.effective_state in _ACKNOWLEDGES_PAUSE
+
+
+def _needs_no_acknowledgement(upgrade: Upgrade) -> bool:
+    """A settled or unclaimed revoked upgrade cannot start anything, and a new Pod may never respond to it."""
+    state = upgrade.admission.state if upgrade.admission is not None else ""
+    return state == "Settled" or (state == "Revoked" and not upgrade.claims)
+
+
+def deletion_control(control: RolloutControl, upgrades: Iterable[Upgrade]) -> RolloutControl:
+    """Return the cancellation implied by a deletion. Repeated calls give the same revision."""
+    revisions = (upgrade.manager_control.revision for upgrade in upgrades if upgrade.manager_control is not None)
+    return RolloutControl(revision=max(control.revision + 1, *revisions, 0), pause=False, cancel=True)
+
+
+def is_resume(rollout: JsonObject, control: RolloutControl) -> bool:
+    """Return True if the control was issued after the canaries passed, and so starts the second wave.
+
+    Args:
+        control: the effective control, before the status records its revision.
+    """
+    status = get_object(rollout, "status")
+    condition = get_condition(status, CANARY_RESUME)
+    if condition is None or get_str(condition, "status") != "True":
+        return False
+    grew = get_int(rollout, "metadata", "generation") > get_int(condition, "observedGeneration")
+    newer = control.revision > get_int(status, "control", "requestedRevision")
+    return grew and newer and control.is_neutral
+
+
+def is_resume_authorized(rollout: JsonObject) -> bool:
+    """Return True if a resume was accepted earlier. That is permanent."""
+    condition = get_condition(get_object(rollout, "status"), CANARY_RESUME)
+    return condition is not None and (get_str(condition, "status"), get_str(condition, "reason")) == (
+        "False",
+        RESUME_AUTHORIZED,
+    )
+
+
+def evaluate_canary_pause(
+    rollout: JsonObject, control: RolloutControl, *, waves: Mapping[str, int], settled: frozenset[str], pauses: bool
+) -> tuple[str, str] | None:
+    """Return status and reason of the CanaryResumeRequired condition, or None if it does not apply.
+
+    Args:
+        waves: each target's wave, by device UID.
+        settled: device UIDs of the targets that succeeded.
+        pauses: the plan's `pauseAfterCanary`.
+    """
+    if not pauses or not any(waves.values()):
+        return None
+    if is_resume_authorized(rollout) or is_resume(rollout, control):
+        return "False", RESUME_AUTHORIZED
+    canaries = {uid for uid, wave in waves.items() if wave == 0}
+    return ("True", CANARIES_PASSED) if canaries <= settled else None

@@ -1,0 +1,98 @@
+"""Reads a rollout's authorizing blocks from the accepted revision."""
+
+import asyncio
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
+from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
+from gitops_ctl.trust.attribution.declared import Declaration, DeclarationReader
+from gitops_ctl.trust.provenance import AcceptedRevision
+from gitops_ctl.trust.verify.revocation import RecordedApproval
+
+RevocationCheck = Callable[[AcceptedRevision, RecordedApproval], bool]
+"""Returns True if the latest trust policy revokes the author of an older commit. Called in a thread."""
+
+CONTROL: Final = "control"
+APPROVAL: Final = "approval"
+ACTIVATION: Final = "activationApproval"
+RECOVERY: Final = "recovery"
+INVALIDATION: Final = "preparationInvalidation"
+_RECORDS: Final = {APPROVAL: "approval", ACTIVATION: "activation"}
+"""The status field that records each accepted block."""
+
+
+class GitAuthorizer:
+    """Determines from Git, never from the cluster, who authorized a block."""
+
+    def __init__(self, reader: DeclarationReader, *, withdrawn: RevocationCheck | None = None) -> None:
+        self._reader, self._is_revoked = reader, withdrawn
+        self._cache: dict[tuple[str, str], tuple[tuple[str, bool, RecordedApproval], bool]] = {}
+        """The last revocation query and its result, by rollout UID and spec field."""
+
+    async def authorize(self, rollout: JsonObject) -> RolloutAuthorization:
+        """Return the Git state of a live rollout's blocks.
+
+        Raises:
+            TransientError, BlockedError: its Sync cannot be read.
+        """
+        declared = await self._reader.read(rollout)
+        return RolloutAuthorization(
+            control=read_block(declared, CONTROL),
+            approval=await self._get_approval(rollout, declared, APPROVAL),
+            recovery=read_block(declared, RECOVERY),
+            activation=await self._get_approval(rollout, declared, ACTIVATION),
+            invalidation=read_block(declared, INVALIDATION),
+        )
+
+    async def _get_approval(self, rollout: JsonObject, declared: Declaration, key: str) -> GitBlock:
+        """Read an approval block. If the recorded one comes from an older commit, check that for revocation."""
+        block, recorded = read_block(declared, key), get_recorded_approval(rollout, key)
+        revision = declared.revision
+        is_verified = (
+            block.introduced is not None and recorded is not None and block.introduced.commit == recorded.commit
+        )
+        if self._is_revoked is None or revision is None or recorded is None or block.revoked or is_verified:
+            return block
+        # A result from a rejected revision is not reused once the same commit is pinned, because its clone may have
+        # been damaged.
+        cache_key, query = (
+            (get_str(rollout, "metadata", "uid"), key),
+            (revision.commit, revision.effects_allowed, recorded),
+        )
+        known = self._cache.get(cache_key)
+        if known is None or known[0] != query:
+            try:
+                known = (query, await asyncio.to_thread(self._is_revoked, revision, recorded))
+            except GitopsError as error:
+                # The clone may just be behind. Keep the recorded approval, but halt until it can be checked.
+                message = f"cannot check whether {recorded.person} is revoked: {error.message}"
+                return block if block.halted else replace(block, halted=True, message=message)
+            self._cache[cache_key] = known
+        return replace(block, revoked=known[1])
+
+
+def get_recorded_approval(rollout: JsonObject, key: str = APPROVAL) -> RecordedApproval | None:
+    """Return the accepted approval that the status records for a spec block, if any."""
+    recorded = get_object(rollout, "status", _RECORDS[key])
+    at = get_time(recorded, "validatedAt")
+    if not get_bool(recorded, "valid") or at is None:
+        return None
+    return RecordedApproval(get_str(recorded, "commit"), get_str(recorded, "person"), at)
+
+
+def read_block(declared: Declaration, key: str) -> GitBlock:
+    """Return one block of `spec` with its provenance."""
+    document, revision = declared.document, declared.revision
+    if document is None or revision is None:
+        return GitBlock(known=declared.is_known, message=declared.message, halted=declared.is_known)
+    pointer = f"/spec/{key}"
+    return GitBlock(
+        declared=get_object(document.tree, "spec", key),
+        introduced=revision.provenance.get(document.place, pointer),
+        message=revision.provenance.get_void_reason(document.place, pointer),
+        revoked=(document.place, pointer) in revision.provenance.lost,
+    )

@@ -1,0 +1,51 @@
+"""Interprets a worker's preflight results for a target."""
+
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, TargetProgress
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
+
+_REASONS: Final = {
+    "Netconf": "NetconfUnavailable",
+    "Gnoi": "GnoiUnavailable",
+    "Source": "SourceUnreachable",
+    "Spool": "SpoolFull",
+    "FlashSpace": "FlashSpaceInsufficient",
+    "InstallMode": "NotInstallMode",
+    "Quiescent": "DeviceNotQuiescent",
+    "SavedConfiguration": "UnsavedConfiguration",
+}
+_PREFIX_REASONS: Final = ("NotProvisioned", "TargetAlreadyRuns", "SourceDigestMismatch", "ReleaseUnsupported")
+"""For checks with several reasons. A stored check has no reason field, so the worker prefixes its message."""
+
+
+def check_preflight(device: Device | None, rollout: FrozenRollout, name: str) -> Blocker | None:
+    """Return a blocker unless the device has passed its preflight for exactly this plan."""
+    preflight = device.get_preflight(rollout.uid) if device is not None else None
+    if preflight is None or preflight.plan_hash != rollout.plan_hash:
+        return Blocker(BlockReason.PREFLIGHT, f"the preflight of {name} for this plan has not run yet")
+    if preflight.result in {"Passed", "Warned"}:
+        return None
+    failed = [check for check in preflight.checks if check.status in {"Fail", "Unknown"}]
+    by_message = {item.message: [other.name for other in failed if other.message == item.message] for item in failed}
+    summary = format_list([f"{', '.join(checks)} ({message})" for message, checks in by_message.items()]) or "no check"
+    reason = _get_reason(failed[0].name, failed[0].message) if failed else ""
+    return Blocker(BlockReason.PREFLIGHT, f"the preflight of {name} failed: {summary}", check=reason)
+
+
+def _get_reason(check: str, message: str) -> str:
+    prefix = message.partition(":")[0]
+    return prefix if prefix in _PREFIX_REASONS else _REASONS.get(check, check)
+
+
+def add_preflight_result(progress: TargetProgress, device: Device | None, rollout: FrozenRollout) -> TargetProgress:
+    """Add the preflight result to the progress of a target that has not started."""
+    if progress.phase not in {TargetPhase.PLANNED, TargetPhase.WAITING}:
+        return progress
+    blocker = check_preflight(device, rollout, progress.device_name)
+    reason, message = ("PreflightPassed", "") if blocker is None else (blocker.target_reason, blocker.message)
+    return replace(progress, phase=TargetPhase.PLANNED, reason=reason, message=message)

@@ -1,0 +1,219 @@
+"""Summarizes a rollout's progress by wave, device and bytes transferred.
+
+`status`, `report` and `explain` all use this module, so they describe a device in the same way.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.devices.model.names import CAMPAIGN_UID
+
+KIND: Final = "IOSXESoftwareRollout"
+_READY: Final = {"Succeeded": "True", "Cancelled": "True", "Failed": "False"}
+_STOPPED: Final = frozenset({"PolicyChanged", "SourceChanged"})
+_UNITS: Final = (("GiB", 2**30), ("MiB", 2**20), ("KiB", 2**10))
+_TIMES: Final = ("startTime", "installStartTime", "activationStartTime", "rollbackStartTime", "completionTime")
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceProgress:
+    """Progress of one target.
+
+    Attributes:
+        wave: the frozen wave; 0 for canaries.
+        phase, reason, message: from the target's status. The phase defaults to Planned.
+        step: the upgrade's phase, or "".
+        sent, size: image bytes. `size` is 0 if unknown.
+        since: when the target entered its phase.
+        times: the name and start time of each part of the upgrade, in order.
+        claims: the stages that the worker has claimed.
+    """
+
+    name: str
+    wave: int
+    phase: str
+    reason: str = ""
+    message: str = ""
+    step: str = ""
+    sent: int = 0
+    size: int = 0
+    since: str = ""
+    times: tuple[tuple[str, str], ...] = ()
+    claims: tuple[str, ...] = ()
+
+    @property
+    def bytes(self) -> str:
+        """The transfer progress, such as `312 MiB of 1.2 GiB (26 %)`, or "" before it starts."""
+        if not self.sent:
+            return ""
+        if not self.size:
+            return format_bytes(self.sent)
+        return f"{format_bytes(self.sent)} of {format_bytes(self.size)} ({100 * self.sent // self.size} %)"
+
+    def to_json(self) -> JsonObject:
+        """Return the JSON output form, omitting empty fields."""
+        obj: dict[str, JsonValue] = {"device": self.name, "wave": self.wave, "phase": self.phase}
+        optional: dict[str, JsonValue] = {
+            "reason": self.reason,
+            "message": self.message,
+            "step": self.step,
+            "bytesTransferred": self.sent,
+            "totalBytes": self.size,
+            "since": self.since,
+            "times": [{"what": what, "at": at} for what, at in self.times],
+            "claims": list(self.claims),
+        }
+        return obj | {name: value for name, value in optional.items() if value}
+
+
+def format_bytes(count: int) -> str:
+    """Format a byte count, such as `312 MiB` or `1.2 GiB`."""
+    for unit, size in _UNITS:
+        if count >= size:
+            return f"{count / size:.1f} {unit}" if unit == "GiB" else f"{count // size} {unit}"
+    return f"{count} B"
+
+
+def list_device_progress(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> tuple[DeviceProgress, ...]:
+    """Return the progress of each target, in plan order.
+
+    Args:
+        upgrades: by name. Those of other rollouts are ignored.
+    """
+    status = get_object(rollout, "status")
+    uid = get_str(rollout, "metadata", "uid")
+    stored = {get_str(item, "deviceUID"): item for item in get_objects(status, "targets")}
+    return tuple(
+        _build_device_progress(
+            target,
+            stored.get(get_str(target, "deviceUID"), {}),
+            _get_own_upgrade(upgrades, get_str(target, "childName"), uid),
+        )
+        for target in get_objects(status, "frozenPlan", "targets")
+    )
+
+
+def _get_own_upgrade(upgrades: Mapping[str, JsonObject], name: str, uid: str) -> JsonObject:
+    upgrade = upgrades.get(name, {})
+    return upgrade if get_str(upgrade, "metadata", "labels", CAMPAIGN_UID) == uid else {}
+
+
+def _build_device_progress(target: JsonObject, stored: JsonObject, upgrade: JsonObject) -> DeviceProgress:
+    status = get_object(upgrade, "status")
+    transfer = get_object(status, "transferProgress")
+    return DeviceProgress(
+        name=get_str(target, "deviceName"),
+        wave=get_int(target, "wave"),
+        phase=get_str(stored, "phase", default="Planned"),
+        reason=get_str(stored, "reason"),
+        message=get_str(stored, "message") or get_str(status, "message"),
+        step=get_str(status, "phase"),
+        sent=get_int(transfer, "bytesTransferred"),
+        size=get_int(transfer, "totalBytes") or get_int(status, "sourceSize"),
+        since=get_str(stored, "lastTransitionTime"),
+        times=tuple((name, at) for name in _TIMES if (at := get_str(status, name))),
+        claims=tuple(get_str(claim, "stage") for claim in get_objects(status, "managedMutationClaims")),
+    )
+
+
+def group_by_wave(devices: Iterable[DeviceProgress]) -> dict[int, tuple[DeviceProgress, ...]]:
+    """Group devices by wave, in wave order."""
+    waves: dict[int, tuple[DeviceProgress, ...]] = {}
+    for device in devices:
+        waves[device.wave] = (*waves.get(device.wave, ()), device)
+    return dict(sorted(waves.items()))
+
+
+def wave_name(number: int) -> str:
+    """Return the display name of a wave."""
+    return "canaries" if number == 0 else f"wave {number}"
+
+
+def format_wave(number: int, devices: Sequence[DeviceProgress]) -> str:
+    """Summarize a wave, such as `canaries: 2 of 2 succeeded`, with counts of the other phases."""
+    counted = Counter(device.phase for device in devices)
+    done = counted.pop("Succeeded", 0)
+    others = "".join(f", {count} {phase}" for phase, count in sorted(counted.items()))
+    return f"{wave_name(number)}: {done} of {len(devices)} succeeded{others}"
+
+
+def rollout_summary(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> JsonObject:
+    """Build a rollout's entry for `status`: its phase, waves and devices."""
+    status, devices = get_object(rollout, "status"), list_device_progress(rollout, upgrades)
+    phase = get_str(status, "phase")
+    waves = group_by_wave(devices)
+    message = get_str(status, "message")
+    numbers = "; ".join(format_wave(number, members) for number, members in waves.items())
+    return {
+        "kind": KIND,
+        "namespace": get_str(rollout, "metadata", "namespace"),
+        "name": get_str(rollout, "metadata", "name"),
+        "ready": _get_ready(status, phase),
+        "reason": _get_reason(status, phase),
+        "message": "; ".join(part for part in (numbers, message) if part),
+        "revision": "",
+        "since": _get_since(status),
+        "phase": phase,
+        "targetVersion": get_str(rollout, "spec", "plan", "targetVersion"),
+        "planHash": get_str(status, "frozenPlan", "hash"),
+        "counts": get_object(status, "counts"),
+        "control": get_object(status, "control"),
+        "waves": [{"wave": number, "text": format_wave(number, members)} for number, members in waves.items()],
+        "devices": [device.to_json() for device in devices],
+        "conditions": list(get_objects(status, "conditions")),
+    }
+
+
+def _get_condition(status: JsonObject, kind: str) -> JsonObject:
+    return next((item for item in get_objects(status, "conditions") if get_str(item, "type") == kind), {})
+
+
+def _get_ready(status: JsonObject, phase: str) -> str:
+    """Return "False" only if waiting cannot help: the rollout failed, cannot be planned, or is fenced."""
+    if _get_reason(status, phase) == "PlanningFailed":
+        return "False"
+    if any(get_str(_get_condition(status, kind), "status") == "True" for kind in _STOPPED):
+        return "False"
+    return _READY.get(phase, "Unknown")
+
+
+def _get_reason(status: JsonObject, phase: str) -> str:
+    """Return the phase, or the more specific reason when Paused or Failed."""
+    resume = _get_condition(status, "CanaryResumeRequired")
+    if phase == "Paused" and get_str(resume, "status") == "True":
+        return get_str(resume, "reason")
+    reason = get_str(_get_condition(status, "Ready"), "reason")
+    return reason if reason and phase in ("Paused", "Failed", "") else phase or "Planning"
+
+
+def _get_since(status: JsonObject) -> str:
+    return get_str(_get_condition(status, "Progressing"), "lastTransitionTime") or get_str(
+        _get_condition(status, "Ready"), "lastTransitionTime"
+    )
+
+
+def detail_lines(summary: JsonObject) -> Iterator[str]:
+    """Yield the lines below the `status` table for an unfinished rollout: its devices, by wave."""
+    if get_str(summary, "phase") in ("Succeeded", "Cancelled"):
+        return
+    for wave in get_objects(summary, "waves"):
+        yield f"  {get_str(wave, 'text')}"
+        for device in get_objects(summary, "devices"):
+            if device.get("wave") == wave.get("wave"):
+                yield f"    {format_device(device)}".rstrip()
+
+
+def format_device(device: JsonObject) -> str:
+    """Format a device, such as `edge-1  Running  Transferring  312 MiB of 1.2 GiB (26 %)`."""
+    sent, size = get_int(device, "bytesTransferred"), get_int(device, "totalBytes")
+    transfer = DeviceProgress(name="", wave=0, phase="", sent=sent, size=size).bytes
+    phase, reason, step = (get_str(device, name) for name in ("phase", "reason", "step"))
+    cells = [f"{get_str(device, 'device'):<16}", f"{phase:<20}"]
+    cells += [step] if step not in ("", phase) else []
+    cells += [transfer] if transfer and phase not in ("Succeeded", "Cancelled") else []
+    cells += [reason] if reason not in ("", phase, step) else []
+    message = get_str(device, "message") if phase in ("Blocked", "Failed", "Soaking") else ""
+    return " ".join(cells) + (f": {message}" if message else "")

@@ -1,0 +1,187 @@
+"""Compares declared links with the accepted network samples. No I/O.
+
+Only a fresh and complete sample proves that a link is absent. Any other makes the result unknown, never healthy.
+"""
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from enum import StrEnum
+from typing import Final, NamedTuple
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_objects, get_str
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.upgrades.graph.declared import DeclaredGraph, DeclaredLink, PeerMapping
+
+_INTERFACE: Final = re.compile(r"([a-z-]*)\s*(.*)", re.DOTALL)
+_CLOCK_SKEW_S: Final = 30
+
+
+class Severity(StrEnum):
+    """What a finding means for the comparison."""
+
+    ERROR = "Error"
+    UNKNOWN = "Unknown"
+    WARNING = "Warning"
+
+
+class Finding(NamedTuple):
+    """One diagnostic. Devices of the fleet are named `namespace/name`, and other peers by their identity or name."""
+
+    severity: Severity
+    reason: str
+    device: str
+    interface: str
+    peer: str
+    message: str
+
+
+class _Adjacency(NamedTuple):
+    interface: str
+    name: str
+    mapping: PeerMapping | None
+
+    def leads_to(self, identity: str) -> bool:
+        return self.mapping is not None and self.mapping.identity == identity
+
+
+@dataclass(frozen=True, slots=True)
+class GraphReport:
+    """The findings, most severe first, and the number of declared links that their local device reports."""
+
+    findings: tuple[Finding, ...]
+    declared: int
+    observed: int
+
+
+def compare_graph(graph: DeclaredGraph, devices: Iterable[Device], *, now: datetime, freshness_s: int) -> GraphReport:
+    """Compare the graph with the samples of the fleet's devices."""
+    fleet = _Fleet(graph)
+    findings = [item for device in devices for item in fleet.add(device, now=now, freshness_s=freshness_s)]
+    findings += (item for link in graph.links for item in fleet.check_link(link))
+    findings += (*fleet.check_neighbors(), *fleet.check_mappings())
+    findings.sort(key=lambda item: (list(Severity).index(item.severity), item.device, item.interface, item.peer))
+    return GraphReport(tuple(findings), len(graph.links), sum(map(fleet.is_observed, graph.links)))
+
+
+def is_same_interface(left: str, right: str) -> bool:
+    """Return True if two names are equal, or one abbreviates the other as `Gi1/0/1` does."""
+    first, second = (_INTERFACE.findall(name.casefold())[0] for name in (left, right))
+    short, long = sorted((first[0], second[0]), key=len)
+    return bool(first == second or (first[1] == second[1] and len(short) >= 2 and long.startswith(short)))
+
+
+class _Fleet:
+    """The devices and what they report, by physical identity."""
+
+    def __init__(self, graph: DeclaredGraph) -> None:
+        self._graph = graph
+        self._external = {item.identity for item in graph.mappings.values() if item.is_external}
+        self._names: dict[str, str] = {}
+        self._adjacencies: dict[str, list[_Adjacency]] = {}
+        """Only for devices with a usable sample."""
+
+    def add(self, device: Device, *, now: datetime, freshness_s: int) -> Iterator[Finding]:
+        """Record a device, and yield why its neighbors are unknown if they are."""
+        identity, name = device.physical_identity.lower(), f"{device.namespace}/{device.name}"
+        sample = (device.health.accepted if device.health is not None else None) or EMPTY
+        problem = _find_sample_problem(sample, now=now, freshness_s=freshness_s)
+        if identity and self._names.setdefault(identity, name) != name:
+            self._adjacencies.pop(identity, None)
+            problem = "DuplicateDeviceIdentity", f"{self._names[identity]} has the same physical identity"
+        if problem is not None:
+            yield Finding(Severity.UNKNOWN, problem[0], name, "", "", problem[1])
+            return
+        self._adjacencies[identity] = [
+            _Adjacency(get_str(item, "interface"), peer, self._graph.find_mapping(get_str(item, "source"), peer))
+            for item in get_objects(sample, "neighbors")
+            if (peer := get_str(item, "id"))
+        ]
+
+    def is_observed(self, link: DeclaredLink) -> bool:
+        """Return True if the local device reports the peer on the declared interface."""
+        return any(item.leads_to(link.peer) for item in self._list_on(link.local, link.interface))
+
+    def check_link(self, link: DeclaredLink) -> Iterator[Finding]:
+        """Yield what contradicts a declared link. A sample has no remote interface, so the peer's own sample is used."""
+        where = self._get_name(link.local), link.interface, self._get_name(link.peer)
+        if link.local not in self._names or (link.peer not in self._names and link.peer not in self._external):
+            absent = link.peer if link.local in self._names else link.local
+            yield Finding(Severity.ERROR, "DeclaredDeviceUnknown", *where, f"the fleet has no device {absent}")
+        elif link.local not in self._adjacencies:
+            return
+        elif not self.is_observed(link):
+            seen = format_list([item.name for item in self._list_on(link.local, link.interface)]) or "no neighbor"
+            yield Finding(Severity.ERROR, "DeclaredLinkMissing", *where, f"the interface has {seen}")
+        elif link.peer in self._adjacencies and not self.is_observed(_reverse(link)):
+            if others := self._list_undeclared(link.peer, to=link.local):
+                message = f"the peer reports this device on {format_list(others)}, not on {link.remote_interface}"
+                yield Finding(Severity.ERROR, "RemoteInterfaceDiffers", *where, message)
+            else:
+                message = f"the peer does not report this device on {link.remote_interface}"
+                yield Finding(Severity.WARNING, "AsymmetricLink", *where, message)
+
+    def check_neighbors(self) -> Iterator[Finding]:
+        """Yield the neighbors that are not mapped, or not on a declared link."""
+        for identity, adjacencies in self._adjacencies.items():
+            for item in adjacencies:
+                where = self._names[identity], item.interface
+                if item.mapping is None:
+                    yield Finding(Severity.WARNING, "UnknownPeer", *where, item.name, "no peer mapping has this name")
+                elif self._graph.links and not self._is_declared(identity, item):
+                    peer = self._get_name(item.mapping.identity)
+                    yield Finding(Severity.WARNING, "UnexpectedObservedLink", *where, peer, "the link is not declared")
+
+    def check_mappings(self) -> Iterator[Finding]:
+        """Yield the mappings that name the wrong kind of peer, or that no device needs."""
+        used = {item.mapping for adjacencies in self._adjacencies.values() for item in adjacencies}
+        for mapping in self._graph.mappings.values():
+            where = "", "", mapping.name
+            if mapping.is_external and mapping.identity in self._names:
+                message = f"{mapping.identity} is mapped as external, but is {self._names[mapping.identity]}"
+                yield Finding(Severity.ERROR, "ExternalPeerInFleet", *where, message)
+            elif not mapping.is_external and mapping.identity not in self._names:
+                message = f"the fleet has no device {mapping.identity}, and the mapping is not external"
+                yield Finding(Severity.ERROR, "MappedPeerUnavailable", *where, message)
+            elif mapping not in used and len(self._adjacencies) == len(self._names):
+                yield Finding(
+                    Severity.WARNING, "UnusedPeerMapping", *where, f"no device reports it by {mapping.source}"
+                )
+
+    def _list_on(self, identity: str, interface: str) -> list[_Adjacency]:
+        return [item for item in self._adjacencies.get(identity, ()) if is_same_interface(item.interface, interface)]
+
+    def _list_undeclared(self, identity: str, *, to: str) -> list[str]:
+        adjacencies = self._adjacencies[identity]
+        return [item.interface for item in adjacencies if item.leads_to(to) and not self._is_declared(identity, item)]
+
+    def _is_declared(self, identity: str, adjacency: _Adjacency) -> bool:
+        """A cable that is declared from one end is expected at both."""
+        return any(
+            end.local == identity
+            and adjacency.leads_to(end.peer)
+            and is_same_interface(end.interface, adjacency.interface)
+            for link in self._graph.links
+            if identity in (link.local, link.peer)
+            for end in (link, _reverse(link))
+        )
+
+    def _get_name(self, identity: str) -> str:
+        return self._names.get(identity, identity)
+
+
+def _reverse(link: DeclaredLink) -> DeclaredLink:
+    return DeclaredLink(link.peer, link.remote_interface, link.local, link.interface)
+
+
+def _find_sample_problem(sample: JsonObject, *, now: datetime, freshness_s: int) -> tuple[str, str] | None:
+    observed = get_time(sample, "observedAt")
+    if observed is None:
+        return "ObservationMissing", "the manager has accepted no network sample of this device"
+    age_s = int((now - observed).total_seconds())
+    if not -_CLOCK_SKEW_S <= age_s <= freshness_s:
+        return "StaleObservation", f"its sample is {age_s} s old; the limit is {freshness_s} s"
+    return None if get_bool(sample, "complete") else ("IncompleteObservation", get_str(sample, "unknownReason"))

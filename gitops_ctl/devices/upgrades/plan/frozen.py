@@ -1,0 +1,126 @@
+"""Typed view of a rollout whose plan is frozen."""
+
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import cached_property
+
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.devices.model.identity import reservation_id
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.devices.upgrades.plan.epochs import Epoch
+from gitops_ctl.devices.upgrades.plan.fleet_scan import EvidenceLimits
+from gitops_ctl.devices.upgrades.plan.snapshot import PolicySnapshot, parse_snapshot
+from gitops_ctl.devices.upgrades.plan.spec import PlanSpec, parse_plan
+from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget, PlanContext, parse_target
+
+
+@dataclass(frozen=True, slots=True)
+class RolloutControl:
+    """A pause or cancel request. Revision 0 means that none was made."""
+
+    revision: int = 0
+    pause: bool = False
+    cancel: bool = False
+
+    @property
+    def is_neutral(self) -> bool:
+        return not self.pause and not self.cancel
+
+
+@dataclass(frozen=True)
+class FrozenRollout:
+    """A rollout with a frozen plan.
+
+    Attributes:
+        approved: the manager has recorded an approval of this exact plan.
+        live_control: the control in the spec.
+        control: the effective control; equal to `live_control` until `with_control` replaces it.
+        frozen: the policy at freeze time. `effective` holds the current limits.
+        transition: the pending epoch, if any. Nothing is admitted while there is one.
+    """
+
+    namespace: str
+    name: str
+    uid: str
+    generation: int
+    resource_version: str
+    deleting: bool
+    plan: PlanSpec
+    plan_hash: str
+    approved: bool
+    live_control: RolloutControl
+    control: RolloutControl
+    frozen: PolicySnapshot
+    membership_hash: str
+    effective: Epoch
+    transition: Epoch | None
+    targets: tuple[FrozenTarget, ...]
+    obj: JsonObject
+
+    @property
+    def freshness_s(self) -> int:
+        """Maximum evidence age in seconds: the lower of the epoch's and the plan's."""
+        return min(self.effective.policy.freshness_s, self.plan.max_age_s)
+
+    def evidence_limits(self, policy: FleetPolicy) -> EvidenceLimits:
+        """Return the maximum evidence ages. The policy and epoch limit the fleet; the plan also limits targets."""
+        fleet_s = min(policy.health_freshness_s, self.effective.policy.freshness_s)
+        return EvidenceLimits(fleet_s, self.freshness_s, frozenset(self.by_device))
+
+    @cached_property
+    def by_device(self) -> dict[str, FrozenTarget]:
+        """Targets by device UID."""
+        return {target.device_uid: target for target in self.targets}
+
+    def with_control(self, control: RolloutControl) -> "FrozenRollout":
+        """Return a copy with the effective control, which ignores an unauthorized live control."""
+        return replace(self, control=control)
+
+    def get_reservation_id(self, target: FrozenTarget) -> str:
+        """Return the target's reservation ID, which never changes."""
+        return reservation_id(self.uid, target.device_uid)
+
+    def to_context(self, now: datetime, *, policy: FleetPolicy) -> PlanContext:
+        """Build the context for target checks, using the freshness limit of the effective epoch."""
+        strict = replace(policy, health_freshness_s=min(policy.health_freshness_s, self.effective.policy.freshness_s))
+        return PlanContext(self.name, self.uid, self.plan, strict, now)
+
+
+def parse_frozen_rollout(obj: JsonObject) -> FrozenRollout | None:
+    """Parse a rollout, or return None if its plan is not frozen yet."""
+    meta, spec, status = get_object(obj, "metadata"), get_object(obj, "spec"), get_object(obj, "status")
+    frozen, approval = get_object(status, "frozenPlan"), get_object(status, "approval")
+    plan_hash = get_str(frozen, "hash")
+    effective = _parse_epoch(get_object(status, "effectivePolicy"))
+    if not plan_hash or effective is None:
+        return None
+    return FrozenRollout(
+        namespace=get_str(meta, "namespace"),
+        name=get_str(meta, "name"),
+        uid=get_str(meta, "uid"),
+        generation=get_int(meta, "generation"),
+        resource_version=get_str(meta, "resourceVersion"),
+        deleting="deletionTimestamp" in meta,
+        plan=parse_plan(get_object(spec, "plan")),
+        plan_hash=plan_hash,
+        approved=get_bool(approval, "valid") and get_str(approval, "planHash") == plan_hash,
+        live_control=parse_control(spec),
+        control=parse_control(spec),
+        frozen=parse_snapshot(get_object(frozen, "policy")),
+        membership_hash=get_str(frozen, "riskGroupMembershipHash"),
+        effective=effective,
+        transition=_parse_epoch(get_object(status, "policyTransition")),
+        targets=tuple(map(parse_target, get_objects(frozen, "targets"))),
+        obj=obj,
+    )
+
+
+def parse_control(spec: JsonObject) -> RolloutControl:
+    """Parse `spec.control`. A missing control is neutral."""
+    control = get_object(spec, "control")
+    return RolloutControl(get_int(control, "revision"), get_bool(control, "pause"), get_bool(control, "cancel"))
+
+
+def _parse_epoch(obj: JsonObject) -> Epoch | None:
+    number = get_int(obj, "epoch")
+    return Epoch(number, parse_snapshot(get_object(obj, "policy"))) if number else None

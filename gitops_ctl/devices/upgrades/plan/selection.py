@@ -1,0 +1,123 @@
+"""Selects a plan's devices and validates their number and the canaries."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.names import COHORT
+from gitops_ctl.devices.upgrades.plan.problem import PlanProblem, PlanReason
+from gitops_ctl.devices.upgrades.plan.spec import MAX_TARGETS, PlanSpec
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """The selected devices, in name order.
+
+    Attributes:
+        canaries: cohort by device name. All other devices are in the second wave.
+        problems: in the order of the checks.
+    """
+
+    devices: tuple[Device, ...]
+    canaries: Mapping[str, str]
+    problems: tuple[PlanProblem, ...]
+
+    def get_wave(self, device: Device) -> int:
+        """Return 0 for a canary and 1 for any other device."""
+        return 0 if device.name in self.canaries else 1
+
+
+def target_cap(plan: PlanSpec, policy_cap: int) -> int:
+    """Return the maximum number of targets. In both inputs, 0 means the default."""
+    return min(plan.max_targets or MAX_TARGETS, policy_cap or MAX_TARGETS, MAX_TARGETS)
+
+
+def select_devices(devices: Iterable[Device], *, plan: PlanSpec, namespace: str, policy_cap: int) -> Selection:
+    """Select the devices for `plan`, excluding retired and released ones and those in other namespaces."""
+    selected = sorted(
+        (
+            device
+            for device in devices
+            if device.namespace == namespace
+            and device.retired is None
+            and not device.handoff
+            and _is_selected(plan, device)
+        ),
+        key=lambda item: item.name,
+    )
+    if plan.device:
+        return _select_named(selected, plan.device, namespace)
+    problems = (*_check_selector(plan), *_check_count(selected, target_cap(plan, policy_cap)))
+    canaries = {name: canary.name for canary in plan.canaries for name in canary.devices}
+    return Selection(
+        tuple(selected), canaries, (*problems, *(() if problems else _check_canaries(selected, plan, namespace)))
+    )
+
+
+def _select_named(selected: list[Device], name: str, namespace: str) -> Selection:
+    """The only target of a plan is the canary of its cohort."""
+    if not selected:
+        message = f"this namespace has no device {name}, or it is retired"
+        return Selection((), {}, (PlanProblem(PlanReason.NO_TARGETS, message),))
+    cohort = selected[0].labels.get(COHORT, "")
+    unlabelled = PlanProblem(PlanReason.LABEL_MISSING, f"it lacks the label {COHORT}", device=f"{namespace}/{name}")
+    return Selection(tuple(selected), {name: cohort}, () if cohort else (unlabelled,))
+
+
+def _is_selected(plan: PlanSpec, device: Device) -> bool:
+    if plan.device:
+        return device.name == plan.device
+    return plan.allow_all if plan.selector.is_empty else plan.selector.matches(device.labels)
+
+
+def _check_selector(plan: PlanSpec) -> Iterator[PlanProblem]:
+    if plan.allow_all and not plan.selector.is_empty:
+        yield PlanProblem(PlanReason.SELECTOR_INVALID, "targets.allowAll needs an empty selector")
+    if not plan.allow_all and plan.selector.is_empty:
+        yield PlanProblem(PlanReason.SELECTOR_INVALID, "an empty targets.selector needs allowAll")
+
+
+def _check_count(selected: list[Device], cap: int) -> Iterator[PlanProblem]:
+    if not selected:
+        yield PlanProblem(PlanReason.NO_TARGETS, "the selector matches no device in this namespace")
+    if len(selected) > cap:
+        yield PlanProblem(
+            PlanReason.TOO_MANY_TARGETS, f"the selector matches {len(selected)} devices; the limit is {cap}"
+        )
+
+
+def _check_canaries(selected: list[Device], plan: PlanSpec, namespace: str) -> Iterator[PlanProblem]:
+    def problem(message: str, name: str = "") -> PlanProblem:
+        return PlanProblem(PlanReason.CANARIES_INVALID, message, device=f"{namespace}/{name}" if name else "")
+
+    if not any(canary.devices for canary in plan.canaries):
+        yield problem("a plan needs at least one canary")
+        return
+    names = [canary.name for canary in plan.canaries]
+    yield from (problem(f"canary {name} appears twice") for name in _find_duplicates(names))
+    cohorts = {item.name: item.labels.get(COHORT, "") for item in selected}
+    yield from (problem("it has no qualification cohort label", name) for name, cohort in cohorts.items() if not cohort)
+    named = [name for canary in plan.canaries for name in canary.devices]
+    yield from (problem("it is named as a canary twice", name) for name in _find_duplicates(named))
+    for canary in plan.canaries:
+        for name in canary.devices:
+            if name not in cohorts:
+                yield problem(f"canary {canary.name} lists it, but the selector does not match it", name)
+            elif cohorts[name] != canary.name:
+                yield problem(f"canary {canary.name} lists it, but its cohort is {cohorts[name] or 'none'}", name)
+    uncovered = sorted(
+        {cohort for cohort in cohorts.values() if cohort} - {canary.name for canary in plan.canaries if canary.devices}
+    )
+    if uncovered:
+        yield problem(f"no canary for cohort {format_list(uncovered)}")
+
+
+def _find_duplicates(names: Iterable[str]) -> list[str]:
+    seen: set[str] = set()
+    twice = []
+    for name in names:
+        if name in seen and name not in twice:
+            twice.append(name)
+        seen.add(name)
+    return twice

@@ -1,0 +1,133 @@
+"""Snapshots of the fleet policy, taken when a plan is frozen or an epoch starts.
+
+A snapshot is published in the status and is part of the plan hash, so its field order is fixed.
+"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_objects, get_str
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, semantic_hash, structural_hash
+
+
+@dataclass(frozen=True, slots=True)
+class PolicyRecord:
+    """A policy and the identity of its ConfigMap. `ledger_uid` is "" until a ledger is bound."""
+
+    policy: FleetPolicy
+    name: str
+    namespace: str
+    uid: str
+    resource_version: str
+    ledger_uid: str
+
+
+@dataclass(frozen=True, slots=True)
+class SnapshotDomain:
+    """Limits per value of one topology key. None means that the policy sets no such limit."""
+
+    key: str
+    transfers: int | None
+    unavailable: int | None
+
+    def to_json(self) -> JsonObject:
+        limits = {"maxConcurrentTransfers": self.transfers, "maxUnavailable": self.unavailable}
+        return {"topologyKey": self.key, **{name: limit for name, limit in limits.items() if limit is not None}}
+
+
+@dataclass(frozen=True, slots=True)
+class PolicySnapshot:
+    """Identity and limits of a policy. `max_targets` is the policy's cap, not a plan's."""
+
+    name: str
+    namespace: str
+    uid: str
+    resource_version: str
+    semantic_hash: str
+    structural_hash: str
+    max_targets: int
+    transfers: int
+    unavailable: int
+    domains: tuple[SnapshotDomain, ...]
+    freshness_s: int
+    ledger_namespace: str
+    ledger_name: str
+    ledger_uid: str
+    max_reservations: int
+    max_ledger_bytes: int
+
+    def to_json(self) -> JsonObject:
+        """Return the published form, in hash order."""
+        obj: dict[str, JsonValue] = {
+            "name": self.name,
+            "namespace": self.namespace,
+            "uid": self.uid,
+            "resourceVersion": self.resource_version,
+            "semanticHash": self.semantic_hash,
+            "structuralHash": self.structural_hash,
+            "maxTargets": self.max_targets,
+            "maxConcurrentTransfers": self.transfers,
+            "maxUnavailable": self.unavailable,
+            "domains": [domain.to_json() for domain in self.domains],
+            "healthFreshnessSeconds": self.freshness_s,
+            "ledgerNamespace": self.ledger_namespace,
+            "ledgerName": self.ledger_name,
+            "ledgerUID": self.ledger_uid,
+            "maxActiveReservations": self.max_reservations,
+            "maxLedgerSizeBytes": self.max_ledger_bytes,
+        }
+        return obj
+
+
+def build_snapshot(record: PolicyRecord) -> PolicySnapshot:
+    """Snapshot a policy that is bound to its ledger."""
+    policy = record.policy
+    return PolicySnapshot(
+        name=record.name,
+        namespace=record.namespace,
+        uid=record.uid,
+        resource_version=record.resource_version,
+        semantic_hash=semantic_hash(policy),
+        structural_hash=structural_hash(policy),
+        max_targets=policy.max_campaign_targets,
+        transfers=policy.max_concurrent_transfers,
+        unavailable=policy.max_unavailable,
+        domains=tuple(
+            SnapshotDomain(key, policy.domain_transfers.get(key), policy.domain_unavailable.get(key))
+            for key in policy.domain_keys
+        ),
+        freshness_s=policy.health_freshness_s,
+        ledger_namespace=record.namespace,
+        ledger_name=policy.ledger_name,
+        ledger_uid=record.ledger_uid,
+        max_reservations=policy.max_active_reservations,
+        max_ledger_bytes=policy.max_ledger_bytes,
+    )
+
+
+def parse_snapshot(obj: JsonObject) -> PolicySnapshot:
+    """Parse a published snapshot. Missing fields are empty or zero."""
+    return PolicySnapshot(
+        name=get_str(obj, "name"),
+        namespace=get_str(obj, "namespace"),
+        uid=get_str(obj, "uid"),
+        resource_version=get_str(obj, "resourceVersion"),
+        semantic_hash=get_str(obj, "semanticHash"),
+        structural_hash=get_str(obj, "structuralHash"),
+        max_targets=get_int(obj, "maxTargets"),
+        transfers=get_int(obj, "maxConcurrentTransfers"),
+        unavailable=get_int(obj, "maxUnavailable"),
+        domains=tuple(_parse_domains(get_objects(obj, "domains"))),
+        freshness_s=get_int(obj, "healthFreshnessSeconds"),
+        ledger_namespace=get_str(obj, "ledgerNamespace"),
+        ledger_name=get_str(obj, "ledgerName"),
+        ledger_uid=get_str(obj, "ledgerUID"),
+        max_reservations=get_int(obj, "maxActiveReservations"),
+        max_ledger_bytes=get_int(obj, "maxLedgerSizeBytes"),
+    )
+
+
+def _parse_domains(objects: Iterable[JsonObject]) -> Iterable[SnapshotDomain]:
+    for obj in objects:
+        transfers, unavailable = get_int(obj, "maxConcurrentTransfers"), get_int(obj, "maxUnavailable")
+        yield SnapshotDomain(get_str(obj, "topologyKey"), transfers or None, unavailable or None)

@@ -1,0 +1,198 @@
+"""Plans a rollout's Proposals: approval, activation, invalidation, and a control set in the cluster.
+
+A Proposal takes effect only when someone with the required verb merges it. UIDs and hashes are filled in; names and
+times are omitted. It is desired until its block is in Git or has become obsolete.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.model.device import Preflight
+from gitops_ctl.devices.model.names import ROLLOUT_KIND
+from gitops_ctl.devices.model.receipt import validate_receipt
+from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_unused
+from gitops_ctl.devices.upgrades.evaluate.status import RolloutPhase
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_control
+from gitops_ctl.devices.upgrades.proposals.messages import (
+    activation_text,
+    approval_text,
+    control_text,
+    invalidation_text,
+)
+from gitops_ctl.documents.edit.editor import YamlEdit
+from gitops_ctl.git.forge.proposal_request import DesiredProposal
+
+APPROVAL: Final = "rollout-approval"
+ACTIVATION: Final = "rollout-activation"
+INVALIDATION: Final = "rollout-invalidation"
+CONTROL: Final = "rollout-control"
+PURPOSES: Final = (APPROVAL, ACTIVATION, INVALIDATION, CONTROL)
+_INVALIDATION_REASON: Final = "the rollout was cancelled before it was activated"
+
+
+@dataclass(frozen=True, slots=True)
+class GitLocation:
+    """The location of a rollout in Git.
+
+    Attributes:
+        namespace, source: the GitSource.
+        file, document: the file, and the zero-based index of the document in it.
+        base: JSON pointer of the object within the document.
+        spec: the spec in the accepted revision.
+    """
+
+    namespace: str
+    source: str
+    file: str
+    document: int
+    base: str
+    spec: JsonObject
+
+
+@dataclass(frozen=True, slots=True)
+class ProposalInputs:
+    """Inputs for planning a rollout's Proposals.
+
+    Attributes:
+        preflights: this plan's results, by device name.
+        upgrades: the rollout's upgrades; needed only for PrepareOnly.
+        preflight_s: after this time, approval is proposed even if preflights are missing.
+        allowed: the non-public networks that image servers may be in, by device name.
+    """
+
+    rollout: FrozenRollout
+    preflights: Mapping[str, Preflight]
+    upgrades: Sequence[Upgrade]
+    now: datetime
+    preflight_s: float
+    allowed: Mapping[str, Sequence[str]] = field(default_factory=dict)
+
+
+def proposal_name(rollout: FrozenRollout, purpose: str, location: GitLocation) -> str:
+    """Return the Proposal's name. There is one per rollout and purpose."""
+    scope = "" if location.namespace == rollout.namespace else f"{rollout.namespace}-"
+    return f"{scope}{rollout.name}-{purpose.removeprefix('rollout-')}"
+
+
+def desired_proposals(inputs: ProposalInputs, location: GitLocation) -> Iterator[DesiredProposal]:
+    """Yield the Proposals that a rollout currently needs."""
+    for purpose, pointer, block, text in _desired_blocks(inputs, location):
+        current = get_object(location.spec, pointer)
+        edits = tuple(_build_edits(location, pointer, current, block))
+        if edits:
+            yield DesiredProposal(
+                namespace=location.namespace,
+                name=proposal_name(inputs.rollout, purpose, location),
+                source=location.source,
+                subject=build_subject(inputs.rollout),
+                purpose=f"{purpose}/{inputs.rollout.namespace}/{inputs.rollout.name}",
+                reason=text,
+                changes=tuple((location.file, edit) for edit in edits),
+            )
+
+
+def build_subject(rollout: FrozenRollout) -> JsonObject:
+    """Build the subject reference of a Proposal."""
+    return {
+        "apiVersion": API_VERSION,
+        "kind": ROLLOUT_KIND,
+        "namespace": rollout.namespace,
+        "name": rollout.name,
+        "uid": rollout.uid,
+    }
+
+
+def approval_due(inputs: ProposalInputs) -> datetime | None:
+    """Return when to propose approval without the missing preflights, or None if none is awaited."""
+    created = get_str(inputs.rollout.obj, "status", "frozenPlan", "createdAt")
+    if _get_phase(inputs) != RolloutPhase.AWAITING_APPROVAL or not created or _has_all_preflights(inputs):
+        return None
+    return from_rfc3339(created) + timedelta(seconds=inputs.preflight_s)
+
+
+def _desired_blocks(inputs: ProposalInputs, location: GitLocation) -> Iterator[tuple[str, str, JsonObject, str]]:
+    """Yield the purpose, spec field, block and description of each Proposal."""
+    rollout = inputs.rollout
+    if rollout.deleting:
+        return
+    if _needs_approval(inputs, location):
+        text = approval_text(rollout, inputs.preflights, inputs.allowed)
+        yield APPROVAL, "approval", {"planHash": rollout.plan_hash}, text
+    yield from _prepared_blocks(inputs, location)
+    live, declared = parse_control(get_object(rollout.obj, "spec")), parse_control(location.spec)
+    if live.revision > declared.revision and not live.is_neutral:
+        reason = get_str(rollout.obj, "spec", "control", "reason")
+        control: dict[str, JsonValue] = {"revision": live.revision}
+        control |= {name: True for name, is_set in (("pause", live.pause), ("cancel", live.cancel)) if is_set}
+        yield CONTROL, "control", {**control, "reason": reason} if reason else control, control_text(rollout, live)
+
+
+def _needs_approval(inputs: ProposalInputs, location: GitLocation) -> bool:
+    if _get_phase(inputs) != RolloutPhase.AWAITING_APPROVAL or inputs.rollout.approved:
+        return False
+    if get_str(location.spec, "approval", "planHash") == inputs.rollout.plan_hash:
+        return False
+    due = approval_due(inputs)
+    return due is None or due <= inputs.now
+
+
+def _prepared_blocks(inputs: ProposalInputs, location: GitLocation) -> Iterator[tuple[str, str, JsonObject, str]]:
+    """Yield the blocks for devices that are prepared but not activated."""
+    rollout = inputs.rollout
+    if rollout.plan.strategy != PREPARE_ONLY:
+        return
+    receipts = _collect_receipts(inputs)
+    if not receipts:
+        return
+    fields: dict[str, JsonValue] = {"planHash": rollout.plan_hash, "receipts": list(receipts.values())}
+    is_complete = len(receipts) == len(rollout.targets) and "activationApproval" not in location.spec
+    has_begun = any(upgrade.binding.prepared_upgrade_uid for upgrade in inputs.upgrades)
+    if _get_phase(inputs) == RolloutPhase.SUCCEEDED and is_complete and not has_begun:
+        yield ACTIVATION, "activationApproval", fields, activation_text(rollout, len(receipts))
+    if _get_phase(inputs) == RolloutPhase.CANCELLED and "preparationInvalidation" not in location.spec:
+        text = invalidation_text(rollout, list(receipts))
+        yield INVALIDATION, "preparationInvalidation", {**fields, "reason": _INVALIDATION_REASON}, text
+
+
+def _collect_receipts(inputs: ProposalInputs) -> dict[str, JsonObject]:
+    """Return references to the valid, unused receipts by device name, in plan order."""
+    prepared = {upgrade.binding.device_uid: upgrade for upgrade in find_unused(inputs.upgrades)}
+    receipts: dict[str, JsonObject] = {}
+    for target in inputs.rollout.targets:
+        upgrade = prepared.get(target.device_uid)
+        if upgrade is not None and upgrade.receipt is not None and not validate_receipt(upgrade.receipt):
+            receipts[target.device_name] = {
+                "deviceUID": target.device_uid,
+                "upgradeUID": upgrade.uid,
+                "receiptHash": get_str(upgrade.receipt, "receiptHash"),
+            }
+    return receipts
+
+
+def _has_all_preflights(inputs: ProposalInputs) -> bool:
+    return all(target.device_name in inputs.preflights for target in inputs.rollout.targets)
+
+
+def _get_phase(inputs: ProposalInputs) -> str:
+    return get_str(inputs.rollout.obj, "status", "phase")
+
+
+def _build_edits(location: GitLocation, key: str, before: JsonObject, after: JsonObject) -> Iterator[YamlEdit]:
+    """Yield the edits from the block in Git to the desired one. A missing block is added whole."""
+    pointer = f"{location.base}/spec/{key}"
+    if not before:
+        yield YamlEdit(document=location.document, pointer=pointer, op="add", after=after)
+        return
+    for name in sorted({*before, *after}):
+        current, desired, at = before.get(name), after.get(name), f"{pointer}/{name}"
+        if name not in after:
+            yield YamlEdit(document=location.document, pointer=at, op="remove", before=current)
+        elif name not in before:
+            yield YamlEdit(document=location.document, pointer=at, op="add", after=desired)
+        elif current != desired:
+            yield YamlEdit(document=location.document, pointer=at, op="replace", before=current, after=desired)

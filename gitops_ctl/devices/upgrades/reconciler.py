@@ -1,0 +1,320 @@
+"""Reconciles IOSXESoftwareRollouts: plans them, runs the pipeline, and finalizes them.
+
+The status is written by one conditional patch of the changed fields. Authorization comes from accepted Git revisions.
+"""
+
+from collections import Counter
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Final
+
+from gitops_ctl.core.conditions import get_condition, truncate
+from gitops_ctl.core.errors import BlockedError, NotFound, Refused, TransientError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
+from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_FINALIZER, UPGRADE_FINALIZER
+from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained, upgrade_path
+from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.evaluate.activation import INVALID
+from gitops_ctl.devices.upgrades.evaluate.active_upgrades import has_work_after_prepare
+from gitops_ctl.devices.upgrades.evaluate.approval import HASH_MISMATCH, REVOKED
+from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
+from gitops_ctl.devices.upgrades.evaluate.control import evaluate_control
+from gitops_ctl.devices.upgrades.evaluate.status import (
+    RolloutPhase,
+    RolloutProgress,
+    TargetPhase,
+    parse_target_progress,
+)
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan
+from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
+from gitops_ctl.devices.upgrades.ledger.lock import device_path
+from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerSize
+from gitops_ctl.devices.upgrades.pipeline import ReconcileResult, RolloutPipeline
+from gitops_ctl.devices.upgrades.plan.frozen import parse_frozen_rollout
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies, rollout_path
+from gitops_ctl.devices.upgrades.steps.fence import release_target
+from gitops_ctl.devices.upgrades.steps.planning import PLANNING_FAILED, PlanningDependencies, plan_rollout
+from gitops_ctl.kube.retry import with_preconditions
+from gitops_ctl.kube.runtime.events import Emit, EventKind
+
+_ENDED: Final = frozenset({RolloutPhase.SUCCEEDED.value, RolloutPhase.CANCELLED.value})
+_TARGET_ENDED: Final = frozenset({TargetPhase.SUCCEEDED, TargetPhase.FAILED, TargetPhase.CANCELLED})
+_IMMEDIATELY_S: Final = 0.0
+_EVENTS: Final = {
+    RolloutPhase.AWAITING_APPROVAL: "AwaitingApproval",
+    RolloutPhase.PAUSED: "RolloutPaused",
+    RolloutPhase.EXECUTING: "RolloutExecuting",
+    RolloutPhase.SOAKING: "RolloutSoaking",
+    RolloutPhase.CANCELLING: "RolloutCancelling",
+    RolloutPhase.SUCCEEDED: "RolloutSucceeded",
+    RolloutPhase.FAILED: "RolloutFailed",
+    RolloutPhase.CANCELLED: "RolloutCancelled",
+}
+
+
+_WARNING_REASONS: Final = frozenset(
+    {
+        HASH_MISMATCH,
+        REVOKED,
+        INVALID,
+        "PolicyUnavailable",
+        "PolicyChanged",
+        "PolicyChangedIncompatibly",
+        "SourceIdentityChanged",
+        "ChildIdentityConflict",
+        "ActivationChildIdentityConflict",
+    }
+)
+"""Ready reasons that need a user's action. Each emits one Warning Event."""
+
+
+@dataclass(frozen=True, slots=True)
+class RolloutDependencies:
+    """Dependencies of the reconciler.
+
+    Attributes:
+        authorize: returns a rollout's blocks from the accepted revision.
+        require_leader: raises LeadershipLost if this process may not write. Called before every reconcile.
+    """
+
+    steps: StepDependencies
+    planning: PlanningDependencies
+    authorize: Callable[[JsonObject], Awaitable[RolloutAuthorization]]
+    emit: Emit
+    require_leader: Callable[[], None]
+    intervals: RolloutIntervals = field(default_factory=RolloutIntervals)
+
+
+@dataclass(slots=True)
+class RolloutCounts:
+    """Metrics: reconciles by rollout phase, target transitions by phase, and waits by reason."""
+
+    reconciles: Counter[str] = field(default_factory=Counter)
+    transitions: Counter[str] = field(default_factory=Counter)
+    waits: Counter[str] = field(default_factory=Counter)
+
+    def add(self, before: JsonObject, progress: RolloutProgress, *, wrote: bool) -> None:
+        """Count one reconcile."""
+        self.reconciles[progress.phase.value] += 1
+        known = {uid: target.phase for uid, target in parse_target_progress(before).items()}
+        for target in progress.targets:
+            if wrote and known.get(target.device_uid) is not target.phase:
+                self.transitions[target.phase.value] += 1
+            if target.phase is TargetPhase.BLOCKED:
+                self.waits[target.reason] += 1
+
+
+class RolloutReconciler:
+    """Reconciles rollouts. The same rollout must not be reconciled concurrently."""
+
+    def __init__(self, deps: RolloutDependencies) -> None:
+        self._deps = deps
+        self._client = deps.steps.client
+        self._failed: dict[str, str] = {}
+        """Input digest of the last failed planning, by rollout UID. A new process plans once more."""
+        self.counts = RolloutCounts()
+
+    @property
+    def ledger_size(self) -> LedgerSize:
+        """Size of the ledger when it was last read or written."""
+        return self._deps.steps.ledger_size
+
+    async def reconcile(self, name: NamespacedName) -> float | None:
+        """Advance one rollout. Return the seconds until the next reconcile, or None to wait for an event.
+
+        Raises:
+            GitopsError: handled by the work queue.
+        """
+        self._deps.require_leader()
+        obj = await self._client.find(rollout_path(name.namespace, name.name))
+        if obj is None:
+            await self._release_upgrades(name.namespace, ending=name.name)
+            return None
+        await self._release_late_locks(obj)
+        if "deletionTimestamp" in get_object(obj, "metadata"):
+            return await self._finalize(obj)
+        if ROLLOUT_FINALIZER not in get_list(obj, "metadata", "finalizers"):
+            await self._set_finalizers(obj, [*get_list(obj, "metadata", "finalizers"), ROLLOUT_FINALIZER])
+            return _IMMEDIATELY_S
+        phase = get_str(obj, "status", "phase")
+        if (phase in _ENDED and not has_work_after_prepare(obj)) or _is_mismatched(obj):
+            return None
+        if not get_object(obj, "status", "frozenPlan"):
+            return await self._plan(obj)
+        return await self._run_pipeline(obj)
+
+    async def _release_late_locks(self, obj: JsonObject) -> None:
+        """A manager that lost its Lease during an admission may lock a finished target and exit unaware."""
+        steps, namespace, uid = (
+            self._deps.steps,
+            NamespacedName.from_object(obj).namespace,
+            get_str(obj, "metadata", "uid"),
+        )
+        for target in (item for item in parse_target_progress(obj).values() if item.phase in _TARGET_ENDED):
+            device = steps.get_cached_device(NamespacedName(namespace, target.device_name))
+            is_locked = device is not None and device.lock is not None and device.lock.campaign_uid == uid
+            if is_locked and (rollout := parse_frozen_rollout(obj)) is not None:
+                plan = UpgradePlan(rollout, rollout.by_device[target.device_uid], "")
+                await release_target(steps, plan, is_attested=False)
+
+    # ---- planning ----
+
+    async def _plan(self, obj: JsonObject) -> float | None:
+        uid = get_str(obj, "metadata", "uid")
+        try:
+            result = await plan_rollout(self._deps.planning, obj, failed_digest=self._failed.get(uid, ""))
+        except (NotFound, Refused) as error:
+            # The policy or ledger is unusable. The rollout itself is fine and is planned once they are fixed.
+            await self._patch_status(
+                obj, {"message": truncate(f"not planned yet: {error.subject}: {error.message}", limit=512)}
+            )
+            return self._deps.intervals.resync_s
+        if result is None:
+            return self._deps.intervals.planning_retry_s
+        if result.frozen is not None:
+            self._failed.pop(uid, None)
+            await self._patch_status(obj, result.status)
+            self._deps.emit(obj, "Normal", "PlanFrozen", f"{len(result.frozen.targets)} targets, {result.frozen.hash}")
+            self._deps.emit(obj, "Normal", _EVENTS[RolloutPhase.AWAITING_APPROVAL], get_str(result.status, "message"))
+            return _IMMEDIATELY_S
+        if result.problem is None:
+            return self._deps.intervals.resync_s
+        if result.problem.is_deferred:
+            self._deps.emit(obj, "Normal", "PlanningDeferred", result.problem.message)
+            return self._deps.intervals.planning_retry_s
+        self._failed[uid] = result.digest
+        if await self._patch_status(obj, result.status):
+            self._deps.emit(obj, "Warning", PLANNING_FAILED, result.problem.message)
+        return self._deps.intervals.resync_s
+
+    # ---- frozen rollouts ----
+
+    async def _run_pipeline(self, obj: JsonObject) -> float | None:
+        rollout = parse_frozen_rollout(obj)
+        assert rollout is not None
+        authorization = await self._authorize(obj)
+        result = await RolloutPipeline(self._deps.steps, rollout, authorization).run()
+        wrote = await self._patch_status(obj, result.status)
+        phase = result.progress.phase
+        self.counts.add(obj, result.progress, wrote=wrote)
+        if wrote and result.progress.approved and not rollout.approved:
+            self._deps.emit(obj, "Normal", "RolloutApproved", result.progress.message)
+        if wrote and phase.value != get_str(obj, "status", "phase"):
+            kind: EventKind = "Warning" if phase is RolloutPhase.FAILED else "Normal"
+            self._deps.emit(obj, kind, _EVENTS[phase], result.progress.message or phase.value)
+        reason = result.progress.ready_reason
+        if wrote and reason in _WARNING_REASONS and reason != _get_ready_reason(obj):
+            self._deps.emit(obj, "Warning", reason, result.progress.message)
+        if result.requeue and wrote:
+            return _IMMEDIATELY_S
+        if phase.value in _ENDED:
+            return _IMMEDIATELY_S if rollout.deleting else None
+        return self._get_requeue_delay(result)
+
+    async def _authorize(self, obj: JsonObject) -> RolloutAuthorization:
+        """Read the authorization from Git. A pause, cancel or deletion proceeds even if that fails."""
+        try:
+            return await self._deps.authorize(obj)
+        except (BlockedError, TransientError):
+            unknown = GitBlock(known=False)
+            is_deleted = "deletionTimestamp" in get_object(obj, "metadata")
+            if evaluate_control(obj, unknown).control.is_neutral and not is_deleted:
+                raise
+            return RolloutAuthorization(unknown, unknown, unknown, unknown, unknown)
+
+    def _get_requeue_delay(self, result: ReconcileResult) -> float:
+        """Return the resync interval, shortened to the end of a soak or the opening of a window."""
+        awaits_window = any(target.reason == BlockReason.WINDOW_NOT_OPEN for target in result.progress.targets)
+        intervals = self._deps.intervals
+        latest_s = intervals.activation_recheck_s if awaits_window else intervals.resync_s
+        if result.soak_ends is None:
+            return latest_s
+        return max(0.0, min(latest_s, (result.soak_ends - self._deps.steps.clock.wall()).total_seconds()))
+
+    async def _patch_status(self, obj: JsonObject, desired: JsonObject) -> bool:
+        """Conditionally patch the changed status fields. Return True if there were any."""
+        change = merge_patch(get_object(obj, "status"), desired)
+        if not change:
+            return False
+        path = rollout_path(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
+        body = with_preconditions(obj, {"status": change})
+        await self._client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        return True
+
+    # ---- deletion ----
+
+    async def _finalize(self, obj: JsonObject) -> float | None:
+        """Cancel a deleted rollout, and remove its finalizer once everything is settled."""
+        if ROLLOUT_FINALIZER not in get_list(obj, "metadata", "finalizers"):
+            return None
+        ended = get_str(obj, "status", "phase") in _ENDED or not get_object(obj, "status", "frozenPlan")
+        if not ended:
+            return await self._run_pipeline(obj)
+        if await self._has_retained_receipts(obj):
+            if has_work_after_prepare(obj):
+                await self._run_pipeline(obj)
+            return self._deps.intervals.resync_s
+        await self._release_upgrades(get_str(obj, "metadata", "namespace"), ending=get_str(obj, "metadata", "name"))
+        rest = [name for name in get_list(obj, "metadata", "finalizers") if name != ROLLOUT_FINALIZER]
+        await self._set_finalizers(obj, rest)
+        return None
+
+    async def _has_retained_receipts(self, obj: JsonObject) -> bool:
+        """Return True if a device still has a receipt from this rollout, neither consumed nor invalidated."""
+        namespace, uid = get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "uid")
+        page = await self._client.list_all(upgrade_path(namespace), label_selector=f"{CAMPAIGN_UID}={uid}")
+        for upgrade in find_retained(tuple(map(decode_upgrade, page.items))):
+            # Without the device, no worker could respond to an invalidation.
+            if await self._exists(device_path(namespace, upgrade.device_name), upgrade.binding.device_uid):
+                return True
+        return False
+
+    async def _release_upgrades(self, namespace: str, *, ending: str) -> None:
+        """Finalize deleted, settled upgrades only with their rollout, or the target would be admitted again."""
+        page = await self._client.list_all(upgrade_path(namespace))
+        for obj in page.items:
+            upgrade = decode_upgrade(obj)
+            if not (upgrade.deleting and upgrade.is_released and UPGRADE_FINALIZER in upgrade.finalizers):
+                continue
+            rollout = upgrade.binding.campaign_name
+            if rollout != ending and await self._exists(rollout_path(namespace, rollout), upgrade.binding.campaign_uid):
+                continue
+            rest = [name for name in upgrade.finalizers if name != UPGRADE_FINALIZER]
+            body = with_preconditions(obj, {"metadata": {"finalizers": rest}})
+            await self._client.patch_merge(upgrade_path(namespace, upgrade.name), body, manager=FIELD_MANAGER)
+
+    async def _exists(self, path: str, uid: str) -> bool:
+        return get_str(await self._client.find(path) or {}, "metadata", "uid") == uid
+
+    async def _set_finalizers(self, obj: JsonObject, finalizers: list[JsonValue]) -> None:
+        path = rollout_path(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
+        body = with_preconditions(obj, {"metadata": {"finalizers": finalizers}})
+        await self._client.patch_merge(path, body, manager=FIELD_MANAGER)
+
+
+def _get_ready_reason(rollout: JsonObject) -> str:
+    return get_str(get_condition(get_object(rollout, "status"), "Ready") or {}, "reason")
+
+
+def _is_mismatched(rollout: JsonObject) -> bool:
+    """Return True if another plan was approved. An approval is immutable, so only deletion can follow."""
+    return get_str(rollout, "status", "phase") == RolloutPhase.FAILED and _get_ready_reason(rollout) == HASH_MISMATCH
+
+
+def merge_patch(stored: JsonObject, desired: JsonObject) -> dict[str, JsonValue]:
+    """Return the merge patch that replaces each field named in `desired`, including its nested fields.
+
+    A value of None removes the field. Top-level fields that `desired` does not name are kept.
+    """
+    change: dict[str, JsonValue] = {}
+    for name, value in desired.items():
+        current = stored.get(name)
+        if isinstance(value, Mapping) and isinstance(current, Mapping):
+            gone: dict[str, JsonValue] = {key: None for key in current if key not in value}
+            inner = {**gone, **merge_patch(current, value)}
+            if inner:
+                change[name] = inner
+        elif value != current:
+            change[name] = value
+    return change

@@ -1,0 +1,284 @@
+"""Admits one target: lock the device, reserve it, create and bind its upgrade, and set it Pending.
+
+Each step is one idempotent write, and after a crash the next reconcile repeats them all: an identical lock is adopted,
+an identical reservation is a no-op, and an existing upgrade is compared with the plan. A step that is blocked after the
+lock releases exactly this acquisition. A step with a lost response releases nothing, because the next reconcile finds
+out what happened.
+"""
+
+from dataclasses import dataclass
+
+from gitops_ctl.core.errors import GitopsError, ReplyLost, TransientError
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
+from gitops_ctl.devices.model.ledger.codec import Ledger
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.evaluate.budgets import BudgetPrecheck
+from gitops_ctl.devices.upgrades.evaluate.preconditions import (
+    TargetInputs,
+    ValidTarget,
+    build_lock_claim,
+    build_reserve_request,
+    check_rollout_unchanged,
+    validate_admission,
+)
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import (
+    NETWORK_FIELDS,
+    Activation,
+    UpgradePlan,
+    control_patch,
+    get_admitted_acquisition,
+    service_account_username,
+)
+from gitops_ctl.devices.upgrades.ledger.budgets import reserve
+from gitops_ctl.devices.upgrades.ledger.lock import ReleaseFirst, check_held, get_lock_acquisition
+from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
+from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition, bind_child
+from gitops_ctl.devices.upgrades.plan.epochs import may_rearm
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
+from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+from gitops_ctl.devices.upgrades.steps.drain_node import NodeWorkloads
+from gitops_ctl.devices.upgrades.steps.fence import Revocation, fence
+from gitops_ctl.devices.upgrades.steps.release import release_unclaimed
+from gitops_ctl.kube.errors import AlreadyExists
+from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+
+
+@dataclass(frozen=True, slots=True)
+class AdmittedTarget:
+    """A target whose upgrade waits for its worker."""
+
+    upgrade_name: str
+    upgrade_uid: str
+    acquisition: Acquisition
+
+
+@dataclass(frozen=True, slots=True)
+class _AdmissionContext:
+    """State shared by the steps of one admission."""
+
+    deps: StepDependencies
+    rollout: FrozenRollout
+    target: FrozenTarget
+    activation: Activation | None
+
+    async def observe(self) -> tuple[TargetInputs, ValidTarget | Blocker]:
+        inputs = await self.deps.read_inputs(self.rollout, self.target)
+        closed = self.activation.check_window(inputs.now) if self.activation is not None else None
+        return inputs, closed or validate_admission(inputs, initial=self.rollout, target=self.target)
+
+    async def check_drainable(self) -> Blocker | None:
+        """Keep a device that cannot be drained from taking a reservation that another one could use."""
+        limits = self.rollout.plan.drain
+        pods = [] if limits is None else await NodeWorkloads(self.deps.client, self.target).select_all(limits)
+        return Blocker(BlockReason.DRAIN, pods) if isinstance(pods, str) else None
+
+    def plan(self, valid: ValidTarget) -> UpgradePlan:
+        return UpgradePlan(self.rollout, self.target, valid.account, self.activation)
+
+    async def release(self, acquisition: Acquisition) -> None:
+        store = self.deps.ledger(self.rollout)
+        await release_unclaimed(self.deps, store, build_lock_claim(self.rollout, self.target), acquisition)
+
+
+async def admit(
+    deps: StepDependencies,
+    rollout: FrozenRollout,
+    target: FrozenTarget,
+    *,
+    activation: Activation | None = None,
+    budgets: BudgetPrecheck | None = None,
+) -> AdmittedTarget | Blocker:
+    """Admit one target, or return its blocker.
+
+    This also repairs an upgrade without an admission, re-arms one for a new epoch, and finishes a partial release. With
+    `budgets`, nothing is written for a target that has no capacity.
+
+    Raises:
+        TransientError, Conflict: the next reconcile repeats the same steps.
+        Refused: the ledger is not the bound one, or the API server rejects the upgrade.
+    """
+    context = _AdmissionContext(deps, rollout, target, activation)
+    inputs, valid = await context.observe()
+    if isinstance(valid, Blocker):
+        await _release_leftover(context, inputs)
+        return valid
+    if budgets is not None and valid.device.lock is None:
+        full = budgets.check(await deps.ledger(rollout).read(), valid)
+        if full is not None:
+            return full
+    if valid.device.lock is None and (undrainable := await context.check_drainable()):
+        return undrainable
+    locked = await deps.locks.acquire(build_lock_claim(rollout, target))
+    if isinstance(locked, ReleaseFirst):
+        await context.release(locked.acquisition)
+        return Blocker(
+            BlockReason.DEVICE_LOCKED,
+            f"a previous lock of {target.device_name} was released; it will be acquired again",
+        )
+    if isinstance(locked, Blocker):
+        return locked
+    try:
+        result = await _admit_locked(context, valid, locked)
+    except TransientError:
+        raise
+    except GitopsError:
+        await context.release(locked)
+        raise
+    if isinstance(result, Blocker):
+        await context.release(locked)
+    return result
+
+
+async def _release_leftover(context: _AdmissionContext, inputs: TargetInputs) -> None:
+    """Release a lock left by an earlier reconcile, so that a blocked target does not keep its device."""
+    lock = inputs.device.lock if inputs.device is not None else None
+    claim = build_lock_claim(context.rollout, context.target)
+    if lock is not None and (lock.campaign_uid, lock.reservation_id) != (claim.campaign_uid, claim.reservation_id):
+        return
+    own = [upgrade for upgrade in inputs.upgrades if upgrade.binding.reservation_id == claim.reservation_id]
+    # A recovery cannot end an upgrade without an admission, or the settled one that prepared the device.
+    is_unnamed = all(upgrade.admission is None or upgrade.is_released for upgrade in own)
+    if is_unnamed and inputs.device is not None and inputs.device.is_journal_lost:
+        if (
+            lock is not None
+            or (await context.deps.ledger(context.rollout).read()).get(claim.reservation_id) is not None
+        ):
+            await _create_tombstone(context, inputs)
+        return
+    if lock is None:
+        return
+    if not any(_is_live(upgrade) or (upgrade.claims and not upgrade.is_released) for upgrade in own):
+        await context.release(get_lock_acquisition(lock))
+
+
+async def _create_tombstone(context: _AdmissionContext, inputs: TargetInputs) -> None:
+    """Create an upgrade for a device that cannot be proven unclaimed, so that a recovery can refer to it."""
+    if inputs.policy.record is None:
+        return
+    account = service_account_username(
+        context.rollout.namespace, inputs.policy.record.policy.network_management_account
+    )
+    plan = UpgradePlan(context.rollout, context.target, account, context.activation)
+    await fence(context.deps, plan, Revocation.TARGET, control=context.rollout.control)
+
+
+def _is_live(upgrade: Upgrade) -> bool:
+    return upgrade.admission is not None and upgrade.admission.state in {"Pending", "Granted"}
+
+
+async def _admit_locked(
+    context: _AdmissionContext, valid: ValidTarget, acquisition: Acquisition
+) -> AdmittedTarget | Blocker:
+    blocker = await _reserve(context, acquisition) or await _recheck(context, acquisition)
+    if blocker is not None:
+        return blocker
+    plan = context.plan(valid)
+    upgrade = await _ensure_upgrade(context, plan, valid, acquisition)
+    if isinstance(upgrade, Blocker):
+        return upgrade
+
+    async def bind(ledger: Ledger) -> Ledger | Blocker:
+        return bind_child(ledger, acquisition, child_uid=upgrade.uid)
+
+    bound = await context.deps.ledger(context.rollout).update(bind)
+    return (
+        bound
+        if isinstance(bound, Blocker)
+        else await set_admission_pending(context.deps, plan, upgrade.uid, acquisition)
+    )
+
+
+async def _reserve(context: _AdmissionContext, acquisition: Acquisition) -> Blocker | None:
+    """Reserve using inputs read after the ledger, because a fence writes the lock first and the ledger second."""
+    claim = build_lock_claim(context.rollout, context.target)
+
+    async def on(ledger: Ledger) -> Ledger | Blocker:
+        inputs, valid = await context.observe()
+        if isinstance(valid, Blocker):
+            return valid
+        assert inputs.device is not None
+        name = context.plan(valid).name
+        return check_held(inputs.device, claim, acquisition) or reserve(
+            ledger, valid.policy, valid.fleet, build_reserve_request(valid, acquisition, child_name=name)
+        )
+
+    result = await context.deps.ledger(context.rollout).update(on)
+    return result if isinstance(result, Blocker) else None
+
+
+async def _recheck(context: _AdmissionContext, acquisition: Acquisition) -> Blocker | None:
+    """Check the lock and the rollout again, now that the record exists."""
+    blocker = await context.deps.locks.check(build_lock_claim(context.rollout, context.target), acquisition)
+    return blocker or check_rollout_unchanged(await context.deps.read_rollout(context.rollout), context.rollout)
+
+
+async def _ensure_upgrade(
+    context: _AdmissionContext, plan: UpgradePlan, valid: ValidTarget, acquisition: Acquisition
+) -> Upgrade | Blocker:
+    """Create the upgrade, or compare the existing one. Return it only if it may be admitted."""
+    obj: JsonObject | None
+    try:
+        body = plan.to_manifest(device=valid.device, node=valid.node)
+        obj = await context.deps.client.create(upgrade_path(context.rollout.namespace), body, manager=FIELD_MANAGER)
+    except (AlreadyExists, ReplyLost) as error:
+        obj = await context.deps.client.find(plan.path)
+        if obj is None:
+            raise TransientError(f"cannot tell whether upgrade {plan.name} was created: {error.message}") from error
+    difference = plan.diff(obj)
+    if difference:
+        return Blocker(
+            BlockReason.CHILD_CONFLICT,
+            f"upgrade {plan.name} differs from the plan in {difference}",
+            holders=(get_str(obj, "metadata", "uid"),),
+        )
+    upgrade = decode_upgrade(obj)
+    if upgrade.deleting:
+        return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} is being deleted")
+    return _check_not_admitted(upgrade, acquisition) or upgrade
+
+
+async def set_admission_pending(
+    deps: StepDependencies, plan: UpgradePlan, upgrade_uid: str, acquisition: Acquisition
+) -> AdmittedTarget | Blocker:
+    """Write the Pending admission and the neutral control. An existing admission changes only to re-arm."""
+
+    async def attempt() -> AdmittedTarget | Blocker:
+        obj = await deps.client.get(plan.path)
+        upgrade = decode_upgrade(obj)
+        if upgrade.uid != upgrade_uid:
+            return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} was recreated")
+        if _is_live(upgrade) and get_admitted_acquisition(upgrade) == acquisition:
+            return AdmittedTarget(plan.name, upgrade_uid, acquisition)
+        blocker = _check_not_admitted(upgrade, acquisition)
+        if blocker is not None:
+            return blocker
+        await _patch_pending(deps, plan, obj, acquisition)
+        return AdmittedTarget(plan.name, upgrade_uid, acquisition)
+
+    return await retry_on_conflict(deps.client, attempt)
+
+
+def _check_not_admitted(upgrade: Upgrade, acquisition: Acquisition) -> Blocker | None:
+    """Return a blocker if the upgrade has another acquisition's admission and cannot be re-armed."""
+    is_this = _is_live(upgrade) and get_admitted_acquisition(upgrade) == acquisition
+    if upgrade.admission is None or is_this or may_rearm(upgrade, epoch=acquisition.policy_epoch):
+        return None
+    return Blocker(
+        BlockReason.CHILD_CONFLICT, f"upgrade {upgrade.name} was already admitted and is {upgrade.admission.state}"
+    )
+
+
+async def _patch_pending(deps: StepDependencies, plan: UpgradePlan, obj: JsonObject, acquisition: Acquisition) -> None:
+    now, upgrade = deps.clock.wall(), decode_upgrade(obj)
+    cleared = {} if upgrade.admission is None else dict.fromkeys(("revocationReason", *NETWORK_FIELDS))
+    status: dict[str, JsonValue] = {
+        "managerAdmission": {**cleared, **plan.pending_admission(upgrade.uid, acquisition, now=now)}
+    }
+    current, control = upgrade.manager_control, plan.rollout.control
+    if current is None or control.revision > current.revision:
+        status["managerControl"] = control_patch(control, now=now)
+    await deps.client.patch_merge(
+        plan.path, with_preconditions(obj, {"status": status}), manager=FIELD_MANAGER, subresource="status"
+    )

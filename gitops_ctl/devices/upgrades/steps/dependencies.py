@@ -1,0 +1,125 @@
+"""Dependencies of the rollout steps, and uncached reads of a target's inputs."""
+
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass, field
+from urllib.parse import quote
+
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.devices.model.device import Device, decode_device
+from gitops_ctl.devices.model.node import decode_node
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.upgrades.evaluate.preconditions import TargetInputs, list_active_pods
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
+from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
+from gitops_ctl.devices.upgrades.ledger.lock import DeviceLocks, device_path
+from gitops_ctl.devices.upgrades.ledger.store import LedgerRef, LedgerSize, LedgerStore, config_map_path
+from gitops_ctl.devices.upgrades.plan.epochs import ObservedFleetPolicy
+from gitops_ctl.devices.upgrades.plan.fleet_scan import EvidenceLimits, FleetScan
+from gitops_ctl.devices.upgrades.plan.freeze import is_history_lost
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
+from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
+from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
+from gitops_ctl.kube.client import KubeClient
+
+ScanFleet = Callable[[FleetPolicy, EvidenceLimits], FleetScan | None]
+"""Scans the cached fleet with a policy and evidence limits. Returns None until the informers have synced."""
+
+
+@dataclass(frozen=True, slots=True)
+class StepDependencies:
+    """Clients and callbacks shared by all steps.
+
+    Attributes:
+        new_id: returns 32 new lowercase hex characters on each call.
+        fleet: see `ScanFleet`.
+        secrets: reads the metadata and `allowed*` keys of a rollout's source Secrets, uncached.
+        get_cached_device: only for display, or for values that are read again before they are acted on.
+        ledger_size: the last observed size of the ledger.
+    """
+
+    client: KubeClient
+    clock: Clock
+    new_id: Callable[[], str]
+    fleet: ScanFleet
+    secrets: Callable[[FrozenRollout], Awaitable[Mapping[str, SourceSecret]]]
+    get_cached_device: Callable[[NamespacedName], Device | None]
+    ledger_size: LedgerSize = field(default_factory=LedgerSize)
+
+    @property
+    def locks(self) -> DeviceLocks:
+        return DeviceLocks(self.client, clock=self.clock, new_id=self.new_id)
+
+    def ledger(self, rollout: FrozenRollout) -> LedgerStore:
+        """Return the store for the ledger that the plan was frozen with."""
+        frozen = rollout.frozen
+        ref = LedgerRef(frozen.ledger_namespace, frozen.ledger_name, frozen.ledger_uid)
+        return LedgerStore(self.client, ref, size=self.ledger_size)
+
+    async def read_rollout(self, initial: FrozenRollout) -> FrozenRollout | None:
+        """Read the rollout again. Return None if it was deleted or recreated."""
+        obj = await self.client.find(rollout_path(initial.namespace, initial.name))
+        current = parse_frozen_rollout(obj) if obj is not None else None
+        return current if current is not None and current.uid == initial.uid else None
+
+    async def read_policy(self, initial: FrozenRollout) -> ObservedFleetPolicy:
+        """Read the policy ConfigMap that the plan was frozen with."""
+        obj = await self.client.find(config_map_path(initial.frozen.namespace, initial.frozen.name))
+        if obj is None:
+            return ObservedFleetPolicy("", None, "it does not exist")
+        try:
+            return ObservedFleetPolicy(get_str(obj, "metadata", "uid"), parse_policy_record(obj))
+        except Refused as error:
+            return ObservedFleetPolicy(get_str(obj, "metadata", "uid"), None, error.message)
+
+    async def read_upgrade(self, namespace: str, name: str) -> Upgrade | None:
+        """Read an upgrade, if it exists."""
+        obj = await self.client.find(upgrade_path(namespace, name))
+        return None if obj is None else decode_upgrade(obj)
+
+    async def read_inputs(self, initial: FrozenRollout, target: FrozenTarget) -> TargetInputs:
+        """Read everything that the target depends on. Only the fleet comes from the informers."""
+        rollout, policy = await self.read_rollout(initial), await self.read_policy(initial)
+        device = await self.client.find(device_path(initial.namespace, target.device_name))
+        node = await self.client.find(node_path(target.node_name))
+        upgrades = tuple(map(decode_upgrade, (await self.client.list_all(upgrade_path(initial.namespace))).items))
+        parsed = None if device is None else decode_device(device)
+        return TargetInputs(
+            rollout=rollout,
+            policy=policy,
+            device=parsed,
+            node=None if node is None else decode_node(node),
+            active_pods=list_active_pods(await self._list_pods(target)),
+            upgrades=upgrades,
+            secrets=await self.secrets(initial),
+            fleet=self._scan_fleet(policy, initial),
+            history_lost=parsed is not None and is_history_lost(upgrades, parsed),
+            now=self.clock.wall(),
+        )
+
+    def _scan_fleet(self, policy: ObservedFleetPolicy, initial: FrozenRollout) -> FleetScan | None:
+        return (
+            None
+            if policy.record is None
+            else self.fleet(policy.record.policy, initial.evidence_limits(policy.record.policy))
+        )
+
+    async def _list_pods(self, target: FrozenTarget) -> list[JsonObject]:
+        """List the Pods on the target's Node, in all namespaces."""
+        pods: list[JsonObject] = []
+        async for page in self.client.list_pages("/api/v1/pods", field_selector=f"spec.nodeName={target.node_name}"):
+            pods.extend(page.items)
+        return pods
+
+
+def node_path(name: str) -> str:
+    """Return the API path of a Node."""
+    return f"/api/v1/nodes/{quote(name)}"
+
+
+def rollout_path(namespace: str, name: str) -> str:
+    """Return the API path of a rollout."""
+    return f"/apis/{API_VERSION}/namespaces/{namespace}/iosxesoftwarerollouts/{name}"

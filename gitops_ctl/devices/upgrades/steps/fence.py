@@ -1,0 +1,277 @@
+"""Fences a target, so that no new work can start on it.
+
+The upgrade is revoked first: a claim and a revocation are writes to the same object, so only one wins. A target without
+an upgrade gets a revoked tombstone, which keeps a late admission from using the name. If nothing was claimed, the
+device is then released. Claimed work keeps its lock and record until its outcome is proven.
+"""
+
+import enum
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+
+from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, ReplyLost, TerminalError, TransientError
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model.device import decode_device
+from gitops_ctl.devices.model.ledger.codec import Ledger
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.evaluate.preconditions import build_lock_claim
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan, control_patch, get_admitted_acquisition
+from gitops_ctl.devices.upgrades.ledger.lock import device_path, get_lock_acquisition
+from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
+from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition, get_record_acquisition, revoke
+from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+from gitops_ctl.devices.upgrades.steps.drain import recover_drain
+from gitops_ctl.devices.upgrades.steps.release import release_unclaimed
+from gitops_ctl.kube.errors import AlreadyExists, NamespaceMissing
+from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+
+
+class Revocation(enum.StrEnum):
+    """The cause of a revocation."""
+
+    EPOCH = "PolicyEpochTransition"
+    POLICY = "AdministratorPolicyChanged"
+    SOURCE = "SourceIdentityChanged"
+    CANCELLED = "CampaignCancelled"
+    TARGET = "TargetIdentityChanged"
+    SIBLING = "CampaignTargetFailed"
+    RECOVERY = "RecoveryAttested"
+    APPROVAL = "ApprovalEnded"
+
+    @property
+    def reason(self) -> str:
+        """The `revocationReason` to write. The CRD has none for an ended approval, so the policy's is used."""
+        return Revocation.POLICY.value if self is Revocation.APPROVAL else self.value
+
+
+KEEPS_CLAIMED = frozenset({Revocation.EPOCH, Revocation.POLICY, Revocation.SOURCE})
+"""These causes do not revoke an admission with an unresolved claim, so accepted work continues."""
+
+
+@dataclass(frozen=True, slots=True)
+class FenceResult:
+    """A fenced target.
+
+    Attributes:
+        upgrade: its state after the fence; None if the namespace is being deleted and none could be created.
+        released: the device is free. False while claimed work holds it.
+    """
+
+    upgrade: Upgrade | None
+    released: bool
+
+
+async def fence_all(
+    deps: StepDependencies, plans: Iterable[UpgradePlan], revocation: Revocation, *, control: RolloutControl
+) -> Mapping[str, str]:
+    """Fence several targets. A failure of one does not stop the others.
+
+    Returns:
+        By device UID, why a target is not fully fenced, or "" for one that no longer needs an upgrade.
+
+    Raises:
+        TransientError, Conflict: the first such error, after all targets were tried.
+    """
+    unfenced: dict[str, str] = {}
+    first_error: GitopsError | None = None
+    for plan in plans:
+        try:
+            result = await fence(deps, plan, revocation, control=control)
+        except (TransientError, Conflict) as error:
+            first_error = first_error or error
+        except (BlockedError, TerminalError) as error:
+            unfenced[plan.target.device_uid] = error.message
+        else:
+            if isinstance(result, Blocker):
+                unfenced[plan.target.device_uid] = result.message
+            elif result.upgrade is None:
+                unfenced[plan.target.device_uid] = ""
+    if first_error is not None:
+        raise first_error
+    return unfenced
+
+
+async def fence(
+    deps: StepDependencies, plan: UpgradePlan, revocation: Revocation, *, control: RolloutControl
+) -> FenceResult | Blocker:
+    """Fence one target. Idempotent.
+
+    Args:
+        plan: the upgrade of the current stage.
+        control: written to the upgrade if its revision is higher.
+
+    Raises:
+        TransientError, Conflict: the next reconcile repeats the same steps.
+    """
+    try:
+        upgrade = await _revoke(deps, plan, revocation, control)
+    except NamespaceMissing:
+        return await release_target(deps, plan, is_attested=False) or FenceResult(None, released=True)
+    if isinstance(upgrade, Blocker):
+        return upgrade
+    if upgrade.admission is not None and upgrade.admission.state == "Settled":
+        return FenceResult(upgrade, released=True)
+    if upgrade.claims:
+        return await _fence_claimed(deps, plan, upgrade, control)
+    return await _fence_unclaimed(deps, plan, upgrade, revocation)
+
+
+async def _fence_unclaimed(
+    deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, revocation: Revocation
+) -> FenceResult | Blocker:
+    """Undo the drain, if there is one, then release the device."""
+    if waiting := await recover_drain(deps, plan.rollout, plan.target, upgrade):
+        return Blocker(BlockReason.DRAIN, waiting)
+    blocker = await release_target(deps, plan, is_attested=upgrade.recovery is not None)
+    if blocker is not None or revocation is not Revocation.CANCELLED:
+        return blocker or FenceResult(upgrade, released=True)
+    settled = await settle_admission(deps, plan.rollout.namespace, plan.name)
+    return settled if isinstance(settled, Blocker) else FenceResult(settled, released=True)
+
+
+async def release_target(deps: StepDependencies, plan: UpgradePlan, *, is_attested: bool) -> Blocker | None:
+    """Release all acquisitions of the target. Return None on success."""
+    rollout, claim = plan.rollout, build_lock_claim(plan.rollout, plan.target)
+    for acquisition in await _list_acquisitions(deps, plan):
+        blocker = await release_unclaimed(deps, deps.ledger(rollout), claim, acquisition, is_attested=is_attested)
+        if blocker is not None:
+            return blocker
+    return None
+
+
+async def settle_admission(deps: StepDependencies, namespace: str, name: str) -> Upgrade | Blocker:
+    """Move a Granted or Revoked admission to Settled. This is the last write, after the device's release."""
+    path = upgrade_path(namespace, name)
+
+    async def attempt() -> Upgrade | Blocker:
+        obj = await deps.client.get(path)
+        upgrade = decode_upgrade(obj)
+        state = upgrade.admission.state if upgrade.admission is not None else ""
+        if state == "Settled":
+            return upgrade
+        if state not in {"Granted", "Revoked"}:
+            return Blocker(
+                BlockReason.TRANSITION, f"the admission of upgrade {name} is {state or 'missing'} and cannot be settled"
+            )
+        admission = {
+            key: value
+            for key, value in get_object(obj, "status", "managerAdmission").items()
+            if key != "revocationReason"
+        }
+        cleared: JsonObject = {
+            **admission,
+            "state": "Settled",
+            "revocationReason": None,
+            "updatedAt": to_rfc3339(deps.clock.wall()),
+        }
+        return await _patch_status(deps, path, obj, {"managerAdmission": cleared})
+
+    return await retry_on_conflict(deps.client, attempt)
+
+
+async def _revoke(
+    deps: StepDependencies, plan: UpgradePlan, revocation: Revocation, control: RolloutControl
+) -> Upgrade | Blocker:
+    """Write the revocation and the control together, creating a tombstone if there is no upgrade."""
+
+    async def attempt() -> Upgrade | Blocker:
+        obj = await deps.client.find(plan.path) or await _create_tombstone(deps, plan)
+        difference = plan.diff(obj)
+        if difference:
+            return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} differs from the plan in {difference}")
+        upgrade = decode_upgrade(obj)
+        change = await _build_revocation(deps, plan, upgrade, revocation, control)
+        return await _patch_status(deps, plan.path, obj, change) if change else upgrade
+
+    return await retry_on_conflict(deps.client, attempt)
+
+
+async def _build_revocation(
+    deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, revocation: Revocation, control: RolloutControl
+) -> dict[str, JsonValue]:
+    change: dict[str, JsonValue] = {}
+    state = upgrade.admission.state if upgrade.admission is not None else ""
+    keeps = upgrade.has_unresolved_claim and revocation in KEEPS_CLAIMED
+    now, current = deps.clock.wall(), upgrade.manager_control
+    if state not in {"Revoked", "Settled"} and not keeps:
+        change["managerAdmission"] = {
+            **_base_admission(plan, upgrade, await _get_lock(deps, plan), now),
+            "state": "Revoked",
+            "revocationReason": revocation.reason,
+            "controlRevision": max(
+                control.revision, upgrade.admission.control_revision or 0 if upgrade.admission else 0
+            ),
+            "updatedAt": to_rfc3339(now),
+        }
+    if current is None or control.revision > current.revision:
+        change["managerControl"] = control_patch(control, now=now)
+    return change
+
+
+def _base_admission(plan: UpgradePlan, upgrade: Upgrade, locked: Acquisition | None, now: datetime) -> JsonObject:
+    """Return the stored admission, or build one for a tombstone, including the device's lock if it has one."""
+    stored = dict(get_object(upgrade.status, "managerAdmission"))
+    if not stored:
+        rollout = plan.rollout
+        acquisition = locked or Acquisition(rollout.get_reservation_id(plan.target), rollout.effective.number, "")
+        stored = plan.pending_admission(upgrade.uid, acquisition, now=now)
+    if locked is not None and not stored.get("topologyLockID"):
+        stored["topologyLockID"] = locked.lock_id
+    return {key: value for key, value in stored.items() if value != ""}
+
+
+async def _create_tombstone(deps: StepDependencies, plan: UpgradePlan) -> JsonObject:
+    try:
+        return await deps.client.create(upgrade_path(plan.rollout.namespace), plan.to_manifest(), manager=FIELD_MANAGER)
+    except (AlreadyExists, ReplyLost) as error:
+        obj = await deps.client.find(plan.path)
+        if obj is None:
+            raise TransientError(f"cannot tell whether upgrade {plan.name} was created: {error.message}") from error
+        return obj
+
+
+async def _patch_status(deps: StepDependencies, path: str, obj: JsonObject, status: JsonObject) -> Upgrade:
+    body = with_preconditions(obj, {"status": status})
+    return decode_upgrade(await deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status"))
+
+
+async def _fence_claimed(
+    deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, control: RolloutControl
+) -> FenceResult | Blocker:
+    """Keep the lock and the record, and store a higher control revision in the ledger."""
+    acquisition = get_admitted_acquisition(upgrade)
+    if acquisition is None or upgrade.admission is None or upgrade.admission.state != "Revoked":
+        return FenceResult(upgrade, released=False)
+
+    async def on(ledger: Ledger) -> Ledger | Blocker:
+        record = ledger.get(acquisition.reservation_id)
+        if record is None or not acquisition.owns(record) or control.revision <= record.control_revision:
+            return ledger
+        return revoke(ledger, acquisition, child_uid=upgrade.uid, revision=control.revision)
+
+    result = await deps.ledger(plan.rollout).update(on)
+    return result if isinstance(result, Blocker) else FenceResult(upgrade, released=False)
+
+
+async def _list_acquisitions(deps: StepDependencies, plan: UpgradePlan) -> tuple[Acquisition, ...]:
+    """Return the target's acquisitions from the device lock and the ledger.
+
+    The lock is cleared last, so if both are absent, the release is complete.
+    """
+    reservation_id = plan.rollout.get_reservation_id(plan.target)
+    acquisitions = [await _get_lock(deps, plan)]
+    record = (await deps.ledger(plan.rollout).read()).get(reservation_id)
+    acquisitions.append(get_record_acquisition(record) if record is not None else None)
+    return tuple(dict.fromkeys(acquisition for acquisition in acquisitions if acquisition is not None))
+
+
+async def _get_lock(deps: StepDependencies, plan: UpgradePlan) -> Acquisition | None:
+    """Return the acquisition under which this rollout has locked the target's device, if any."""
+    obj = await deps.client.find(device_path(plan.rollout.namespace, plan.target.device_name))
+    lock = decode_device(obj).lock if obj is not None else None
+    reservation_id = plan.rollout.get_reservation_id(plan.target)
+    return get_lock_acquisition(lock) if lock is not None and lock.reservation_id == reservation_id else None

@@ -1,0 +1,298 @@
+"""Grants a pending upgrade: first in the ledger, then on the upgrade.
+
+The worker must have acknowledged exactly what is granted: Pending in this epoch, under this control, with the proven
+configuration. All admission checks are repeated inside the ledger's compare-and-swap and again before the upgrade is
+written. A crash between the two writes is harmless: a Granted record alone permits nothing, and the next reconcile
+writes the upgrade.
+"""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.model.device import Device, decode_device
+from gitops_ctl.devices.model.ledger.codec import Ledger
+from gitops_ctl.devices.model.network_gate import (
+    NetworkRules,
+    build_network_authorization,
+    check_accepted_sample,
+    is_authorization_current,
+)
+from gitops_ctl.devices.model.upgrade import NetworkAuthorization, Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.drain.model import get_drain
+from gitops_ctl.devices.upgrades.evaluate.preconditions import (
+    TargetInputs,
+    ValidTarget,
+    build_lock_claim,
+    check_workloads,
+    validate_target,
+)
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import (
+    Activation,
+    UpgradePlan,
+    authorization_to_json,
+    get_admitted_acquisition,
+)
+from gitops_ctl.devices.upgrades.ledger.lock import check_held, device_path
+from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
+from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
+from gitops_ctl.devices.upgrades.ledger.transitions import grant as grant_record
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
+from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+from gitops_ctl.devices.upgrades.steps.recount import check_unavailable_budget
+from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+
+
+@dataclass(frozen=True, slots=True)
+class GrantResult:
+    """A grant that allows the worker to claim. `authorization` is None without a network gate."""
+
+    acquisition: Acquisition
+    authorization: NetworkAuthorization | None
+
+
+def check_acknowledged(upgrade: Upgrade, device: Device, rollout: FrozenRollout) -> Acquisition | Blocker:
+    """Return the acquisition if the worker has acknowledged what would be granted, else a blocker."""
+    admission, worker = upgrade.admission, upgrade.worker_control
+    acquisition = get_admitted_acquisition(upgrade)
+    if admission is None or acquisition is None or admission.state not in {"Pending", "Granted"}:
+        state = "missing" if admission is None else admission.state
+        return Blocker(BlockReason.NOT_ACKNOWLEDGED, f"the admission of upgrade {upgrade.name} is {state}")
+    if (admission.campaign_uid, admission.plan_hash) != (rollout.uid, rollout.plan_hash):
+        return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {upgrade.name} was admitted for another rollout or plan")
+    control = upgrade.manager_control
+    if control is None or control.pause or control.cancel or control.revision != rollout.control.revision:
+        return Blocker(
+            BlockReason.NOT_ACKNOWLEDGED,
+            f"the control of upgrade {upgrade.name} is paused, cancelled or not the rollout's current one",
+        )
+    if worker is None:
+        return Blocker(BlockReason.NOT_ACKNOWLEDGED, f"the worker has not acknowledged upgrade {upgrade.name} yet")
+    revision = device.network_worker_revision
+    proven = revision.observed if revision is not None and revision.is_proven else ""
+    differences = (
+        (worker.admission_state not in {"Pending", admission.state}, f"saw {worker.admission_state or 'no admission'}"),
+        (admission.policy_epoch != rollout.effective.number, f"has an admission from epoch {admission.policy_epoch}"),
+        (worker.policy_epoch != admission.policy_epoch, f"saw epoch {worker.policy_epoch}"),
+        (worker.control_revision != control.revision, f"saw control revision {worker.control_revision}"),
+        (worker.effective_state not in {"Ready", "Claimed"}, f"is {worker.effective_state or 'in no state'}"),
+        (not proven or worker.worker_config_revision != proven, "loaded an unconfirmed configuration"),
+    )
+    for differs, text in differences:
+        if differs:
+            return Blocker(
+                BlockReason.NOT_ACKNOWLEDGED,
+                f"the worker of {upgrade.device_name} {text}; the rollout is in epoch {rollout.effective.number} "
+                f"at control revision {control.revision}",
+            )
+    return acquisition
+
+
+def authorize_network(device: Device, rollout: FrozenRollout, now: datetime) -> NetworkAuthorization | Blocker | None:
+    """Return the network authorization for a grant, or None if the plan has no network gate."""
+    if not rollout.plan.has_network_gate or rollout.plan.network is None:
+        return None
+    accepted = device.health.accepted if device.health is not None else None
+    reason = check_accepted_sample(
+        device, rules=NetworkRules.from_json(rollout.plan.network), now=now, freshness_s=rollout.freshness_s
+    )
+    if reason or accepted is None:
+        return Blocker(
+            BlockReason.EVIDENCE_INVALID, f"the network evidence of {device.name} fails: {reason}", check=reason
+        )
+    authorization = build_network_authorization(accepted, freshness_s=rollout.freshness_s)
+    if authorization is None or not is_authorization_current(authorization, accepted, now=now):
+        return Blocker(
+            BlockReason.EVIDENCE_INVALID, f"the network evidence of {device.name} has expired", check="EvidenceStale"
+        )
+    return authorization
+
+
+async def grant(
+    deps: StepDependencies,
+    rollout: FrozenRollout,
+    target: FrozenTarget,
+    *,
+    upgrade_name: str,
+    activation: Activation | None = None,
+) -> GrantResult | Blocker:
+    """Grant one upgrade, ledger first. Idempotent.
+
+    Raises:
+        TransientError, Conflict: the next reconcile repeats the same steps.
+        Refused: the ledger is not the bound one.
+    """
+    context = _GrantContext(deps, rollout, target, upgrade_name, activation)
+
+    async def on(ledger: Ledger) -> Ledger | Blocker:
+        checked = await context.check()
+        if isinstance(checked, Blocker):
+            return checked
+        return await context.check_budget(ledger, checked) or grant_record(
+            ledger,
+            checked.acquisition,
+            ledger_uid=rollout.frozen.ledger_uid,
+            child_uid=checked.upgrade.uid,
+            revision=rollout.control.revision,
+        )
+
+    result = await deps.ledger(rollout).update(on)
+    return result if isinstance(result, Blocker) else await retry_on_conflict(deps.client, context.write)
+
+
+async def check_grantable_if_drained(
+    deps: StepDependencies,
+    rollout: FrozenRollout,
+    target: FrozenTarget,
+    *,
+    upgrade_name: str,
+    activation: Activation | None,
+) -> Blocker | None:
+    """Return what would block the grant even if the Node were empty."""
+    context = _GrantContext(deps, rollout, target, upgrade_name, activation, ignores_pods=True)
+    checked = await context.check()
+    if isinstance(checked, Blocker):
+        return checked
+    return await context.check_budget(await deps.ledger(rollout).read(), checked)
+
+
+@dataclass(frozen=True, slots=True)
+class _Grantable:
+    """An upgrade that passed all checks, and the object that it was decoded from."""
+
+    upgrade: Upgrade
+    obj: JsonObject
+    acquisition: Acquisition
+    authorization: NetworkAuthorization | None
+    now: datetime
+    valid: ValidTarget
+
+
+@dataclass(frozen=True, slots=True)
+class _GrantContext:
+    deps: StepDependencies
+    rollout: FrozenRollout
+    target: FrozenTarget
+    upgrade_name: str
+    activation: Activation | None
+    ignores_pods: bool = False
+
+    async def check(self) -> _Grantable | Blocker:
+        """Run all checks on fresh inputs. The upgrade is read first, so a later revocation fails the write."""
+        account = ""
+        plan = UpgradePlan(self.rollout, self.target, account, self.activation)
+        obj = await self.deps.client.find(plan.path)
+        if obj is None or plan.name != self.upgrade_name:
+            return Blocker(
+                BlockReason.CHILD_CONFLICT, f"upgrade {self.upgrade_name} does not exist or belongs to another stage"
+            )
+        inputs = await self.deps.read_inputs(self.rollout, self.target)
+        valid = validate_target(inputs, initial=self.rollout, target=self.target)
+        if isinstance(valid, Blocker):
+            return valid
+        return self._evaluate(inputs, valid, obj)
+
+    def _evaluate(self, inputs: TargetInputs, valid: ValidTarget, obj: JsonObject) -> _Grantable | Blocker:
+        plan = UpgradePlan(self.rollout, self.target, valid.account, self.activation)
+        difference = plan.diff(obj)
+        if difference:
+            return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} differs from the plan in {difference}")
+        upgrade = decode_upgrade(obj)
+        acquisition = check_acknowledged(upgrade, valid.device, valid.rollout)
+        if isinstance(acquisition, Blocker):
+            return acquisition
+        closed = self.activation.check_window(inputs.now) if self.activation is not None else None
+        blocker = (
+            closed
+            or (None if self.ignores_pods else check_workloads(inputs, self.target) or self._check_drained(upgrade))
+            or check_held(valid.device, build_lock_claim(self.rollout, self.target), acquisition)
+        )
+        if blocker is not None:
+            return blocker
+        authorization = authorize_network(valid.device, valid.rollout, inputs.now)
+        if isinstance(authorization, Blocker):
+            return authorization
+        return _Grantable(upgrade, obj, acquisition, authorization, inputs.now, valid)
+
+    def _check_drained(self, upgrade: Upgrade) -> Blocker | None:
+        drain = get_drain(upgrade)
+        if self.rollout.plan.drain is None or (drain is not None and drain.state in {"Promoting", "Promoted"}):
+            return None
+        return Blocker(BlockReason.DRAIN, f"the drain of upgrade {upgrade.name} has not finished")
+
+    async def check_budget(self, ledger: Ledger, checked: _Grantable) -> Blocker | None:
+        """Return a blocker if devices that became unavailable since the reservation exhaust a budget."""
+        valid = checked.valid
+        return await check_unavailable_budget(
+            self.deps, ledger, valid.policy, valid.fleet, checked.acquisition.reservation_id
+        )
+
+    async def write(self) -> GrantResult | Blocker:
+        """Repeat the checks, then patch the version of the upgrade that they saw."""
+        checked = await self.check()
+        if isinstance(checked, Blocker):
+            return checked
+        ledger = await self.deps.ledger(self.rollout).read()
+        record = ledger.get(checked.acquisition.reservation_id)
+        if record is None or record.state != "Granted" or not checked.acquisition.owns(record):
+            return Blocker(BlockReason.STALE, f"the ledger no longer has a grant for upgrade {self.upgrade_name}")
+        if checked.upgrade.admission is not None and checked.upgrade.admission.state == "Granted":
+            return GrantResult(checked.acquisition, checked.upgrade.admission.network)
+        if (full := await self.check_budget(ledger, checked)) is not None:
+            return full
+        admission: dict[str, JsonValue] = {
+            **get_object(checked.obj, "status", "managerAdmission"),
+            "state": "Granted",
+            "controlRevision": self.rollout.control.revision,
+            "updatedAt": to_rfc3339(checked.now),
+        }
+        if checked.authorization is not None:
+            admission |= authorization_to_json(checked.authorization)
+        status: dict[str, JsonValue] = {"managerAdmission": admission}
+        if self.rollout.plan.drain is not None:
+            status["managerDrain"] = {"state": "Promoted", "updatedAt": to_rfc3339(checked.now)}
+        body = with_preconditions(checked.obj, {"status": status})
+        path = UpgradePlan(self.rollout, self.target, "", self.activation).path
+        await self.deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        return GrantResult(checked.acquisition, checked.authorization)
+
+
+async def renew_network_authorization(
+    deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, *, upgrade_name: str
+) -> bool:
+    """Update a grant to the latest accepted sample if that expires later. Return True if it was written.
+
+    Raises:
+        TransientError, Conflict: the next reconcile tries again.
+    """
+    path = upgrade_path(rollout.namespace, upgrade_name)
+
+    async def attempt() -> bool:
+        obj = await deps.client.get(path)
+        admission = decode_upgrade(obj).admission
+        if admission is None or admission.state != "Granted" or admission.network is None:
+            return False
+        device = decode_device(await deps.client.get(device_path(rollout.namespace, target.device_name)))
+        authorization = authorize_network(device, rollout, deps.clock.wall())
+        if not isinstance(authorization, NetworkAuthorization) or not _expires_later(authorization, admission.network):
+            return False
+        renewed: dict[str, JsonValue] = {
+            **get_object(obj, "status", "managerAdmission"),
+            **authorization_to_json(authorization),
+            "updatedAt": to_rfc3339(deps.clock.wall()),
+        }
+        body = with_preconditions(obj, {"status": {"managerAdmission": renewed}})
+        await deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        return True
+
+    return await retry_on_conflict(deps.client, attempt)
+
+
+def _expires_later(authorization: NetworkAuthorization, other: NetworkAuthorization) -> bool:
+    """Compare whole seconds, the precision of the stored expiry."""
+    if authorization.not_after is None or other.not_after is None:
+        return False
+    return authorization.not_after.replace(microsecond=0) > other.not_after

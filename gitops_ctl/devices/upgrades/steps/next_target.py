@@ -1,0 +1,116 @@
+"""Picks the next target of a rollout and admits it."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.evaluate.budgets import BudgetPrecheck
+from gitops_ctl.devices.upgrades.evaluate.status import (
+    RolloutPhase,
+    RolloutProgress,
+    TargetPhase,
+    TargetProgress,
+    build_target_progress,
+)
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
+from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
+from gitops_ctl.devices.upgrades.steps.admission import admit
+from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
+from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED, StepResult, TargetSteps
+
+_BLOCKING_PHASES: Final = frozenset({TargetPhase.SOAKING, TargetPhase.BLOCKED})
+_ACTIVE_PHASES: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.RUNNING})
+
+
+async def admit_next(
+    steps: TargetSteps, upgrades: Mapping[str, Upgrade], results: dict[str, StepResult]
+) -> RolloutProgress | Blocker:
+    """Admit the first eligible target in name order, unless an upgrade is soaking or blocked.
+
+    Args:
+        upgrades: the rollout's upgrades, by name.
+        results: this reconcile's step results by device UID. Each target that is tried is added.
+
+    Returns:
+        The rollout's progress, or a blocker that stops the whole rollout.
+    """
+    rollout, budgets = steps.rollout, BudgetPrecheck()
+    stopping = next((result.progress for result in results.values() if result.progress.phase in _BLOCKING_PHASES), None)
+    if stopping is not None:
+        return _build_progress(rollout, results, f"waiting for {stopping.device_name}: {stopping.reason}")
+    waiting, wait_message = _list_waiting(rollout, results), ""
+    # Such a device may be about to reload without a reservation, so no budget counts it (ADR 0017).
+    if lost := [target for target in waiting if _has_lost_journal(steps, target)]:
+        waiting, wait_message = lost, f"waiting for {lost[0].device_name}: {HISTORY_LOST}"
+    for target in waiting:
+        outcome = _recheck_budget(steps, target, budgets) or await admit(
+            steps.deps, rollout, target, activation=steps.stage.activation(target), budgets=budgets
+        )
+        upgrade = upgrades.get(steps.stage.upgrade_name(target))
+        if not isinstance(outcome, Blocker):
+            reason = "ReservationGranted" if upgrade is None else "PolicyEpochRearmed"
+            progress = build_target_progress(target, TargetPhase.ADMITTED, reason, upgrade=upgrade)
+            results[target.device_uid] = StepResult(progress)
+            break
+        if outcome.reason in {BlockReason.SOURCE_CHANGED, BlockReason.CHILD_CONFLICT}:
+            return outcome
+        if not outcome.blocks_target:
+            return _build_progress(rollout, results, outcome.message, str(outcome.reason))
+        reason = outcome.target_reason if upgrade is None else REARM_BLOCKED
+        progress = build_target_progress(target, TargetPhase.BLOCKED, reason, outcome.message, upgrade)
+        results[target.device_uid] = StepResult(progress)
+    return _build_progress(rollout, results, wait_message)
+
+
+def merge_waiting(
+    rollout: FrozenRollout, results: Mapping[str, StepResult], *, message: str = "", reason: str = ""
+) -> list[TargetProgress]:
+    """Return the progress of all targets. Those without a result are marked as waiting."""
+    targets = [
+        results[target.device_uid].progress
+        if target.device_uid in results
+        else build_target_progress(target, TargetPhase.WAITING)
+        for target in rollout.targets
+    ]
+    return [
+        replace(target, reason=reason, message=message) if target.phase is TargetPhase.WAITING else target
+        for target in targets
+    ]
+
+
+def _build_progress(
+    rollout: FrozenRollout, results: Mapping[str, StepResult], wait_message: str, wait_reason: str = ""
+) -> RolloutProgress:
+    phases = {result.progress.phase for result in results.values()}
+    is_soaking = TargetPhase.SOAKING in phases and not phases & _ACTIVE_PHASES
+    targets = merge_waiting(rollout, results, message=wait_message, reason=wait_reason)
+    message = wait_message or next((f"{item.device_name}: {item.message}" for item in targets if item.message), "")
+    phase = RolloutPhase.SOAKING if is_soaking else RolloutPhase.EXECUTING
+    return RolloutProgress(phase, targets, message, approved=True)
+
+
+def _list_waiting(rollout: FrozenRollout, results: Mapping[str, StepResult]) -> Sequence[FrozenTarget]:
+    """Return the targets that await admission. The second wave counts only once all canaries succeeded."""
+    both = list(zip(rollout.targets, merge_waiting(rollout, results), strict=True))
+    done = all(item.phase is TargetPhase.SUCCEEDED for target, item in both if target.wave == 0)
+    return [target for target, item in both if item.phase is TargetPhase.WAITING and (target.wave == 0 or done)]
+
+
+def _get_device(steps: TargetSteps, target: FrozenTarget) -> Device | None:
+    return steps.deps.get_cached_device(NamespacedName(steps.rollout.namespace, target.device_name))
+
+
+def _has_lost_journal(steps: TargetSteps, target: FrozenTarget) -> bool:
+    device = _get_device(steps, target)
+    return device is not None and device.is_journal_lost
+
+
+def _recheck_budget(steps: TargetSteps, target: FrozenTarget, budgets: BudgetPrecheck) -> Blocker | None:
+    """Never skip a locked device: an interrupted reconcile may have left the lock, and `admit` releases it."""
+    device = _get_device(steps, target)
+    is_free = device is not None and device.lock is None
+    return budgets.recheck(target, steps.before.get(target.device_uid)) if is_free else None

@@ -1,0 +1,84 @@
+"""Recounts unavailable devices at the grant, and in every reconcile until the reload is claimed.
+
+A reservation may be days old by then. If there is not enough capacity for all reserved devices, they proceed in
+reservation ID order. If each counted all the others, none would ever proceed (ADR 0020).
+"""
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.device import decode_device
+from gitops_ctl.devices.model.health import is_healthy
+from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation
+from gitops_ctl.devices.model.node import decode_node
+from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, upgrade_path
+from gitops_ctl.devices.upgrades.blockers import Blocker
+from gitops_ctl.devices.upgrades.ledger.budgets import (
+    EffectivePolicy,
+    Fleet,
+    effective_policy,
+    merge_members,
+    recount_unavailable,
+)
+from gitops_ctl.devices.upgrades.ledger.lock import device_path
+from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies, node_path
+
+
+async def check_unavailable_budget(
+    deps: StepDependencies, ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, reservation_id: str
+) -> Blocker | None:
+    """Return the budget that the reserved device would exceed by becoming unavailable now, if any."""
+    record = ledger.get(reservation_id)
+    if record is None or recount_unavailable(ledger, policy, fleet, record) is None:
+        return None
+    behind = [
+        reservation.physical_id
+        for reservation in ledger.reservations
+        if reservation.id > record.id and await _is_waiting_in_service(deps, reservation)
+    ]
+    return recount_unavailable(ledger, policy, fleet, record, exclude=behind)
+
+
+async def _is_waiting_in_service(deps: StepDependencies, record: Reservation) -> bool:
+    """Return True if a reserved device is in service and must pass this check itself before it reloads."""
+    upgrade = await deps.read_upgrade(record.child_namespace, record.child_name)
+    if upgrade is None or upgrade.is_terminal or upgrade.has_activation_claim:
+        return False
+    obj = await deps.client.find(device_path(upgrade.namespace, upgrade.device_name))
+    node = await deps.client.find(node_path(upgrade.binding.node_name))
+    if obj is None or node is None:
+        return False
+    device = decode_device(obj)
+    return not device.is_journal_lost and is_healthy(device, decode_node(node))
+
+
+async def hold_reload(deps: StepDependencies, rollout: FrozenRollout, upgrade: Upgrade) -> str:
+    """Annotate a granted upgrade while its reload would exceed a budget. Return the message, or "".
+
+    The patch changes the resourceVersion, so a claim that was evaluated before it fails.
+
+    Raises:
+        TransientError, Conflict: the next reconcile tries again.
+    """
+    if upgrade.has_activation_claim or upgrade.strategy == PREPARE_ONLY:
+        return ""
+    message = await _describe_over_budget(deps, rollout, upgrade)
+    if message != upgrade.over_budget:
+        change: JsonObject = {"metadata": {"annotations": {names.OVER_BUDGET: message or None}}}
+        await deps.client.patch_merge(upgrade_path(upgrade.namespace, upgrade.name), change, manager=FIELD_MANAGER)
+    return message
+
+
+async def _describe_over_budget(deps: StepDependencies, rollout: FrozenRollout, upgrade: Upgrade) -> str:
+    """If the budgets cannot be counted, keep the upgrade's current annotation."""
+    live = (await deps.read_policy(rollout)).record
+    fleet = None if live is None else deps.fleet(live.policy, rollout.evidence_limits(live.policy))
+    if live is None or fleet is None:
+        return upgrade.over_budget
+    policy = effective_policy(rollout.effective.policy, live.policy, epoch=rollout.effective.number)
+    ledger = await deps.ledger(rollout).read()
+    blocker = await check_unavailable_budget(
+        deps, ledger, policy, merge_members(fleet.members), upgrade.binding.reservation_id
+    )
+    return "" if blocker is None else blocker.message

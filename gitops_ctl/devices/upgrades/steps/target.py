@@ -1,0 +1,252 @@
+"""Advances a target that has an upgrade: grant, renew, settle, or report what it waits for."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.blockers import SURFACED_CHECKS, Blocker, BlockReason
+from gitops_ctl.devices.upgrades.drain.model import DRAINING, RECOVERING
+from gitops_ctl.devices.upgrades.evaluate.active_upgrades import PREPARATION, RolloutStage
+from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, TargetProgress
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan
+from gitops_ctl.devices.upgrades.plan.epochs import may_rearm
+from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
+from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
+from gitops_ctl.devices.upgrades.steps.admission import admit
+from gitops_ctl.devices.upgrades.steps.bindings import renew_binding
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+from gitops_ctl.devices.upgrades.steps.drain import DrainSession
+from gitops_ctl.devices.upgrades.steps.fence import Revocation
+from gitops_ctl.devices.upgrades.steps.grant import check_grantable_if_drained, grant, renew_network_authorization
+from gitops_ctl.devices.upgrades.steps.recount import hold_reload
+from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST, check_journal
+from gitops_ctl.devices.upgrades.steps.settlement import SoakInProgress, Unsettled, settle_target
+
+HEALTH_GATE: Final = "PostMutationHealthGate"
+REARM_BLOCKED: Final = "PolicyEpochRearmBlocked"
+TRANSFER_INTERRUPTED: Final = "TransferInterrupted"
+_DRAIN_POLL: Final = timedelta(seconds=2)
+"""Pods and their controllers are not watched, so a running drain is polled."""
+_NOT_BEGUN: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.BLOCKED})
+ROLLOUT_WIDE_REASONS: Final = frozenset(
+    {
+        BlockReason.CHILD_CONFLICT,
+        BlockReason.SOURCE_CHANGED,
+        BlockReason.POLICY_CHANGED,
+        BlockReason.CAMPAIGN_CHANGED,
+        BlockReason.IDENTITY,
+    }
+)
+"""Blockers that affect the whole rollout rather than one target."""
+
+
+@dataclass(frozen=True, slots=True)
+class StepResult:
+    """Result of one target's step.
+
+    Attributes:
+        blocker: a rollout-wide blocker, which ends the reconcile.
+        until: the end of the soak, or the next check of a drain.
+    """
+
+    progress: TargetProgress
+    blocker: Blocker | None = None
+    until: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class TargetSteps:
+    """Runs the per-target steps of one reconcile.
+
+    Attributes:
+        before: the stored progress, by device UID.
+        stage: selects each target's upgrade.
+        may_start: upgrades may be admitted and granted. Otherwise accepted work is only observed.
+    """
+
+    deps: StepDependencies
+    rollout: FrozenRollout
+    account: str
+    before: Mapping[str, TargetProgress]
+    stage: RolloutStage = PREPARATION
+    may_start: bool = True
+
+    async def step(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+        """Advance a target by one step."""
+        plan = UpgradePlan(self.rollout, target, self.account, self.stage.activation(target))
+        difference = self.check_conflict(plan, upgrade)
+        if difference is not None:
+            return StepResult(self._progress(target, upgrade, TargetPhase.BLOCKED, difference.reason), difference)
+        state = upgrade.admission.state if upgrade.admission is not None else ""
+        if state == "Settled":
+            return StepResult(self._settled_progress(target, upgrade))
+        await renew_binding(self.deps, upgrade)
+        if upgrade.is_terminal:
+            return await self._settle(target, upgrade)
+        if state in {"", "Pending"}:
+            return await self._step_pending(target, upgrade)
+        if state == "Granted":
+            return await self._step_running(target, upgrade)
+        return await self._step_revoked(target, upgrade)
+
+    async def _step_pending(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+        if upgrade.admission is not None and (draining := await self._drain(target, upgrade)):
+            return draining
+        return await self._grant(target, upgrade) if self.may_start else self._keep_waiting(target, upgrade)
+
+    async def _drain(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult | None:
+        """Advance the drain. Return None if the plan has none, or if the Node is empty."""
+        limits = self.rollout.plan.drain
+        if limits is None:
+            return None
+
+        async def authorize() -> Blocker | None:
+            if not self.may_start:
+                return Blocker(BlockReason.CAMPAIGN_CHANGED, "no Pod is evicted while the rollout is stopped")
+            return await check_grantable_if_drained(
+                self.deps, self.rollout, target, upgrade_name=upgrade.name, activation=self.stage.activation(target)
+            )
+
+        stop = await DrainSession(self.deps, self.rollout, target, upgrade).advance(limits, authorize)
+        if stop is None:
+            return None
+        if isinstance(stop, Blocker):
+            return self._block_grant(target, upgrade, stop)
+        if stop.reason not in {DRAINING, RECOVERING}:
+            return StepResult(self._progress(target, upgrade, TargetPhase.BLOCKED, stop.reason, stop.message))
+        progress = self._progress(target, upgrade, TargetPhase.RUNNING, stop.reason, stop.message)
+        return StepResult(progress, until=self.deps.clock.wall() + _DRAIN_POLL)
+
+    async def _step_revoked(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+        reason = upgrade.admission.revocation_reason if upgrade.admission is not None else ""
+        # The tombstone that an admission creates for a device with a lost journal.
+        if reason == Revocation.TARGET and (
+            lost := await check_journal(self.deps, upgrade.namespace, upgrade.device_name)
+        ):
+            return self._block(target, upgrade, TargetPhase.BLOCKED, lost.check, lost)
+        # A re-armed target waits like one without an upgrade: for the canaries, their pause and any soak.
+        waits = may_rearm(upgrade, epoch=self.rollout.effective.number)
+        return StepResult(
+            self._progress(target, upgrade, TargetPhase.WAITING if waits else TargetPhase.BLOCKED, reason)
+        )
+
+    async def _step_running(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+        await renew_network_authorization(self.deps, self.rollout, target, upgrade_name=upgrade.name)
+        full = await hold_reload(self.deps, self.rollout, upgrade)
+        lost = await check_journal(self.deps, upgrade.namespace, upgrade.device_name)
+        if lost is not None:
+            return self._block(target, upgrade, TargetPhase.BLOCKED, lost.check, lost)
+        if full:
+            # Not Blocked: that would stop admissions, including an unfinished one that this target waits for.
+            return StepResult(
+                self._progress(target, upgrade, TargetPhase.RUNNING, BlockReason.UNAVAILABLE_BUDGET, full)
+            )
+        return StepResult(self._running_progress(target, upgrade))
+
+    def check_conflict(self, plan: UpgradePlan, upgrade: Upgrade) -> Blocker | None:
+        """Return a blocker if the upgrade differs from the plan."""
+        obj: JsonObject = {
+            "metadata": {
+                "annotations": dict(upgrade.annotations),
+                "labels": dict(upgrade.labels),
+                "ownerReferences": [{"uid": self.rollout.uid}],
+            },
+            "spec": upgrade.spec,
+        }
+        difference = plan.diff(obj)
+        if not difference:
+            return None
+        return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {upgrade.name} differs from the plan in {difference}")
+
+    async def _grant(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+        """Admit the upgrade if needed, and grant it once the worker has acknowledged it."""
+        if upgrade.admission is None:
+            result = await admit(self.deps, self.rollout, target, activation=self.stage.activation(target))
+            if isinstance(result, Blocker):
+                return self._block(target, upgrade, TargetPhase.BLOCKED, result.target_reason, result)
+            return StepResult(self._progress(target, upgrade, TargetPhase.ADMITTED, "AdmissionBindingRecovered"))
+        activation = self.stage.activation(target)
+        granted = await grant(self.deps, self.rollout, target, upgrade_name=upgrade.name, activation=activation)
+        if isinstance(granted, Blocker):
+            return self._block_grant(target, upgrade, granted)
+        return StepResult(self._running_progress(target, upgrade))
+
+    def _block_grant(self, target: FrozenTarget, upgrade: Upgrade, blocker: Blocker) -> StepResult:
+        if blocker.check in SURFACED_CHECKS or blocker.reason is BlockReason.DRAIN:
+            return self._block(target, upgrade, TargetPhase.BLOCKED, blocker.target_reason, blocker)
+        return self._block(target, upgrade, TargetPhase.ADMITTED, blocker.reason, blocker)
+
+    async def _settle(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+        result = await settle_target(
+            self.deps, self.rollout, target, upgrade_name=upgrade.name, soaking_since=self._soaking_since(target)
+        )
+        if isinstance(result, Blocker):
+            return self._block(target, upgrade, TargetPhase.BLOCKED, result.reason, result)
+        if isinstance(result, SoakInProgress):
+            message = f"healthy since the change; soaking until {to_rfc3339(result.until)}"
+            progress = self._progress(target, upgrade, TargetPhase.SOAKING, "HealthyPostMutationSoak", message)
+            return StepResult(progress, until=result.until)
+        if isinstance(result, Unsettled):
+            phase = (
+                TargetPhase.BLOCKED if result.reason in {HEALTH_GATE, HISTORY_LOST, RECOVERING} else TargetPhase.RUNNING
+            )
+            return StepResult(self._progress(target, upgrade, phase, result.reason, result.message))
+        return StepResult(self._settled_progress(target, result))
+
+    async def settle_cancelled(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+        """Advance a claimed upgrade of a cancelled rollout. It soaks like any other."""
+        await renew_binding(self.deps, upgrade)
+        if not upgrade.is_terminal:
+            if not upgrade.claims and (lost := await check_journal(self.deps, upgrade.namespace, upgrade.device_name)):
+                return self._block(target, upgrade, TargetPhase.CANCELLING, lost.check, lost)
+            new_reason = "AcceptedMutationConverging" if upgrade.claims else "CancelledBeforeMutation"
+            return StepResult(self._progress(target, upgrade, TargetPhase.CANCELLING, new_reason))
+        result = await self._settle(target, upgrade)
+        phase, reason = result.progress.phase, result.progress.reason
+        if phase is TargetPhase.BLOCKED or phase is TargetPhase.RUNNING:
+            new_reason = "CancellationHealthGate" if reason == HEALTH_GATE else reason
+            return replace(result, progress=replace(result.progress, phase=TargetPhase.CANCELLING, reason=new_reason))
+        return result
+
+    def _keep_waiting(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+        """Keep the stored progress of an ungranted upgrade while nothing may start."""
+        before = self.before.get(target.device_uid)
+        if before is not None and before.leaf_uid in {"", upgrade.uid} and before.phase in _NOT_BEGUN:
+            return StepResult(replace(before, leaf_name=upgrade.name, leaf_uid=upgrade.uid))
+        return StepResult(self._progress(target, upgrade, TargetPhase.ADMITTED, ""))
+
+    def _soaking_since(self, target: FrozenTarget) -> datetime | None:
+        before = self.before.get(target.device_uid)
+        if before is None or before.phase is not TargetPhase.SOAKING or not before.since:
+            return None
+        return from_rfc3339(before.since)
+
+    def _settled_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
+        if upgrade.recovery is not None:
+            # A recovery ends a target, but never as a success.
+            return self._progress(target, upgrade, TargetPhase.FAILED, upgrade.recovery.outcome)
+        if upgrade.is_failed:
+            return self._progress(target, upgrade, TargetPhase.FAILED, upgrade.phase)
+        # Success alone would suggest that a staged device runs the target.
+        message = get_str(upgrade.status, "message") if upgrade.phase == "StagedForNextBoot" else ""
+        return self._progress(target, upgrade, TargetPhase.SUCCEEDED, "HealthGatePassed", message)
+
+    def _running_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
+        """An interrupted install is observed until its deadline, so show its message on what is unproven."""
+        message = get_str(upgrade.status, "message") if upgrade.phase == TRANSFER_INTERRUPTED else ""
+        return self._progress(target, upgrade, TargetPhase.RUNNING, upgrade.phase or "Granted", message)
+
+    def _block(
+        self, target: FrozenTarget, upgrade: Upgrade, phase: TargetPhase, reason: str, blocker: Blocker
+    ) -> StepResult:
+        progress = self._progress(target, upgrade, phase, reason, blocker.message)
+        return StepResult(progress, blocker if blocker.reason in ROLLOUT_WIDE_REASONS else None)
+
+    def _progress(
+        self, target: FrozenTarget, upgrade: Upgrade, phase: TargetPhase, reason: str, message: str = ""
+    ) -> TargetProgress:
+        return TargetProgress(target.device_name, target.device_uid, phase, reason, message, upgrade.name, upgrade.uid)

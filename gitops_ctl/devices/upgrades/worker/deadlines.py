@@ -1,0 +1,95 @@
+"""Computes the deadlines of an upgrade from the times in its status. No I/O.
+
+A deadline that has not started is None. Deadlines use the wall clock, because they outlive the process.
+"""
+
+from datetime import datetime, timedelta
+
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_value import get_int, get_object, get_str
+from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.model.upgrade import INSTALL_S, Upgrade
+from gitops_ctl.devices.upgrades.worker.status import CLAIM_BLOCKED
+
+_REBOOT_S = 1800
+
+
+def get_readiness_deadline(upgrade: Upgrade) -> datetime | None:
+    """Return the deadline for the device to be ready and the image to be in the spool.
+
+    No progress is possible while the gate is closed, as in a pause, so the time restarts whenever the worker publishes
+    a new gate state.
+    """
+    return _compute_gated_deadline(upgrade, get_time(upgrade.status, "startTime"))
+
+
+def get_blocked_deadline(upgrade: Upgrade) -> datetime | None:
+    """Return how long the next claim may stay blocked. A pause restarts this time too."""
+    blocked = get_condition(upgrade.status, CLAIM_BLOCKED) or {}
+    is_blocked = get_str(blocked, "status") == "True"
+    return _compute_gated_deadline(upgrade, get_time(blocked, "lastTransitionTime") if is_blocked else None)
+
+
+def _compute_gated_deadline(upgrade: Upgrade, start: datetime | None) -> datetime | None:
+    if start is None:
+        return None
+    opened = upgrade.worker_control.updated_at if upgrade.worker_control is not None else None
+    return max(start, opened or start) + timedelta(seconds=get_install_timeout_s(upgrade))
+
+
+def get_install_deadline(upgrade: Upgrade) -> datetime | None:
+    """Return the shared deadline for all installs and their outcomes, from the first install claim."""
+    return _add_to_status_time(upgrade, "installStartTime", get_install_timeout_s(upgrade))
+
+
+def get_activation_deadline(upgrade: Upgrade) -> datetime | None:
+    """Return the deadline for activation, reachability, verification and the install commit.
+
+    It starts with the first activation claim. The active supervisor must be claimed within it, and that claim restarts
+    it, because an uncommitted reload is followed by another one (ADR 0020).
+    """
+    seconds = get_reboot_timeout_s(upgrade)
+    return _add_to_status_time(upgrade, "activationStartTime", seconds) or _add_to_status_time(
+        upgrade, "activationControlStartTime", seconds
+    )
+
+
+def get_rollback_deadline(upgrade: Upgrade) -> datetime | None:
+    """Return the deadline of the rollback, which is independent of the others."""
+    return _add_to_status_time(upgrade, "rollbackStartTime", get_reboot_timeout_s(upgrade))
+
+
+def get_last_deadline(upgrade: Upgrade) -> datetime | None:
+    """Return the deadline of the furthest claim."""
+    return get_rollback_deadline(upgrade) or get_activation_deadline(upgrade) or get_install_deadline(upgrade)
+
+
+def has_passed(deadline: datetime | None, now: datetime) -> bool:
+    """Return True if the deadline has started and passed."""
+    return deadline is not None and now >= deadline
+
+
+def get_install_timeout_s(upgrade: Upgrade) -> int:
+    """Return `installTimeoutSeconds`."""
+    return get_int(upgrade.spec, "installTimeoutSeconds", default=INSTALL_S)
+
+
+def get_reboot_timeout_s(upgrade: Upgrade) -> int:
+    """Return `rebootTimeoutSeconds`."""
+    return get_int(upgrade.spec, "rebootTimeoutSeconds", default=_REBOOT_S)
+
+
+def find_window_problem(upgrade: Upgrade, now: datetime) -> tuple[str, bool]:
+    """Return why the maintenance window is closed (empty if open or unset), and whether that is final."""
+    window = get_object(upgrade.spec, "maintenanceWindow")
+    start, end = get_time(window, "notBefore"), get_time(window, "notAfter")
+    if start is not None and now < start:
+        return f"the maintenance window opens at {start.isoformat()}", False
+    if end is not None and now >= end:
+        return f"the maintenance window closed at {end.isoformat()}", True
+    return "", False
+
+
+def _add_to_status_time(upgrade: Upgrade, field_name: str, seconds: int) -> datetime | None:
+    start = get_time(upgrade.status, field_name)
+    return None if start is None else start + timedelta(seconds=seconds)

@@ -1,0 +1,129 @@
+"""The entry point of the upgrade worker: connects a device's credentials to the reconciler.
+
+Secrets are read again for every action. The gate compares the loaded revision with the desired one, and the next
+session uses a rotated credential.
+"""
+
+from contextlib import AbstractAsyncContextManager
+from typing import Final
+
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.core.url_policy import parse_image_url
+from gitops_ctl.devices.access.images.credentials import parse_image_login
+from gitops_ctl.devices.access.images.download import Download
+from gitops_ctl.devices.access.images.spool import DownloadOpener
+from gitops_ctl.devices.model.claim_gate import WorkerRuntime
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.worker.dependencies import SecretVersions, UpgradeAccess, UpgradeDependencies
+from gitops_ctl.devices.upgrades.worker.reconciler import UpgradeReconciler
+from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
+from gitops_ctl.devices.worker.network import maintenance
+
+_OTHER_GENERATION: Final = "the worker has not loaded the device generation that the upgrade is bound to"
+_STABLE_POLLS: Final = 40
+"""Polls that must show the same state; ten minutes at the default interval."""
+
+
+class UpgradeExecutor:
+    """Executes the upgrades of one namespace. There is one per worker process."""
+
+    def __init__(self, deps: NetworkWorkerDependencies) -> None:
+        self._deps = deps
+        self._reconciler = UpgradeReconciler(
+            UpgradeDependencies(
+                client=deps.client,
+                clock=deps.clock,
+                journal=deps.journal,
+                gnoi=deps.gnoi,
+                netconf=deps.netconf,
+                spool=deps.spool,
+                new_id=deps.new_id,
+                poll_s=deps.intervals.worker_poll_s,
+                stable_s=_STABLE_POLLS * deps.intervals.worker_poll_s,
+                block_on_unsaved=deps.block_on_unsaved,
+            )
+        )
+
+    async def reconcile(self, context: DeviceContext, key: NamespacedName) -> float | None:
+        """Advance an upgrade as far as possible. This can take as long as an install.
+
+        Returns:
+            The seconds until the next reconcile, or None to wait for a change of the upgrade, device or Secrets.
+
+        Raises:
+            GitopsError: the caller should retry.
+        """
+
+        async def access(current: Upgrade) -> UpgradeAccess:
+            return await self._build_access(context, current)
+
+        return await self._reconciler.reconcile(access, namespace=key.namespace, name=key.name)
+
+    async def _build_access(self, context: DeviceContext, upgrade: Upgrade) -> UpgradeAccess:
+        is_current = True
+        try:
+            credentials = await context.reload_credentials()
+        except GitopsError:
+            if context.credentials is None:
+                raise
+            credentials, is_current = context.credentials, False
+        open_download, source_problem = await self._resolve_source(upgrade)
+        uid, generation = credentials.device_version
+        is_bound = uid == upgrade.binding.device_uid and upgrade.accepts_generation(generation)
+        identity = self._deps.identity
+        return UpgradeAccess(
+            runtime=WorkerRuntime(
+                namespace=self._deps.namespace,
+                username=identity.username,
+                pod_name=identity.pod_name,
+                pod_uid=identity.pod_uid,
+                loaded_revision=credentials.revision,
+                has_current_secrets=is_current,
+                source_problem=source_problem,
+            ),
+            gnoi=credentials.target if is_bound else None,
+            netconf=credentials.endpoint if is_bound else None,
+            secret_versions=SecretVersions(*credentials.versions),
+            chassis=upgrade.admission.physical_identity if upgrade.admission is not None else "",
+            maintenance=_DeviceMaintenance(self._deps, context),
+            open_download=open_download,
+            problem=credentials.gnoi_problem if is_bound else _OTHER_GENERATION,
+            lock=context.lock,
+        )
+
+    async def _resolve_source(self, upgrade: Upgrade) -> tuple[DownloadOpener | None, str]:
+        """Return how to download the image, or why its Secret or server does not match the binding."""
+        url = get_str(get_object(upgrade.spec, "imageSource"), "url")
+        if not url:
+            return None, ""
+        name, login = get_str(upgrade.spec, "imageSource", "urlSecretRef", "name"), None
+        try:
+            endpoint = parse_image_url(url)
+            if name:
+                secret = await self._deps.secrets.read(name)
+                if secret is None or secret.uid != upgrade.binding.source_secret_uid:
+                    problem = "does not exist" if secret is None else "was recreated after the upgrade was bound"
+                    return None, f"the Secret {name} of the image source {problem}"
+                login = parse_image_login(secret.data, labels=secret.labels, endpoint=endpoint)
+        except GitopsError as error:
+            return None, error.message
+
+        def open_download() -> AbstractAsyncContextManager[Download]:
+            return self._deps.sources.download(endpoint, login)
+
+        return open_download, ""
+
+
+class _DeviceMaintenance:
+    """Adapts the maintenance Lease of one device to `MaintenanceLease`."""
+
+    def __init__(self, deps: NetworkWorkerDependencies, context: DeviceContext) -> None:
+        self._deps, self._context = deps, context
+
+    async def request(self, upgrade: Upgrade) -> bool:
+        return await maintenance.request_session(self._deps, self._context, upgrade) is not None
+
+    async def release(self, upgrade: Upgrade) -> None:
+        await maintenance.release_for_upgrade(self._deps, self._context, upgrade)

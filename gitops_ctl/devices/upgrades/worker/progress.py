@@ -1,0 +1,51 @@
+"""Reports the progress of a transfer in the upgrade's status while it runs.
+
+The last byte is reported immediately, because it is the first half of the proof for an install whose response is lost.
+"""
+
+import asyncio
+from typing import Final
+
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.access.gnoi.install_stream import InstallProgress
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.worker.store import UpgradeStore
+
+PROGRESS_INTERVAL_S: Final = 5.0
+"""The minimum time between two writes, except for the last byte."""
+
+
+class ProgressReporter:
+    """Reports one transfer. `on_progress` receives every chunk, and `run` writes until cancelled."""
+
+    def __init__(self, store: UpgradeStore, upgrade: Upgrade, *, total: int, clock: Clock) -> None:
+        self._store, self._upgrade, self._total, self._clock = store, upgrade, total, clock
+        self._sent = 0
+        self._changed = asyncio.Event()
+        self._reported_s = clock.boot_s()
+
+    def on_progress(self, progress: InstallProgress) -> None:
+        """Handle a progress update from the stream."""
+        self._sent = max(self._sent, progress.sent_bytes)
+        is_due = self._clock.boot_s() - self._reported_s >= PROGRESS_INTERVAL_S
+        if self._sent and (is_due or self._sent == self._total):
+            self._changed.set()
+
+    async def run(self) -> None:
+        """Write each update. The next write makes up for a failed one."""
+        while True:
+            await self._changed.wait()
+            self._changed.clear()
+            self._reported_s = self._clock.boot_s()
+            try:
+                await self._store.patch_status_unchecked(self._upgrade, self._build_patch())
+            except GitopsError:
+                continue
+
+    def _build_patch(self) -> JsonObject:
+        percent = min(100, self._sent * 100 // self._total) if self._total else 0
+        return {
+            "transferProgress": {"bytesTransferred": self._sent, "totalBytes": self._total, "percent": percent},
+        }

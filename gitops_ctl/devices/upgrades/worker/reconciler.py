@@ -1,0 +1,132 @@
+"""Reconciles one upgrade: observe, plan, act, record, until there is nothing to do but wait.
+
+Two upgrades of one device never run at the same time.
+"""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from dataclasses import replace
+from typing import Final, TypeAlias
+
+from gitops_ctl.core.errors import Conflict
+from gitops_ctl.devices.access.journal.store import JournalUnavailable
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.worker import status
+from gitops_ctl.devices.upgrades.worker.context import StabilityTracker, StepContext
+from gitops_ctl.devices.upgrades.worker.dependencies import AccessProvider, UpgradeDependencies
+from gitops_ctl.devices.upgrades.worker.gate import observe_upgrade
+from gitops_ctl.devices.upgrades.worker.journal import observe_journal
+from gitops_ctl.devices.upgrades.worker.model import (
+    PatchBuilder,
+    Requeue,
+    StepResult,
+    UpgradeAction,
+    UpgradeObservation,
+    UpgradeStep,
+)
+from gitops_ctl.devices.upgrades.worker.plan import plan_action, plan_follow_up
+from gitops_ctl.devices.upgrades.worker.queue import is_first_in_queue
+from gitops_ctl.devices.upgrades.worker.steps import prepare, release, send, settle, start, wait
+from gitops_ctl.devices.upgrades.worker.store import UpgradeStore
+
+_Step: TypeAlias = Callable[[StepContext, UpgradeObservation, UpgradeAction], Awaitable[StepResult]]
+
+_STEPS: Final[dict[UpgradeStep, _Step]] = {
+    UpgradeStep.WAIT: wait.wait,
+    UpgradeStep.REPORT_WAITING: wait.report_waiting,
+    UpgradeStep.EXPLAIN_GATE: wait.explain_gate,
+    UpgradeStep.REPORT_DENIAL: wait.report_denial,
+    UpgradeStep.RESTORE_CLAIMS: start.restore_claims,
+    UpgradeStep.START: start.start_upgrade,
+    UpgradeStep.RESTART: start.restart_upgrade,
+    UpgradeStep.CHECK_DEVICE: start.check_device,
+    UpgradeStep.PIN_IMAGE: start.pin_image,
+    UpgradeStep.CLAIM: send.send_stage,
+    UpgradeStep.COMMIT: send.send_install_commit,
+    UpgradeStep.SETTLE_INSTALL: settle.settle_install,
+    UpgradeStep.SETTLE_STANDBY: settle.settle_standby,
+    UpgradeStep.SETTLE_ACTIVATION: settle.settle_activation,
+    UpgradeStep.SETTLE_ROLLBACK: settle.settle_rollback,
+    UpgradeStep.SETTLE_ENDED: settle.settle_ended,
+    UpgradeStep.FINISH_PREPARATION: prepare.finish_preparation,
+    UpgradeStep.INVALIDATE: prepare.invalidate_preparation,
+    UpgradeStep.GIVE_UP: settle.give_up,
+    UpgradeStep.ACCEPT_RECOVERY: settle.accept_recovery,
+    UpgradeStep.RELEASE: release.release_abandoned,
+    UpgradeStep.DONE: release.release_resolved,
+}
+_MAX_ITERATIONS: Final = 64
+"""Per reconcile. A whole upgrade needs fewer than twenty."""
+
+
+class UpgradeReconciler:
+    """Reconciles all upgrades of one worker process."""
+
+    def __init__(self, deps: UpgradeDependencies) -> None:
+        self._deps = deps
+        self._store = UpgradeStore(deps.client)
+        self._stability = StabilityTracker()
+        self._unrecorded: dict[str, PatchBuilder] = {}
+        """Responses of devices that are not in the status yet, by upgrade UID."""
+        self._device_locks: dict[str, asyncio.Lock] = {}
+
+    async def reconcile(self, get_access: AccessProvider, *, namespace: str, name: str) -> float | None:
+        """Advance an upgrade as far as possible.
+
+        Returns:
+            The seconds until the next reconcile, or None to wait for a change of the upgrade, device or Secrets.
+
+        Raises:
+            TransientError: the caller should retry; no response is lost.
+        """
+        for _ in range(_MAX_ITERATIONS):
+            try:
+                requeue = await self._iterate(get_access, namespace, name)
+            except Conflict:
+                continue
+            if requeue is not Requeue.NOW:
+                return self._deps.poll_s if requeue is Requeue.AFTER_POLL else None
+        return self._deps.poll_s
+
+    async def _iterate(self, get_access: AccessProvider, namespace: str, name: str) -> Requeue:
+        upgrade = await self._store.get_upgrade(namespace, name)
+        if upgrade is None:
+            return Requeue.ON_CHANGE
+        ctx = StepContext(self._deps, self._store, await get_access(upgrade), self._stability)
+        observed = await observe_upgrade(ctx, upgrade)
+        if not observed.is_ours:
+            await release.release_foreign(ctx, observed)
+            return Requeue.AFTER_POLL
+        lock = self._device_locks.setdefault(f"{namespace}/{upgrade.device_name}", asyncio.Lock())
+        if lock.locked() or not await is_first_in_queue(self._store, observed):
+            return Requeue.AFTER_POLL
+        async with lock:
+            if (response := self._unrecorded.get(upgrade.uid)) is not None:
+                await self._record(observed.upgrade, StepResult(response=response))
+                return Requeue.NOW
+            action = plan_action(observed, observe_journal(self._deps.journal, observed))
+            return await self._execute(ctx, observed, action)
+
+    async def _execute(self, ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> Requeue:
+        """Execute an action and record its result, then do the same for the action that its finding calls for."""
+        try:
+            result = await _STEPS[action.step](ctx, observed, action)
+        except JournalUnavailable as error:
+            patch = status.report_waiting(observed.upgrade, error.reason, error.message, now=ctx.now)
+            await self._store.patch_status_with_retry(observed.upgrade, lambda _: patch)
+            return Requeue.AFTER_POLL
+        latest = result.observed or observed
+        latest = replace(latest, upgrade=await self._record(latest.upgrade, result))
+        if result.finding is None:
+            return result.requeue
+        return await self._execute(ctx, latest, plan_follow_up(latest, result.finding, now=ctx.now))
+
+    async def _record(self, upgrade: Upgrade, result: StepResult) -> Upgrade:
+        """Write a step's result to the status, and return the new version of the upgrade."""
+        if result.response is None:
+            return await self._store.patch_status(upgrade, result.patch)
+        # If the write fails, the next iteration records the response before it plans anything.
+        self._unrecorded[upgrade.uid] = result.response
+        recorded = await self._store.patch_status_with_retry(upgrade, result.response)
+        del self._unrecorded[upgrade.uid]
+        return recorded

@@ -1,0 +1,89 @@
+"""Builds the status patch that records a device's response to a request. No I/O."""
+
+from datetime import datetime
+
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, get_condition, is_true, truncate
+from gitops_ctl.devices.access.gnoi.errors import UNIMPLEMENTED
+from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
+from gitops_ctl.devices.model.receipt import matches_target
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT
+from gitops_ctl.devices.upgrades.worker.status import (
+    PRESENT_BEFORE,
+    SUCCESS_FIELDS,
+    StatusPatch,
+    mark_ended,
+    set_conditions,
+)
+from gitops_ctl.devices.upgrades.worker.steps.evaluate import COMMIT_ACCEPTED
+
+
+def record_install(upgrade: Upgrade, stage: str, outcome: CallOutcome, *, now: datetime) -> StatusPatch:
+    """Record the response to OS.Install."""
+    match outcome:
+        case CallAccepted(version, sent) if matches_target(version, upgrade.target_version):
+            validated = Condition("Validated", "True", "Validated", f"the device added {version}")
+            conditions = [*_describe_transfer(upgrade, stage, version, sent), validated]
+            patch: StatusPatch = {SUCCESS_FIELDS[stage]: True, "validatedVersion": version, "phase": "Validating"}
+            return patch | _set_progress(sent, sent) | set_conditions(upgrade, *conditions, now=now)
+        case CallAccepted(version, _):
+            message = f"the image contains {version}, but the plan has {upgrade.target_version}"
+            return mark_ended(upgrade, "ValidationFailed", now=now, reason="WrongVersion", message=message)
+        case CallRejected(kind, message, _):
+            return mark_ended(upgrade, "Failed", now=now, reason=_build_reason("Install", kind), message=message)
+        case CallUnknown(message, sent, completed):
+            size = upgrade.status.get("sourceSize")
+            progress = _set_progress(size if completed and isinstance(size, int) else sent, size)
+            return {"phase": "TransferInterrupted", "message": truncate(message, limit=MESSAGE_LIMIT), **progress}
+
+
+def record_activation(upgrade: Upgrade, stage: str, outcome: CallOutcome, *, now: datetime) -> StatusPatch:
+    """Record the response to OS.Activate."""
+    patch: StatusPatch = {"phase": "RollingBack" if stage == "RollbackActivation" else "AwaitingReachability"}
+    match outcome:
+        case CallAccepted():
+            activated = Condition("Activated", "True", "ActivationRecorded", "the device accepted the activation")
+            if upgrade.strategy == NO_REBOOT and stage == "PrimaryActivation":
+                patch["noRebootActivationAccepted"] = True
+        case CallRejected(kind, message, _):
+            return mark_ended(upgrade, "Failed", now=now, reason=_build_reason("Activation", kind), message=message)
+        case CallUnknown(message, _, _):
+            activated = Condition("Activated", "Unknown", "ActivationRecorded", message)
+    return patch | set_conditions(upgrade, activated, now=now)
+
+
+def record_commit(upgrade: Upgrade, outcome: CallOutcome, *, now: datetime) -> StatusPatch:
+    """Record a rejected or lost response to the install commit. It is informational; an observation settles it."""
+    match outcome:
+        case CallAccepted():
+            return {}
+        case CallRejected(_, message, _):
+            result = Condition(COMMIT_ACCEPTED, "False", "CommitRefused", f"the device rejected the commit: {message}")
+        case CallUnknown(message, _, _):
+            result = Condition(COMMIT_ACCEPTED, "Unknown", "CommitUnanswered", f"the commit got no response: {message}")
+    return set_conditions(upgrade, result, now=now)
+
+
+def _describe_transfer(upgrade: Upgrade, stage: str, version: str, sent: int) -> list[Condition]:
+    """Say whether the added package is known to be the plan's image. A standby's copy is as good as the primary's."""
+    has_condition = get_condition(upgrade.status, "Transferred") is not None
+    if stage == "StandbyInstall" and has_condition and not (sent and is_true(upgrade.status, "Transferred")):
+        return []
+    if sent:
+        return [Condition("Transferred", "True", "Transferred", f"{sent} bytes were sent")]
+    message = f"the device already had {version}; no bytes were sent, so it is not verified against the plan's digest"
+    return [Condition("Transferred", "False", PRESENT_BEFORE, message)]
+
+
+def _set_progress(sent: int, total: object) -> StatusPatch:
+    if not sent or not isinstance(total, int):
+        return {}
+    percent = min(100, sent * 100 // total)
+    return {"transferProgress": {"bytesTransferred": sent, "totalBytes": total, "percent": percent}}
+
+
+def _build_reason(call: str, kind: str) -> str:
+    """Return a reason such as `InstallRefused`. The device's own error type stays in the message."""
+    if kind == UNIMPLEMENTED:
+        return f"{call}Unsupported"
+    return f"{call}Refused" if kind else f"{call}Failed"

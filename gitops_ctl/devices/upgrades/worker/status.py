@@ -1,0 +1,219 @@
+"""Builds patches for the worker's fields of an upgrade's status. No I/O.
+
+Each function returns only the fields that change, and never a field of the manager. Markers and claims are only ever
+added.
+"""
+
+from collections.abc import Iterable
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, get_condition, is_true, merge_conditions, truncate
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.access.journal.records import JournalClaim, build_claim_key
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.claim_gate import ClaimGate
+from gitops_ctl.devices.model.upgrade import STAGES, SUCCEEDED, Upgrade
+
+MARKER_FIELDS: Final = {
+    "PrimaryInstall": "primarySupervisorInstallRequested",
+    "StandbyInstall": "standbySupervisorInstallRequested",
+    "StandbyActivation": "standbySupervisorActivationRequested",
+    "PrimaryActivation": "primarySupervisorActivationRequested",
+    "RollbackActivation": "rollbackActivationRequested",
+}
+"""The at-most-once marker that is written together with the claim of each stage."""
+SUCCESS_FIELDS: Final = {
+    "PrimaryInstall": "primarySupervisorInstalled",
+    "StandbyInstall": "standbySupervisorInstalled",
+    "StandbyActivation": "standbySupervisorActivated",
+}
+"""The status field that records the success of a stage."""
+_PHASES: Final = {
+    "PrimaryInstall": "Transferring",
+    "StandbyInstall": "Transferring",
+    "StandbyActivation": "Activating",
+    "PrimaryActivation": "Activating",
+    "RollbackActivation": "RollingBack",
+}
+_START_FIELDS: Final = {
+    "PrimaryInstall": ("installStartTime",),
+    "StandbyInstall": ("installStartTime",),
+    "StandbyActivation": ("activationControlStartTime",),
+    "PrimaryActivation": ("activationControlStartTime", "activationStartTime"),
+    "RollbackActivation": ("rollbackStartTime",),
+}
+"""The times that the first claim of each kind sets. The deadlines count from them."""
+INSTALL_STAGES: Final = ("PrimaryInstall", "StandbyInstall")
+"""The stages that add the package on one supervisor each."""
+PRESENT_BEFORE: Final = "PresentBefore"
+"""A reason of the condition Transferred: the device already had the version and took no bytes."""
+CLAIM_BLOCKED: Final = "ClaimBlocked"
+"""Condition that is True while the next claim is denied; its transition time starts the deadline of that wait."""
+_CLAIM_FIELDS: Final = ("stage", "reservationID", "policyEpoch", "controlRevision", "claimedAt")
+_MAX_MESSAGE_LENGTH: Final = 256
+
+StatusPatch = dict[str, JsonValue]
+
+
+def set_conditions(upgrade: Upgrade, *conditions: Condition, now: datetime) -> StatusPatch:
+    """Set these conditions, keeping those of other types."""
+    kinds = {condition.type for condition in conditions}
+    kept = [item for item in get_objects(upgrade.status, "conditions") if get_str(item, "type") not in kinds]
+    merged = merge_conditions(upgrade.status, desired=conditions, generation=upgrade.generation, now=now)
+    combined: list[JsonObject] = sorted([*kept, *merged], key=lambda item: get_str(item, "type"))
+    return {"conditions": combined}
+
+
+def set_worker_control(upgrade: Upgrade, gate: ClaimGate, *, revision: str, now: datetime) -> StatusPatch:
+    """Set `workerControl` from the gate; empty if it is unchanged or the manager has not decided yet."""
+    if not gate.publishes or upgrade.admission is None or upgrade.manager_control is None or not revision:
+        return {}
+    control: dict[str, JsonValue] = {
+        "observedAdmissionState": upgrade.admission.state,
+        "observedPolicyEpoch": upgrade.admission.policy_epoch,
+        "observedControlRevision": upgrade.manager_control.revision,
+        "observedWorkerConfigRevision": revision,
+        "effectiveState": gate.effective_state,
+        "message": truncate(gate.message, limit=_MAX_MESSAGE_LENGTH),
+    }
+    stored = upgrade.worker_control
+    if stored is not None and control == {
+        "observedAdmissionState": stored.admission_state,
+        "observedPolicyEpoch": stored.policy_epoch,
+        "observedControlRevision": stored.control_revision,
+        "observedWorkerConfigRevision": stored.worker_config_revision,
+        "effectiveState": stored.effective_state,
+        "message": stored.message,
+    }:
+        return {}
+    return {"workerControl": {**control, "updatedAt": to_rfc3339(now)}}
+
+
+def mark_started(upgrade: Upgrade, *, now: datetime) -> StatusPatch:
+    """Mark the upgrade as started."""
+    return {
+        "phase": "Resolving",
+        "executionModel": names.EXECUTION_MODEL,
+        "observedGeneration": upgrade.generation,
+        "startTime": to_rfc3339(now),
+    }
+
+
+def report_waiting(upgrade: Upgrade, reason: str, message: str, *, now: datetime) -> StatusPatch:
+    """Report why the upgrade is waiting; empty if the status already says so."""
+    shortened = truncate(message, limit=MESSAGE_LIMIT)
+    stored = get_condition(upgrade.status, "Ready") or {}
+    if (get_str(stored, "reason"), get_str(stored, "message"), get_str(upgrade.status, "message")) == (
+        reason,
+        shortened,
+        shortened,
+    ):
+        return {}
+    return {"message": shortened, **set_conditions(upgrade, Condition("Ready", "False", reason, shortened), now=now)}
+
+
+def report_denial(upgrade: Upgrade, reason: str, message: str, *, is_timed: bool, now: datetime) -> StatusPatch:
+    """Report a denied claim, and start the deadline of the wait, or stop it if the wait is not timed."""
+    if not report_waiting(upgrade, reason, message, now=now) and is_true(upgrade.status, CLAIM_BLOCKED) == is_timed:
+        return {}
+    shortened = truncate(message, limit=MESSAGE_LIMIT)
+    blocked = [Condition(CLAIM_BLOCKED, "True", reason, shortened)] if is_timed else _unblock(upgrade, reason)
+    return {
+        "message": shortened,
+        **set_conditions(upgrade, Condition("Ready", "False", reason, shortened), *blocked, now=now),
+    }
+
+
+def _unblock(upgrade: Upgrade, reason: str) -> list[Condition]:
+    return [Condition(CLAIM_BLOCKED, "False", reason, "")] if is_true(upgrade.status, CLAIM_BLOCKED) else []
+
+
+def build_journal_claim(upgrade: Upgrade, stage: str, *, claimed_at: str) -> JournalClaim:
+    """Return the journal's record of a claim."""
+    admission = upgrade.admission
+    return JournalClaim(
+        key=build_claim_key(upgrade, stage),
+        physical_identity=admission.physical_identity if admission is not None else "",
+        upgrade_uid=upgrade.uid,
+        claimed_at=claimed_at,
+        policy_epoch=admission.policy_epoch if admission is not None else 0,
+        control_revision=upgrade.manager_control.revision if upgrade.manager_control is not None else 0,
+    )
+
+
+def mark_claimed(upgrade: Upgrade, claim: JournalClaim, *, now: datetime) -> StatusPatch:
+    """Add a claim with its marker, phase and start times, and end any wait."""
+    stage = claim.key.stage
+    ready = Condition("Ready", "False", "Progressing", f"{stage} is claimed")
+    progressing = set_conditions(upgrade, ready, *_unblock(upgrade, "Progressing"), now=now)
+    return {"phase": _PHASES[stage], "message": "", **progressing, **add_claims(upgrade, (claim,))}
+
+
+def add_claims(upgrade: Upgrade, claims: Iterable[JournalClaim]) -> StatusPatch:
+    """Add claims with their markers and start times. The list is sorted by stage name."""
+    entries: dict[str, JsonObject] = {
+        get_str(item, "stage"): {name: item[name] for name in _CLAIM_FIELDS if name in item}
+        for item in get_objects(upgrade.status, "managedMutationClaims")
+    }
+    patch: StatusPatch = {}
+    for claim in claims:
+        stage = claim.key.stage
+        entries[stage] = {
+            "stage": stage,
+            "reservationID": claim.key.reservation_id,
+            "policyEpoch": claim.policy_epoch,
+            "controlRevision": claim.control_revision,
+            "claimedAt": claim.claimed_at,
+        }
+        patch[MARKER_FIELDS[stage]] = True
+        if stage in INSTALL_STAGES:
+            # The progress of an earlier install says nothing about this one.
+            total = get_int(upgrade.status, "sourceSize")
+            patch["transferProgress"] = {"bytesTransferred": 0, "totalBytes": total, "percent": 0}
+        starts = [name for name in _START_FIELDS[stage] if not get_str(upgrade.status, name)]
+        patch |= {name: claim.claimed_at for name in starts if name not in patch}
+    ordered: list[JsonValue] = [entries[stage] for stage in sorted(entries)]
+    return patch | {"managedMutationClaims": ordered}
+
+
+def get_last_stage(upgrade: Upgrade) -> str:
+    """Return the furthest claimed stage, or an empty string."""
+    stages = {claim.stage for claim in upgrade.claims}
+    return next((stage for stage in reversed(STAGES) if stage in stages), "")
+
+
+def mark_committed(upgrade: Upgrade, *, now: datetime) -> StatusPatch:
+    """Record that the running version was observed as committed, regardless of who committed it."""
+    requested = get_str(upgrade.status, "installCommit", "requestedAt")
+    control: StatusPatch = {"state": "Committed", "observedAt": to_rfc3339(now)}
+    return {"installCommit": control | ({"requestedAt": requested} if requested else {})}
+
+
+def mark_ended(
+    upgrade: Upgrade, phase: str, *, now: datetime, reason: str = "", message: str = "", settled: bool = False
+) -> StatusPatch:
+    """Move the upgrade to a terminal phase.
+
+    Args:
+        settled: the outcome of its mutations is proven. Without a claim there is nothing to prove.
+    """
+    patch: StatusPatch = {
+        "phase": phase,
+        "completionTime": to_rfc3339(now),
+        "message": truncate(message, limit=MESSAGE_LIMIT),
+    }
+    if reason:
+        patch["failureReason"] = reason
+    has_succeeded = phase in SUCCEEDED
+    ready = Condition("Ready", "True" if has_succeeded else "False", reason or phase, message)
+    if not settled or not upgrade.claims:
+        return patch | set_conditions(upgrade, ready, now=now)
+    verified = [Condition("Verified", "True", "Verified", message)] if phase == "Succeeded" else []
+    return patch | set_conditions(upgrade, ready, *verified, build_settled_condition(message), now=now)
+
+
+def build_settled_condition(message: str, *, reason: str = "OutcomeVerified") -> Condition:
+    """Return the condition that says that the outcome of the mutations is proven."""
+    return Condition(names.MUTATION_SETTLED, "True", reason, message)

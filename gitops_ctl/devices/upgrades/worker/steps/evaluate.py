@@ -1,0 +1,370 @@
+"""Evaluates an observation of a device to find the outcome of a request. No I/O.
+
+This is the only place that settles a lost or rejected response, and it does so by what the device shows. If the outcome
+is still unproven at the deadline, the upgrade ends unsettled and the worker keeps observing.
+"""
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Final, TypeAlias
+
+from gitops_ctl.core.conditions import format_list, get_condition
+from gitops_ctl.core.json_value import get_bool, get_int, get_object, get_str
+from gitops_ctl.devices.access.operational.install_commit import CommitState, observe_commit
+from gitops_ctl.devices.access.operational.install_history import explain_unproven_add
+from gitops_ctl.devices.access.operational.model import InstallState, get_inventory_state
+from gitops_ctl.devices.access.preflight.netconf_checks import is_same_version
+from gitops_ctl.devices.model.json_fields import get_strings
+from gitops_ctl.devices.model.receipt import matches_target
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT
+from gitops_ctl.devices.upgrades.worker.deadlines import (
+    get_activation_deadline,
+    get_install_deadline,
+    get_rollback_deadline,
+    has_passed,
+)
+from gitops_ctl.devices.upgrades.worker.model import NeedsCommit, NeedsRollback
+from gitops_ctl.devices.upgrades.worker.status import INSTALL_STAGES, SUCCESS_FIELDS, get_last_stage
+from gitops_ctl.devices.upgrades.worker.steps.observe import DeviceObservation
+
+REACHABLE: Final = "DeviceReachable"
+"""A condition that turns False when the device is found unreachable after an activation."""
+COMMIT_ACCEPTED: Final = "CommitAccepted"
+"""A condition that is set if the device rejected the install commit or did not respond to it."""
+INSTALL_UNKNOWN: Final = "InstallOutcomeUnknown"
+"""The failure reason of an upgrade whose install has an unknown outcome."""
+MEMBER_MISSING: Final = "StackMemberMissing"
+_INSTALL_GRACE: Final = timedelta(hours=24)
+"""How long after its deadline an install without a response may still be running on the device."""
+_NOT_ADDED_STATES: Final = frozenset({"Absent", "Present", "Invalid"})
+"""The inventory states of a version that no install has added."""
+_MANUAL_COMMIT_HINT: Final = "run `install commit` before the auto-abort timer ends to avoid the reload"
+_PREVIOUS_VERSION_LOST: Final = "the previous version is unknown since the cluster was restored"
+
+
+@dataclass(frozen=True, slots=True)
+class KeepWaiting:
+    """Observe again later."""
+
+    message: str
+    is_unreachable: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class StageProven:
+    """The stage has taken effect."""
+
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
+class EndUpgrade:
+    """The upgrade ends. `settled` is True if the state of the device is proven."""
+
+    phase: str
+    reason: str
+    message: str
+    settled: bool = False
+
+
+StageVerdict: TypeAlias = KeepWaiting | StageProven | EndUpgrade | NeedsCommit | NeedsRollback
+
+
+@dataclass(frozen=True, slots=True)
+class ActivationInputs:
+    """The inputs for evaluating an activation, besides the upgrade and the observation.
+
+    Attributes:
+        stable_s: how long a switch must show the same state before it counts as done acting.
+        may_commit: no commit has been sent yet.
+    """
+
+    now: datetime
+    stable_s: float
+    may_commit: bool
+
+
+def evaluate_install(
+    upgrade: Upgrade, device: DeviceObservation, *, now: datetime, stable_s: float
+) -> KeepWaiting | StageProven | EndUpgrade:
+    """Evaluate an install whose response is unknown.
+
+    An unlisted target counts as absent once it has been so for `stable_s`. If all bytes were sent, the deadline must
+    have passed too.
+    """
+    is_late = has_passed(get_install_deadline(upgrade), now)
+    if device.quiescence_problem:
+        return (
+            _fail_unproven(INSTALL_UNKNOWN, device.quiescence_problem)
+            if is_late
+            else KeepWaiting(device.quiescence_problem)
+        )
+    target = upgrade.target_version
+    state = get_inventory_state(device.install, target)
+    if state in _NOT_ADDED_STATES:
+        if device.stable_s < stable_s or (is_fully_sent(upgrade) and not is_late):
+            return KeepWaiting(f"the device does not list {target} as installed")
+        listed = (
+            "" if state == "Absent" else f"; the device lists {target} as {state}: remove it before the next attempt"
+        )
+        return EndUpgrade(
+            "Failed",
+            "InstallInterrupted",
+            f"the install was interrupted and {target} was not added{listed}",
+            settled=True,
+        )
+    if not (problem := _explain_unproven_install(upgrade, device, now=now)):
+        return StageProven(f"all bytes were sent, this install added {target}, and the device is idle")
+    return _fail_unproven(INSTALL_UNKNOWN, problem) if is_late else KeepWaiting(problem)
+
+
+def _explain_unproven_install(upgrade: Upgrade, device: DeviceObservation, *, now: datetime) -> str:
+    """Return why it is unproven that the last install added the listed version, or an empty string."""
+    state = get_inventory_state(device.install, upgrade.target_version)
+    requests = tuple(
+        claim.claimed_at for claim in upgrade.claims if claim.stage in INSTALL_STAGES and claim.claimed_at is not None
+    )
+    problem = f"the device lists {upgrade.target_version} as {state}, but it is not proven that this install added it"
+    if state != "Installed" or not requests:
+        return problem
+    if not is_fully_sent(upgrade):
+        return f"{problem}: not every byte is known to have been sent"
+    version = device.install.value.list_matching(upgrade.target_version)[0].name
+    unknown = explain_unproven_add(device.history, version, requests=requests, now=now)
+    return f"{problem}: {unknown}" if unknown else ""
+
+
+def is_fully_sent(upgrade: Upgrade) -> bool:
+    """Return True if every byte of the pinned image was sent."""
+    sent, size = (
+        get_int(get_object(upgrade.status, "transferProgress"), "bytesTransferred"),
+        get_int(upgrade.status, "sourceSize"),
+    )
+    return 0 < size == sent
+
+
+def evaluate_standby(
+    upgrade: Upgrade, device: DeviceObservation, *, now: datetime, stable_s: float
+) -> KeepWaiting | StageProven | EndUpgrade:
+    """Evaluate the standby's activation. A failure may be stale until it has lasted for `stable_s`."""
+    is_late = has_passed(get_activation_deadline(upgrade), now)
+    if device.verified is None:
+        return _fail_unproven("StandbyActivationUnknown", device.problem) if is_late else KeepWaiting(device.problem)
+    standby = device.verified.standby
+    if matches_target(standby.version, upgrade.target_version):
+        return StageProven(f"the standby supervisor runs {standby.version}")
+    problem = (
+        standby.fail_message or f"the standby supervisor is {standby.state.value} and runs {standby.version or '?'}"
+    )
+    if is_late or (standby.fail_message and device.stable_s >= stable_s):
+        return EndUpgrade("Failed", "StandbyActivationFailed", problem)
+    return KeepWaiting(problem)
+
+
+def evaluate_activation(upgrade: Upgrade, device: DeviceObservation, inputs: ActivationInputs) -> StageVerdict:
+    """Evaluate the activation of the target version."""
+    is_late = has_passed(get_activation_deadline(upgrade), inputs.now)
+    if device.verified is None:
+        if is_late:
+            return EndUpgrade("RebootTimeout", "RebootTimeout", f"the device did not come back: {device.problem}")
+        return KeepWaiting(device.problem, is_unreachable=device.is_unreachable)
+    running, previous = device.running, get_str(upgrade.status, "previousVersion")
+    if matches_target(device.full_running, upgrade.target_version):
+        return _evaluate_target_version(upgrade, device, is_late=is_late, may_commit=inputs.may_commit)
+    if not previous or is_same_version(running, previous):
+        # A restored cluster may have lost the previous version. The running one may then be the one that the switch is
+        # about to leave.
+        return _evaluate_previous_version(
+            upgrade, device, is_late=is_late, is_stable=device.stable_s >= inputs.stable_s
+        )
+    return _evaluate_third_version(upgrade, device, previous, is_late=is_late)
+
+
+def find_missing_members(upgrade: Upgrade, install: InstallState) -> str:
+    """Return a message that names the stack members that have left since the upgrade began, or an empty string."""
+    missing = sorted(set(get_strings(upgrade.status, "stackMembers")) - set(install.members))
+    return f"the stack lacks member {format_list(missing)}" if missing else ""
+
+
+def _evaluate_third_version(
+    upgrade: Upgrade, device: DeviceObservation, previous: str, *, is_late: bool
+) -> StageVerdict:
+    if problem := find_third_version_problem(device):
+        return _fail_unproven("ActivationOutcomeUnknown", problem) if is_late else KeepWaiting(problem)
+    message = f"the device runs {device.running}, which is neither {upgrade.target_version} nor {previous}"
+    if upgrade.rollback_on_failure:
+        return NeedsRollback(message)
+    return EndUpgrade("Failed", "WrongVersion", message, settled=not device.quiescence_problem)
+
+
+def find_third_version_problem(device: DeviceObservation) -> str:
+    """Return why it is unproven that the device is idle on the version that OS.Verify reports.
+
+    The result is empty if it is proven. An uncommitted version or a running auto-abort timer does not prevent a
+    rollback.
+    """
+    state = device.install.value
+    if device.verified is None or not device.install.is_complete:
+        return device.quiescence_problem or "the device cannot be read"
+    if not is_same_version(state.running, device.running):
+        return f"install-oper reports {state.running or '?'}, but OS.Verify reports {device.running}"
+    if state.operation:
+        return "an install operation is in progress"
+    return f"the activation of {', '.join(state.pending)} is pending" if state.pending else ""
+
+
+def _evaluate_target_version(
+    upgrade: Upgrade, device: DeviceObservation, *, is_late: bool, may_commit: bool
+) -> StageVerdict:
+    assert device.verified is not None
+    if device.verified.fail_message:
+        return EndUpgrade(
+            "Failed", "ActivationFailed", f"the device runs the target but reports: {device.verified.fail_message}"
+        )
+    done = EndUpgrade("Succeeded", "", f"{device.running} is running and committed", settled=True)
+    return _evaluate_commit(upgrade, device, upgrade.target_version, done=done, is_late=is_late, may_commit=may_commit)
+
+
+def _evaluate_previous_version(
+    upgrade: Upgrade, device: DeviceObservation, *, is_late: bool, is_stable: bool
+) -> StageVerdict:
+    """Evaluate a device that still, or again, runs the previous version.
+
+    It counts as rolled back only if it rebooted, missed the deadline or reports a failure, and has also been stable for
+    a while. Its failure message may be from an earlier attempt, and a short reboot can go unobserved.
+    """
+    assert device.verified is not None
+    failed, previous = device.verified.fail_message, device.running
+    if upgrade.strategy == NO_REBOOT and _is_staged(upgrade, device) and not (failed and has_rebooted(upgrade)):
+        # A Catalyst 9000 has let this call time out and reloaded later, so without a response the whole timeout is awaited.
+        message = f"the device runs {previous} and boots {upgrade.target_version} next"
+        if is_stable and (is_late or get_bool(upgrade.status, "noRebootActivationAccepted")):
+            return EndUpgrade("StagedForNextBoot", "", message, settled=True)
+        return KeepWaiting(f"{message}, but may still reload")
+    if device.quiescence_problem:
+        return (
+            _fail_unproven("ActivationOutcomeUnknown", device.quiescence_problem)
+            if is_late
+            else KeepWaiting(device.quiescence_problem)
+        )
+    if is_stable and (failed or has_rebooted(upgrade) or is_late):
+        cause = failed or (
+            "it reverted automatically" if has_rebooted(upgrade) else "it did not activate the target in time"
+        )
+        if not get_str(upgrade.status, "previousVersion"):
+            parts = (f"the device runs {previous}, not {upgrade.target_version}", _PREVIOUS_VERSION_LOST, failed)
+            return EndUpgrade("Failed", "WrongVersion", "; ".join(filter(None, parts)), settled=True)
+        return EndUpgrade("RolledBack", "RolledBack", f"the device runs {previous}: {cause}", settled=True)
+    return KeepWaiting(f"the device still runs {previous}")
+
+
+def _is_staged(upgrade: Upgrade, device: DeviceObservation) -> bool:
+    """Return True if the idle install manager has the target as pending, or has committed it ahead of the reload."""
+    state = device.install.value
+    staged = (*state.pending, *((state.running,) if state.committed else ()))
+    is_idle = device.install.is_complete and not state.operation and not state.timer
+    return is_idle and any(matches_target(version, upgrade.target_version) for version in staged)
+
+
+def evaluate_rollback(upgrade: Upgrade, device: DeviceObservation, *, now: datetime, may_commit: bool) -> StageVerdict:
+    """Evaluate the rollback to the previous version. `may_commit` is True if no commit was sent yet."""
+    is_late, previous = has_passed(get_rollback_deadline(upgrade), now), get_str(upgrade.status, "previousVersion")
+    if device.verified is None:
+        message = f"the device did not come back: {device.problem}"
+        return (
+            _fail_unproven("RollbackTimeout", message)
+            if is_late
+            else KeepWaiting(device.problem, is_unreachable=device.is_unreachable)
+        )
+    if not matches_target(device.full_running, previous):
+        problem = (
+            f"the device runs {device.running}, not {previous}"
+            if previous
+            else f"the device runs {device.running}; {_PREVIOUS_VERSION_LOST}"
+        )
+        return EndUpgrade("Failed", "RollbackFailed", problem) if is_late else KeepWaiting(problem)
+    done = EndUpgrade("RolledBack", "RolledBack", f"{device.running} is running again and committed", settled=True)
+    return _evaluate_commit(upgrade, device, previous, done=done, is_late=is_late, may_commit=may_commit)
+
+
+def _evaluate_commit(
+    upgrade: Upgrade, device: DeviceObservation, version: str, *, done: EndUpgrade, is_late: bool, may_commit: bool
+) -> StageVerdict:
+    """Return `done` once the version is observed as committed, and the next verdict until then."""
+    commit = observe_commit(device.install, version=version)
+    if device.install.is_complete and (missing := find_missing_members(upgrade, device.install.value)):
+        # Without a commit, the auto-abort timer returns the stack to the version that all members ran.
+        problem = f"{missing}; {_MANUAL_COMMIT_HINT}" if commit.state is CommitState.NEEDED else missing
+        return _fail_unproven(MEMBER_MISSING, problem) if is_late else KeepWaiting(problem)
+    if commit.state is CommitState.DONE:
+        return done
+    is_needed = commit.state is CommitState.NEEDED
+    if is_needed and may_commit and not is_late:
+        return NeedsCommit(commit.message)
+    response = get_str(get_condition(upgrade.status, COMMIT_ACCEPTED) or {}, "message")
+    problem = "; ".join(
+        filter(None, (commit.message, _MANUAL_COMMIT_HINT if is_needed and (response or is_late) else "", response))
+    )
+    return _fail_unproven("CommitNotObserved", problem) if is_late else KeepWaiting(problem)
+
+
+def evaluate_quiescence(device: DeviceObservation, *, stable_s: float) -> KeepWaiting | StageProven:
+    """Return StageProven if the device is idle and has been stable for `stable_s`."""
+    if not device.quiescence_problem and device.stable_s < stable_s:
+        return KeepWaiting(f"the device is idle on {device.running}, but may still act")
+    return (
+        KeepWaiting(device.quiescence_problem)
+        if device.quiescence_problem
+        else StageProven(f"the device is idle on {device.running}")
+    )
+
+
+def evaluate_ended(
+    upgrade: Upgrade, device: DeviceObservation, *, now: datetime, stable_s: float, has_history: bool
+) -> KeepWaiting | StageProven:
+    """Return StageProven if the outcome of an ended upgrade is proven.
+
+    An idle device proves it, unless an install may or may not have added the listed version. An install causes no
+    reload, so time settles it too; an activation needs proof or a recovery. Without `has_history` the upgrade may lack
+    an activation claim, so time settles nothing until the device is idle.
+    """
+    quiescence = evaluate_quiescence(device, stable_s=stable_s)
+    if _is_install_over(upgrade, now) and (has_history or isinstance(quiescence, StageProven)):
+        return StageProven("nothing was activated, and the install deadline has passed")
+    if isinstance(quiescence, KeepWaiting) or get_str(upgrade.status, "failureReason") != INSTALL_UNKNOWN:
+        return quiescence
+    if get_inventory_state(device.install, upgrade.target_version) in _NOT_ADDED_STATES:
+        return quiescence
+    problem = _explain_unproven_install(upgrade, device, now=now)
+    return KeepWaiting(problem) if problem else quiescence
+
+
+def _is_install_over(upgrade: Upgrade, now: datetime) -> bool:
+    stage = get_last_stage(upgrade)
+    if stage not in INSTALL_STAGES:
+        return False
+    is_answered = get_bool(upgrade.status, SUCCESS_FIELDS[stage])
+    return has_passed(get_install_deadline(upgrade), now if is_answered else now - _INSTALL_GRACE)
+
+
+def has_rebooted(upgrade: Upgrade) -> bool:
+    """Return True if the device was observed unreachable, or on the target, since the activation."""
+    reached = any(
+        item.get("type") == REACHABLE and item.get("reason") in ("Rebooting", "Back")
+        for item in _list_conditions(upgrade)
+    )
+    return reached or matches_target(get_str(upgrade.status, "runningVersion"), upgrade.target_version)
+
+
+def _list_conditions(upgrade: Upgrade) -> list[dict[str, object]]:
+    conditions = upgrade.status.get("conditions")
+    return (
+        [dict(condition) for condition in conditions if isinstance(condition, dict)]
+        if isinstance(conditions, list)
+        else []
+    )
+
+
+def _fail_unproven(reason: str, problem: str) -> EndUpgrade:
+    return EndUpgrade("Failed", reason, problem)

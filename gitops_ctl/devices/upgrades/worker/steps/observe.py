@@ -1,0 +1,189 @@
+"""Read-only queries of a device.
+
+An observation calls OS.Verify and reads the install state over new sessions. A part that fails is missing from the
+result, with the reason, so callers must check what is present.
+"""
+
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from typing import Final, TypeVar
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError, GitopsError, TransientError
+from gitops_ctl.devices.access.chassis import ChassisMismatch, require_chassis
+from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
+from gitops_ctl.devices.access.gnoi.client import SoftwareSession, StandbyState, StandbySupervisor, VerifyResult
+from gitops_ctl.devices.access.netconf.client import NetconfSession
+from gitops_ctl.devices.access.operational import queries
+from gitops_ctl.devices.access.operational.install_history import InstallHistory
+from gitops_ctl.devices.access.operational.model import DeviceReading, HostedApps, InstallState, SavedConfiguration
+from gitops_ctl.devices.access.preflight import image_checks, netconf_checks
+from gitops_ctl.devices.access.preflight.netconf_checks import PreflightCheck
+from gitops_ctl.devices.upgrades.worker.dependencies import UpgradeAccess, UpgradeDependencies
+
+T = TypeVar("T")
+NOT_READ: Final = "not read"
+NO_HISTORY: Final = DeviceReading(InstallHistory(), (NOT_READ,))
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceObservation:
+    """One observation of a device.
+
+    Attributes:
+        verified: the response to OS.Verify, or None.
+        install: the state of the install manager; it has a gap if NETCONF failed.
+        problem: describes what failed.
+        history: the install history, if it was requested.
+        is_unreachable: neither gNOI nor NETCONF accepted a connection. A rejected login or an invalid response does not
+            count.
+        stable_s: how long this process has observed the same state since the last claim, by the monotonic clock.
+    """
+
+    verified: VerifyResult | None
+    install: DeviceReading[InstallState]
+    problem: str = ""
+    history: DeviceReading[InstallHistory] = NO_HISTORY
+    is_unreachable: bool = False
+    stable_s: float = 0.0
+
+    @property
+    def running(self) -> str:
+        """The running version according to OS.Verify; empty if that call failed."""
+        return self.verified.version if self.verified is not None else ""
+
+    @property
+    def full_running(self) -> str:
+        """`running` with the parts that only install-oper reports. Use it to compare with a target."""
+        return self.install.value.expand_running(self.running)
+
+    @property
+    def quiescence_problem(self) -> str:
+        """Why the device is not idle at a known version; empty if it is."""
+        if self.verified is None:
+            return self.problem or "OS.Verify does not respond"
+        return netconf_checks.find_quiescence_problem(self.install, verified=self.verified.version)
+
+
+@asynccontextmanager
+async def connect_gnoi(deps: UpgradeDependencies, access: UpgradeAccess) -> AsyncIterator[SoftwareSession]:
+    """Open a gNOI session with the device.
+
+    Raises:
+        BlockedError: the gNOI credentials are unusable.
+        GitopsError: the session failed.
+    """
+    if access.gnoi is None:
+        raise BlockedError(f"cannot open a gNOI session: {access.problem}", code=ErrorCode.GNOI_UNAVAILABLE)
+    async with deps.gnoi.session(access.gnoi) as session:
+        yield session
+
+
+@asynccontextmanager
+async def connect_netconf(deps: UpgradeDependencies, access: UpgradeAccess) -> AsyncIterator[NetconfSession]:
+    """Open a NETCONF session with the device, and verify its chassis.
+
+    Raises:
+        ChassisMismatch: the chassis is not the one that the upgrade is bound to.
+        GitopsError: the credentials are unusable, or the session failed.
+    """
+    if access.netconf is None:
+        raise BlockedError(f"cannot open a NETCONF session: {access.problem}", code=ErrorCode.NETCONF_UNAVAILABLE)
+    async with deps.netconf.session(access.netconf) as session:
+        require_chassis(
+            await queries.read_chassis_serial(session, access.chassis),
+            expected=access.chassis,
+            subject=access.netconf.name,
+        )
+        yield session
+
+
+async def observe_device(
+    deps: UpgradeDependencies, access: UpgradeAccess, *, with_history: bool = False
+) -> DeviceObservation:
+    """Observe the device. Errors become missing parts, and data from another chassis is discarded."""
+    async with access.lock:
+        verified, gnoi_error = await _catch_error(lambda: _verify(deps, access))
+        result, netconf_error = await _catch_error(lambda: _read_install(deps, access, with_history=with_history))
+    if isinstance(netconf_error, ChassisMismatch):
+        return DeviceObservation(None, DeviceReading(InstallState(), (netconf_error.message,)), netconf_error.message)
+    problems = [item.message for item in (gnoi_error, netconf_error) if item is not None]
+    install, history = result or (
+        DeviceReading(InstallState(), (netconf_error.message if netconf_error is not None else NOT_READ,)),
+        NO_HISTORY,
+    )
+    is_unreachable = isinstance(gnoi_error, GnoiUnavailable) and isinstance(netconf_error, TransientError)
+    return DeviceObservation(verified, install, "; ".join(filter(None, problems)), history, is_unreachable)
+
+
+async def fetch_apps(deps: UpgradeDependencies, access: UpgradeAccess) -> DeviceReading[HostedApps]:
+    """Read the applications of the device. Raises the errors of the session."""
+    async with access.lock, connect_netconf(deps, access) as session:
+        return await queries.read_hosted_apps(session)
+
+
+async def fetch_saved_configuration(
+    deps: UpgradeDependencies, access: UpgradeAccess
+) -> DeviceReading[SavedConfiguration]:
+    """Read whether the running configuration is saved. Raises the errors of the session."""
+    async with access.lock, connect_netconf(deps, access) as session:
+        return await queries.read_saved_configuration(session)
+
+
+def find_standby_problem(standby: StandbySupervisor) -> str:
+    """Return why the standby supervisor is not ready for a separate install, or an empty string."""
+    is_ready = standby.state is StandbyState.READY
+    return "" if is_ready else f"the standby supervisor is {standby.state.value}"
+
+
+async def run_device_checks(
+    deps: UpgradeDependencies, access: UpgradeAccess, *, target: str, image_bytes: int | None
+) -> tuple[DeviceObservation, tuple[PreflightCheck, ...]]:
+    """Observe the device and repeat the preflight checks that depend on it.
+
+    Args:
+        target: the version to upgrade to.
+        image_bytes: must fit into the flash; None if nothing is installed or the size is unknown.
+
+    Raises:
+        ChassisMismatch: the chassis is not the one that the upgrade is bound to.
+        GitopsError: a session failed; a retry may help.
+    """
+    async with access.lock:
+        verified = await _verify(deps, access)
+        async with connect_netconf(deps, access) as session:
+            install = await queries.read_install_state(session)
+            saved = await queries.read_saved_configuration(session)
+            platform = await queries.read_platform_info(session)
+    checks = [
+        netconf_checks.check_netconf(None),
+        image_checks.check_gnoi(None, running=verified.version),
+        netconf_checks.check_releases(running=verified.version, target=target)
+        or netconf_checks.check_install_mode(install),
+        netconf_checks.check_quiescent(install, verified=verified.version),
+        netconf_checks.check_saved_configuration(saved, block=deps.block_on_unsaved),
+    ]
+    if image_bytes is not None:
+        checks.append(netconf_checks.check_flash_space(platform, install, needed=image_bytes, target=target))
+    return DeviceObservation(verified, install), tuple(checks)
+
+
+async def _verify(deps: UpgradeDependencies, access: UpgradeAccess) -> VerifyResult:
+    async with connect_gnoi(deps, access) as session:
+        return await session.verify()
+
+
+async def _read_install(
+    deps: UpgradeDependencies, access: UpgradeAccess, *, with_history: bool
+) -> tuple[DeviceReading[InstallState], DeviceReading[InstallHistory]]:
+    async with connect_netconf(deps, access) as session:
+        install = await queries.read_install_state(session)
+        return install, await queries.read_install_history(session) if with_history else NO_HISTORY
+
+
+async def _catch_error(read: Callable[[], Awaitable[T]]) -> tuple[T | None, GitopsError | None]:
+    try:
+        return await read(), None
+    except GitopsError as error:
+        return None, error

@@ -1,0 +1,300 @@
+"""The preconditions of a claim. Each check returns a `ClaimDenial`, or None if it passes."""
+
+from dataclasses import replace
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Conflict, GitopsError, TransientError
+from gitops_ctl.core.json_value import get_bool, get_str
+from gitops_ctl.devices.access.gnoi.client import SoftwareSession, StandbySupervisor
+from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.access.preflight.netconf_checks import check_install_mode, check_saved_configuration
+from gitops_ctl.devices.model.apps import hosts_apps
+from gitops_ctl.devices.model.network_gate import is_authorization_current
+from gitops_ctl.devices.model.receipt import matches_target
+from gitops_ctl.devices.model.upgrade import ACTIVATIONS, Upgrade
+from gitops_ctl.devices.upgrades.worker.context import StepContext
+from gitops_ctl.devices.upgrades.worker.deadlines import (
+    find_window_problem,
+    get_activation_deadline,
+    get_install_deadline,
+    get_rollback_deadline,
+    has_passed,
+)
+from gitops_ctl.devices.upgrades.worker.gate import reobserve_upgrade
+from gitops_ctl.devices.upgrades.worker.model import ClaimDenial, UpgradeObservation
+from gitops_ctl.devices.upgrades.worker.status import INSTALL_STAGES
+from gitops_ctl.devices.upgrades.worker.steps.claim import record_stack_members
+from gitops_ctl.devices.upgrades.worker.steps.evaluate import (
+    MEMBER_MISSING,
+    find_missing_members,
+    find_third_version_problem,
+)
+from gitops_ctl.devices.upgrades.worker.steps.observe import (
+    DeviceObservation,
+    fetch_apps,
+    fetch_saved_configuration,
+    find_standby_problem,
+    observe_device,
+)
+from gitops_ctl.devices.worker.network.journal_check import find_history_problem
+
+_ENDED_POD_PHASES: Final = ("Succeeded", "Failed")
+_WINDOWED_STAGES: Final = frozenset({"StandbyActivation", "PrimaryActivation"})
+
+
+async def check_early(ctx: StepContext, observed: UpgradeObservation, stage: str) -> ClaimDenial | None:
+    """Run the checks that can fail for hours. They come first, so that no image is read during such a wait."""
+    return _check_deadline(observed.upgrade, stage, ctx.now) or await _check_environment(ctx, observed, stage)
+
+
+async def check_before_claim(
+    ctx: StepContext, observed: UpgradeObservation, stage: str
+) -> tuple[UpgradeObservation, ClaimDenial | None]:
+    """Read the objects and the device again, and run every check. The claim must use the returned observation.
+
+    It takes the device's lock for its own sessions, so the caller must not hold it.
+
+    Raises:
+        Conflict: the upgrade changed since it was observed.
+    """
+    if denial := _check_deadline(observed.upgrade, stage, ctx.now):
+        return observed, denial
+    try:
+        observed = await reobserve_upgrade(ctx, observed.upgrade)
+        if not observed.gate.may_claim:
+            return observed, ClaimDenial("ClaimNotAllowed", _describe_gate(observed), is_timed=False)
+        if denial := await _check_environment(ctx, observed, stage):
+            return observed, denial
+        return await _check_device(ctx, observed, stage)
+    except Conflict:
+        raise
+    except GitopsError as error:
+        return observed, ClaimDenial(error.reason, error.message)
+
+
+async def check_unchanged(
+    ctx: StepContext, observed: UpgradeObservation, session: SoftwareSession, stage: str
+) -> ClaimDenial | None:
+    """Check, on the session that will send the request, that the version is the same and that nothing has expired.
+
+    A slow device can take minutes to get through `check_before_claim`.
+    """
+    upgrade = observed.upgrade
+    expected = get_str(upgrade.status, "runningVersion" if stage == "RollbackActivation" else "previousVersion")
+    verified = await session.verify()
+    if verified.version != expected:
+        return ClaimDenial("DeviceNotQuiescent", f"the device runs {verified.version}, not {expected}")
+    return _check_window(upgrade, stage, ctx.now) or _check_network_evidence(observed, ctx.now)
+
+
+def check_commit(ctx: StepContext, observed: UpgradeObservation) -> ClaimDenial | None:
+    """Check the install commit. It completes an accepted claim, so it is allowed even if new claims are not."""
+    if not observed.gate.may_progress:
+        return ClaimDenial("CommitNotAllowed", _describe_gate(observed))
+    return check_journal(ctx, observed)
+
+
+def check_journal(ctx: StepContext, observed: UpgradeObservation) -> ClaimDenial | None:
+    """Check that the journal has the device's whole history."""
+    problem = find_history_problem(ctx.deps.journal, observed.device, observed.upgrade)
+    # Giving up would release a device that may have a forgotten request. Only a recovery or a cancel ends this wait.
+    return ClaimDenial("ClaimHistoryLost", problem, is_timed=False) if problem else None
+
+
+def _describe_gate(observed: UpgradeObservation) -> str:
+    return observed.gate.message or f"the claim gate is in state {observed.gate.effective_state}"
+
+
+def _is_first_claim(upgrade: Upgrade, stage: str) -> bool:
+    return {claim.stage for claim in upgrade.claims} <= {stage}
+
+
+def _check_deadline(upgrade: Upgrade, stage: str, now: datetime) -> ClaimDenial | None:
+    """A claim shares its deadline with the earlier claims of its kind."""
+    if stage in INSTALL_STAGES:
+        deadline, reason, kind = get_install_deadline(upgrade), "InstallTimeout", "install"
+    elif stage == "RollbackActivation":
+        deadline, reason, kind = get_rollback_deadline(upgrade), "RollbackTimeout", "rollback"
+    elif stage in ACTIVATIONS:
+        deadline, reason, kind = get_activation_deadline(upgrade), "ActivationTimeout", "activation"
+    else:
+        return None
+    return ClaimDenial(reason, f"the {kind} deadline has passed", is_final=True) if has_passed(deadline, now) else None
+
+
+async def _check_environment(ctx: StepContext, observed: UpgradeObservation, stage: str) -> ClaimDenial | None:
+    upgrade = observed.upgrade
+    return (
+        check_journal(ctx, observed)
+        or _check_window(upgrade, stage, ctx.now)
+        or _check_budget(upgrade, stage)
+        # Removing an application needs the mutation Lease, so the upgrade must not wait for Pods while it holds it.
+        or (await _check_pods(ctx, observed) if observed.device and hosts_apps(observed.device.spec) else None)
+        or await _check_maintenance(ctx, upgrade)
+        or _check_network_evidence(observed, ctx.now)
+        or await _check_siblings(ctx, upgrade)
+        or await _check_pods(ctx, observed)
+        or await _check_apps(ctx)
+    )
+
+
+def _check_window(upgrade: Upgrade, stage: str, now: datetime) -> ClaimDenial | None:
+    # A rollback belongs to its activation and may outlast the window, but only until the activation's deadline.
+    # After that, no operator expects a reload any more (ADR 0020).
+    is_late_rollback = stage == "RollbackActivation" and has_passed(get_activation_deadline(upgrade), now)
+    if not (_is_first_claim(upgrade, stage) or is_late_rollback or stage in _WINDOWED_STAGES):
+        return None
+    problem, is_final = find_window_problem(upgrade, now)
+    reason = "MaintenanceWindowClosed" if is_final else "MaintenanceWindowNotOpen"
+    return ClaimDenial(reason, problem, is_final, is_timed=False) if problem else None
+
+
+def _check_budget(upgrade: Upgrade, stage: str) -> ClaimDenial | None:
+    """Only the first activation waits: an install disrupts nothing, and a half-activated device must proceed."""
+    must_wait = upgrade.over_budget and stage in ACTIVATIONS and not upgrade.has_activation_claim
+    return ClaimDenial("UnavailableBudgetExhausted", upgrade.over_budget) if must_wait else None
+
+
+async def _check_maintenance(ctx: StepContext, upgrade: Upgrade) -> ClaimDenial | None:
+    if await ctx.access.maintenance.request(upgrade):
+        return None
+    return ClaimDenial("MaintenancePending", "the manager has not acknowledged the device's maintenance session")
+
+
+def _check_network_evidence(observed: UpgradeObservation, now: datetime) -> ClaimDenial | None:
+    admission = observed.upgrade.admission
+    authorization = admission.network if admission is not None else None
+    if not observed.upgrade.require_network_evidence and authorization is None:
+        return None
+    health = observed.device.health if observed.device is not None else None
+    if is_authorization_current(authorization, health.accepted if health is not None else None, now=now):
+        return None
+    message = "the grant's network evidence has expired or is not the accepted sample"
+    return ClaimDenial("NetworkEvidenceAuthorityInvalid", message)
+
+
+async def _check_siblings(ctx: StepContext, upgrade: Upgrade) -> ClaimDenial | None:
+    siblings = await ctx.store.list_siblings(upgrade)
+    failed = sorted(sibling.name for sibling in siblings if sibling.is_failed and sibling.uid != upgrade.uid)
+    if not failed:
+        return None
+    message = f"upgrade {format_list(failed)} of the same rollout failed"
+    return ClaimDenial("CampaignTargetFailed", message, is_final=bool(upgrade.claims))
+
+
+async def _check_pods(ctx: StepContext, observed: UpgradeObservation) -> ClaimDenial | None:
+    if observed.node is None:
+        return ClaimDenial("WorkloadGateUnavailable", "the device's Node cannot be read")
+    try:
+        pods = await ctx.store.list_pods(observed.node.name)
+    except TransientError:
+        raise
+    except GitopsError as error:
+        return ClaimDenial("WorkloadCheckFailed", error.message)
+    active = sorted(
+        f"{get_str(pod, 'metadata', 'namespace')}/{get_str(pod, 'metadata', 'name')}"
+        for pod in pods
+        if get_str(pod, "status", "phase") not in _ENDED_POD_PHASES
+    )
+    return ClaimDenial("WorkloadsRunning", f"Pods are active on the Node: {format_list(active)}") if active else None
+
+
+async def _check_apps(ctx: StepContext) -> ClaimDenial | None:
+    try:
+        apps = await fetch_apps(ctx.deps, ctx.access)
+    except GitopsError as error:
+        return ClaimDenial("DeviceWorkloadCheckFailed", error.message)
+    if not apps.is_complete:
+        return ClaimDenial("DeviceWorkloadCheckFailed", apps.gap_summary)
+    if apps.value.is_empty:
+        return None
+    names = sorted({*apps.value.configured, *(name for name, _ in apps.value.present)})
+    return ClaimDenial("DeviceWorkloadsRunning", f"the device has applications: {format_list(names)}")
+
+
+async def _check_device(
+    ctx: StepContext, observed: UpgradeObservation, stage: str
+) -> tuple[UpgradeObservation, ClaimDenial | None]:
+    upgrade, device = observed.upgrade, await observe_device(ctx.deps, ctx.access)
+    if stage == "RollbackActivation":
+        return observed, _check_rollback(upgrade, device)
+    if denial := _check_quiescent(upgrade, stage, device) or _check_supervisors(upgrade, stage, device):
+        return observed, denial
+    upgrade = await record_stack_members(ctx, upgrade, device.install.value.members)
+    return replace(observed, upgrade=upgrade), await _recheck_preflight(ctx, upgrade, stage, device)
+
+
+def _check_rollback(upgrade: Upgrade, device: DeviceObservation) -> ClaimDenial | None:
+    """A rollback is only for a device that provably runs neither the target nor the previous version."""
+    problem, previous = find_third_version_problem(device), get_str(upgrade.status, "previousVersion")
+    if not problem and (device.running == previous or matches_target(device.full_running, upgrade.target_version)):
+        problem = f"the device has since changed to {device.running}"
+    if problem:
+        return ClaimDenial("DeviceNotQuiescent", problem)
+    missing = find_missing_members(upgrade, device.install.value)
+    return ClaimDenial(MEMBER_MISSING, missing) if missing else None
+
+
+def _check_quiescent(upgrade: Upgrade, stage: str, device: DeviceObservation) -> ClaimDenial | None:
+    is_first = _is_first_claim(upgrade, stage)
+    if problem := device.quiescence_problem if is_first else _find_foreign_activity(upgrade, stage, device):
+        return ClaimDenial("DeviceNotQuiescent", problem)
+    previous = get_str(upgrade.status, "previousVersion")
+    if previous and device.running == previous:
+        return None
+    if device.quiescence_problem:
+        return ClaimDenial("DeviceNotQuiescent", device.quiescence_problem)
+    message = f"the device runs {device.running}, but ran {previous or 'an unknown version'} when the upgrade started"
+    return ClaimDenial("RunningVersionChanged", message, is_final=bool(upgrade.claims), restarts=not upgrade.claims)
+
+
+def _find_foreign_activity(upgrade: Upgrade, stage: str, device: DeviceObservation) -> str:
+    """Return why the device is not idle, ignoring the effects of this upgrade's claims; empty if it is idle.
+
+    Between two installs, the supervisors may disagree about the target. Between two activations they run different
+    versions, so only a running operation is a sign of foreign activity: the standby's own was observed to end.
+    """
+    if stage == "PrimaryActivation" and upgrade.claim("StandbyActivation") is not None:
+        return "an install operation is in progress" if device.install.value.operation else ""
+    if stage in ACTIVATIONS:
+        return device.quiescence_problem
+    state = device.install.value
+    others = tuple(version for version in state.versions if not matches_target(version.name, upgrade.target_version))
+    return replace(device, install=DeviceReading(replace(state, versions=others), ())).quiescence_problem
+
+
+def _check_supervisors(upgrade: Upgrade, stage: str, device: DeviceObservation) -> ClaimDenial | None:
+    assert device.verified is not None
+    if problem := _find_standby_problem(upgrade, stage, device.verified.standby):
+        return ClaimDenial("StandbyUnavailable", problem)
+    missing = find_missing_members(upgrade, device.install.value)
+    return ClaimDenial(MEMBER_MISSING, missing) if missing else None
+
+
+def _find_standby_problem(upgrade: Upgrade, stage: str, standby: StandbySupervisor) -> str:
+    """A standby that is upgraded separately must be ready, because it takes over when the active one reloads."""
+    if not get_bool(upgrade.status, "individualSupervisorInstall"):
+        return ""
+    has_reverted = stage == "PrimaryActivation" and not matches_target(standby.version, upgrade.target_version)
+    reverted = f"the standby supervisor reverted from {upgrade.target_version} to {standby.version}"
+    return find_standby_problem(standby) or (reverted if has_reverted else "")
+
+
+async def _recheck_preflight(
+    ctx: StepContext, upgrade: Upgrade, stage: str, device: DeviceObservation
+) -> ClaimDenial | None:
+    """Repeat the preflight checks that can go stale, before the first claim and before every activation."""
+    if not _is_first_claim(upgrade, stage) and stage not in ACTIVATIONS:
+        return None
+    validated = get_str(upgrade.status, "validatedVersion")
+    if stage in ACTIVATIONS and device.install.value.is_partial(validated):
+        return ClaimDenial("InstallNotConverged", f"not every supervisor or stack member lists {validated}")
+    try:
+        saved = await fetch_saved_configuration(ctx.deps, ctx.access)
+    except GitopsError as error:
+        return ClaimDenial(error.reason, error.message)
+    checks = (check_install_mode(device.install), check_saved_configuration(saved, block=ctx.deps.block_on_unsaved))
+    failed = next((check for check in checks if check.is_blocking), None)
+    return ClaimDenial(failed.reason, failed.message) if failed is not None else None

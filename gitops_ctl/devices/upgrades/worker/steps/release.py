@@ -1,0 +1,55 @@
+"""Steps that release what the worker holds for an upgrade: its open journal claims and the maintenance Lease."""
+
+import asyncio
+
+from gitops_ctl.devices.access.journal.records import INSTALL_COMMIT, build_claim_key
+from gitops_ctl.devices.access.journal.store import ClaimJournal, JournalUnavailable
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.worker.context import StepContext
+from gitops_ctl.devices.upgrades.worker.journal import is_abandoned
+from gitops_ctl.devices.upgrades.worker.model import Requeue, StepResult, UpgradeAction, UpgradeObservation
+from gitops_ctl.devices.upgrades.worker.status import MARKER_FIELDS
+
+
+async def release_resolved(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
+    """Settle the claims of an upgrade whose outcome is proven, and let others change the device again."""
+    upgrade = observed.upgrade
+    ctx.stability.forget(upgrade.uid)
+    try:
+        await _settle_journal(ctx.deps.journal, upgrade)
+    except JournalUnavailable:
+        # A full disk must not keep the device in maintenance. The journal is settled once it can be written.
+        await ctx.access.maintenance.release(upgrade)
+        raise
+    await ctx.access.maintenance.release(upgrade)
+    return StepResult(requeue=Requeue.ON_CHANGE)
+
+
+async def release_abandoned(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
+    """Release the Lease of an upgrade that was stopped before its first claim.
+
+    While the journal is lost, a missing claim proves nothing, and the device stays guarded.
+    """
+    if not is_abandoned(ctx.deps.journal, observed):
+        return StepResult(requeue=Requeue.AFTER_POLL)
+    await ctx.access.maintenance.release(observed.upgrade)
+    return StepResult(requeue=Requeue.ON_CHANGE)
+
+
+async def release_foreign(ctx: StepContext, observed: UpgradeObservation) -> None:
+    """Clean up after an upgrade that is not bound to this worker, once its outcome is proven or attested."""
+    upgrade = observed.upgrade
+    if upgrade.is_outcome_resolved or upgrade.recovery is not None:
+        await _settle_journal(ctx.deps.journal, upgrade)
+    if upgrade.is_outcome_resolved or is_abandoned(ctx.deps.journal, observed):
+        await ctx.access.maintenance.release(upgrade)
+
+
+async def _settle_journal(journal: ClaimJournal, upgrade: Upgrade) -> None:
+    open_keys = {claim.key for claim in journal.list_open_claims(upgrade.binding.device_uid)}
+    stages = [stage for stage in MARKER_FIELDS if upgrade.claim(stage) is not None]
+    if upgrade.install_commit is not None:
+        stages.append(INSTALL_COMMIT)
+    for stage in stages:
+        if (key := build_claim_key(upgrade, stage)) in open_keys:
+            await asyncio.to_thread(journal.record_settled, key)

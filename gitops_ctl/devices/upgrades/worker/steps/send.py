@@ -1,0 +1,191 @@
+"""Sends the requests that change a device: install, activation (which reloads it), rollback and install commit.
+
+Each request is sent once, after its claim. The session is opened before the claim is written, so that nothing is
+claimed that cannot be sent.
+"""
+
+import asyncio
+from contextlib import AsyncExitStack, suppress
+from dataclasses import replace
+
+from gitops_ctl.core.errors import Conflict, GitopsError
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.devices.access.gnoi.client import SoftwareSession
+from gitops_ctl.devices.access.gnoi.install_stream import InstallLimits, InstallParameters
+from gitops_ctl.devices.access.images.spool import SpooledImage
+from gitops_ctl.devices.access.journal.store import JournalUnavailable
+from gitops_ctl.devices.access.netconf.client import NetconfSession
+from gitops_ctl.devices.access.operational.install_commit import CommitState, observe_commit, send_commit
+from gitops_ctl.devices.access.operational.queries import read_install_state
+from gitops_ctl.devices.access.outcome import CallOutcome, CallUnknown
+from gitops_ctl.devices.model.receipt import matches_target
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT
+from gitops_ctl.devices.upgrades.worker import responses, status
+from gitops_ctl.devices.upgrades.worker.context import StepContext
+from gitops_ctl.devices.upgrades.worker.deadlines import get_install_deadline, get_install_timeout_s
+from gitops_ctl.devices.upgrades.worker.gate import reobserve_upgrade
+from gitops_ctl.devices.upgrades.worker.model import ClaimDenial, Requeue, StepResult, UpgradeAction, UpgradeObservation
+from gitops_ctl.devices.upgrades.worker.progress import ProgressReporter
+from gitops_ctl.devices.upgrades.worker.steps.claim import claim_commit, claim_stage
+from gitops_ctl.devices.upgrades.worker.steps.evaluate import MEMBER_MISSING, find_missing_members
+from gitops_ctl.devices.upgrades.worker.steps.observe import connect_gnoi, connect_netconf
+from gitops_ctl.devices.upgrades.worker.steps.preconditions import (
+    check_before_claim,
+    check_commit,
+    check_early,
+    check_unchanged,
+)
+from gitops_ctl.devices.upgrades.worker.steps.start import get_image_spec
+from gitops_ctl.devices.upgrades.worker.watchdog import GateClosed, StepTimeout, run_while_allowed, watch_gate
+
+
+async def send_stage(ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> StepResult:
+    """Claim a stage and send its request, if all preconditions hold."""
+    if denial := await check_early(ctx, observed, action.stage):
+        return StepResult(finding=denial)
+    if action.stage in status.INSTALL_STAGES:
+        return await send_install(ctx, observed, action.stage)
+    return await send_activation(ctx, observed, action.stage)
+
+
+async def send_activation(ctx: StepContext, observed: UpgradeObservation, stage: str) -> StepResult:
+    """Claim an activation or rollback and send OS.Activate. This is the call that reloads a switch."""
+    upgrade, is_rollback = observed.upgrade, stage == "RollbackActivation"
+    version = get_str(upgrade.status, "previousVersion" if is_rollback else "validatedVersion")
+    if not is_rollback and not matches_target(version, upgrade.target_version):
+        message = f"the device validated {version or 'no version'}, but the plan has {upgrade.target_version}"
+        return StepResult(finding=ClaimDenial("ValidatedVersionMismatch", message, is_final=True))
+    no_reboot = upgrade.strategy == NO_REBOOT and not is_rollback
+    is_claiming = False
+    try:
+        async with connect_gnoi(ctx.deps, ctx.access) as session:
+            observed, denial = await check_before_claim(ctx, observed, stage)
+            if denial:
+                return StepResult(finding=denial, observed=observed)
+            async with ctx.access.lock:
+                if denial := await check_unchanged(ctx, observed, session, stage):
+                    return StepResult(finding=denial, observed=observed)
+                is_claiming = True
+                upgrade = await claim_stage(ctx, observed.upgrade, stage)
+                try:
+                    outcome = await session.activate(version, standby=stage == "StandbyActivation", no_reboot=no_reboot)
+                except GitopsError as error:
+                    outcome = CallUnknown(error.message)
+    except GitopsError as error:
+        return _deny_or_raise(error, observed, is_claiming=is_claiming)
+    return StepResult(
+        response=lambda latest: responses.record_activation(latest, stage, outcome, now=ctx.now),
+        observed=replace(observed, upgrade=upgrade),
+    )
+
+
+async def send_install(ctx: StepContext, observed: UpgradeObservation, stage: str) -> StepResult:
+    """Claim an install and stream the image with OS.Install. It does not reload the switch."""
+    timeout_s, is_claiming = _get_install_time_left_s(ctx, observed.upgrade), False
+    try:
+        async with AsyncExitStack() as stack:
+            image = await _open_image(ctx, observed.upgrade, stack, timeout_s=timeout_s)
+            session = await stack.enter_async_context(connect_gnoi(ctx.deps, ctx.access))
+            observed, denial = await check_before_claim(ctx, observed, stage)
+            if denial := denial or await check_unchanged(ctx, observed, session, stage):
+                return StepResult(finding=denial, observed=observed)
+            is_claiming = True
+            upgrade = await claim_stage(ctx, observed.upgrade, stage)
+            outcome = await _stream_image(ctx, upgrade, session, image, standby=stage == "StandbyInstall")
+    except GateClosed:
+        return StepResult()
+    except StepTimeout:
+        message = f"the image was not read from the spool or downloaded again within {timeout_s:.0f} s"
+        return StepResult(finding=ClaimDenial("InstallTimeout", message))
+    except GitopsError as error:
+        return _deny_or_raise(error, observed, is_claiming=is_claiming)
+    return StepResult(
+        response=lambda latest: responses.record_install(latest, stage, outcome, now=ctx.now),
+        observed=replace(observed, upgrade=upgrade),
+    )
+
+
+async def send_install_commit(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
+    """Claim and send the install commit, which keeps the running version. The next observation shows its outcome."""
+    observed = await reobserve_upgrade(ctx, observed.upgrade)
+    upgrade = observed.upgrade
+    if denial := check_commit(ctx, observed):
+        return _postpone_commit(ctx, upgrade, denial)
+    is_claiming, outcome = False, None
+    try:
+        async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
+            if denial := await _check_commit_needed(upgrade, session):
+                return _postpone_commit(ctx, upgrade, denial)
+            is_claiming = True
+            upgrade = await claim_commit(ctx, upgrade)
+            try:
+                outcome = await send_commit(session, operation_id=ctx.deps.new_id())
+            except GitopsError as error:
+                outcome = CallUnknown(error.message)
+    except GitopsError as error:
+        if not is_claiming and not isinstance(error, Conflict):
+            return _postpone_commit(ctx, upgrade, ClaimDenial(error.reason, error.message))
+        # A session that fails to close must not lose the device's response.
+        if outcome is None:
+            raise
+    return StepResult(
+        response=lambda latest: responses.record_commit(latest, outcome, now=ctx.now),
+        observed=replace(observed, upgrade=upgrade),
+    )
+
+
+def _deny_or_raise(error: GitopsError, observed: UpgradeObservation, *, is_claiming: bool) -> StepResult:
+    """Turn an error into a denial, unless the claim may have been written: then the next iteration must find out."""
+    if isinstance(error, Conflict) or (is_claiming and not isinstance(error, JournalUnavailable)):
+        raise error
+    return StepResult(finding=ClaimDenial(error.reason, error.message), observed=observed)
+
+
+def _get_install_time_left_s(ctx: StepContext, upgrade: Upgrade) -> float:
+    deadline = get_install_deadline(upgrade)
+    return get_install_timeout_s(upgrade) if deadline is None else (deadline - ctx.now).total_seconds()
+
+
+async def _open_image(ctx: StepContext, upgrade: Upgrade, stack: AsyncExitStack, *, timeout_s: float) -> SpooledImage:
+    """Open the pinned image and verify it again, or download it again if it has left the spool."""
+    spec, limiter = get_image_spec(upgrade), ctx.create_limiter(upgrade)
+    image = ctx.deps.spool.open_image(spec, ctx.access.open_download, limiter=limiter)
+    return await run_while_allowed(ctx, upgrade, stack.enter_async_context(image), seconds=timeout_s)
+
+
+async def _stream_image(
+    ctx: StepContext, upgrade: Upgrade, session: SoftwareSession, image: SpooledImage, *, standby: bool
+) -> CallOutcome:
+    """Run the install while reporting its progress. An error on the worker's side is an unknown outcome too."""
+    clock = ctx.deps.clock
+    parameters = InstallParameters(upgrade.target_version, image.size, get_image_spec(upgrade).sha256, standby=standby)
+    left_s = _get_install_time_left_s(ctx, upgrade)
+    reporter = ProgressReporter(ctx.store, upgrade, total=image.size, clock=clock)
+    limits = InstallLimits(clock.boot_s() + left_s, ctx.create_limiter(upgrade), reporter.on_progress)
+    background = (asyncio.create_task(reporter.run()), asyncio.create_task(watch_gate(ctx, upgrade)))
+    try:
+        return await session.install(parameters, image, limits=limits)
+    except GitopsError as error:
+        return CallUnknown(error.message)
+    finally:
+        for task in background:
+            task.cancel()
+            with suppress(asyncio.CancelledError):
+                await task
+
+
+async def _check_commit_needed(upgrade: Upgrade, session: NetconfSession) -> ClaimDenial | None:
+    install = await read_install_state(session)
+    is_rollback = upgrade.claim("RollbackActivation") is not None
+    version = get_str(upgrade.status, "previousVersion") if is_rollback else upgrade.target_version
+    commit = observe_commit(install, version=version)
+    if commit.state is not CommitState.NEEDED:
+        return ClaimDenial("CommitNotNeededNow", commit.message)
+    missing = find_missing_members(upgrade, install.value)
+    return ClaimDenial(MEMBER_MISSING, missing) if missing else None
+
+
+def _postpone_commit(ctx: StepContext, upgrade: Upgrade, denial: ClaimDenial) -> StepResult:
+    """A denied commit needs no deadline of its own, because the activation's applies."""
+    return StepResult(status.report_waiting(upgrade, denial.reason, denial.message, now=ctx.now), Requeue.AFTER_POLL)

@@ -1,0 +1,176 @@
+"""The steps from the grant to the first claim: check the device and pin the image. None of them changes the device.
+
+A failure to connect is retried until `installTimeoutSeconds` have passed. A failed check ends the upgrade.
+"""
+
+from typing import Final
+
+from gitops_ctl.core.conditions import Condition
+from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.devices.access.chassis import ChassisMismatch, ChassisUnknown
+from gitops_ctl.devices.access.gnoi.errors import GnoiNotProvisioned, GnoiUnsupported
+from gitops_ctl.devices.access.images.spool import ImageSpec
+from gitops_ctl.devices.access.operational.model import get_inventory_state
+from gitops_ctl.devices.access.preflight.image_checks import check_target_not_running
+from gitops_ctl.devices.access.preflight.netconf_checks import PreflightCheck
+from gitops_ctl.devices.model.receipt import matches_target
+from gitops_ctl.devices.model.upgrade import ACTIVATIONS, PREPARE_ONLY, Upgrade
+from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT
+from gitops_ctl.devices.upgrades.worker import status
+from gitops_ctl.devices.upgrades.worker.context import StepContext
+from gitops_ctl.devices.upgrades.worker.deadlines import get_install_timeout_s, get_readiness_deadline, has_passed
+from gitops_ctl.devices.upgrades.worker.model import Requeue, StepResult, UpgradeAction, UpgradeObservation
+from gitops_ctl.devices.upgrades.worker.status import StatusPatch
+from gitops_ctl.devices.upgrades.worker.steps.observe import DeviceObservation, find_standby_problem, run_device_checks
+from gitops_ctl.devices.upgrades.worker.steps.preinstalled import find_preparation, find_preparation_problem
+from gitops_ctl.devices.upgrades.worker.watchdog import GateClosed, StepTimeout, run_while_allowed
+
+_UNSUPPORTED_STRATEGIES: Final = ("ISSU",)
+
+
+async def restore_claims(_ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> StepResult:
+    """Add the claims that the journal has and a restored cluster has lost. This precedes every other step."""
+    upgrade, claims, commit = observed.upgrade, action.journal.lost_claims, action.journal.lost_commit
+    patch = status.add_claims(upgrade, claims) if claims else {}
+    if not upgrade.claims and any(claim.key.stage in ACTIVATIONS for claim in claims):
+        # Until its first claim an upgrade may restart on another version, so the backup's is not safe to roll back to.
+        patch["previousVersion"] = None
+    if commit is not None:
+        patch["installCommit"] = {"state": "Requested", "requestedAt": commit.claimed_at}
+    return StepResult(patch)
+
+
+async def start_upgrade(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
+    """Mark the upgrade as started."""
+    return StepResult(status.mark_started(observed.upgrade, now=ctx.now))
+
+
+async def restart_upgrade(_ctx: StepContext, _observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
+    """Clear the previous version, so that the device is checked again."""
+    return StepResult({"previousVersion": None})
+
+
+async def check_device(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
+    """Record the running version, and check that the device can be upgraded."""
+    upgrade = observed.upgrade
+    if problem := _find_unsupported(upgrade):
+        return _fail_preflight(ctx, upgrade, *problem)
+    try:
+        return await _check_device(ctx, upgrade)
+    except ChassisUnknown as error:
+        return _retry_until_deadline(ctx, upgrade, error)
+    except (GnoiNotProvisioned, GnoiUnsupported, ChassisMismatch) as error:
+        return _fail_preflight(ctx, upgrade, error.reason, error.message)
+    except GitopsError as error:
+        return _retry_until_deadline(ctx, upgrade, error)
+
+
+async def pin_image(ctx: StepContext, observed: UpgradeObservation, _action: UpgradeAction) -> StepResult:
+    """Get the plan's image into the spool, and pin its digest and size before anything is changed."""
+    upgrade = observed.upgrade
+    spec, deadline, limit_s = get_image_spec(upgrade), get_readiness_deadline(upgrade), get_install_timeout_s(upgrade)
+    left_s = limit_s if deadline is None else max(0.0, (deadline - ctx.now).total_seconds())
+    try:
+        size, checks = await run_while_allowed(ctx, upgrade, _fetch_image(ctx, upgrade, spec), seconds=left_s)
+    except GateClosed:
+        return StepResult()
+    except StepTimeout:
+        return _fail_preflight(ctx, upgrade, "InstallTimeout", f"the image was not in the spool within {limit_s} s")
+    except Refused as error:
+        return _fail_preflight(ctx, upgrade, error.reason, error.message)
+    except GitopsError as error:
+        return _retry_until_deadline(ctx, upgrade, error)
+    if failed := next((check for check in checks if check.is_blocking and check.name == "FlashSpace"), None):
+        return _fail_preflight(ctx, upgrade, failed.reason, failed.message)
+    pinned = Condition("ImageResolved", "True", "ImagePinned", f"{size} bytes with the plan's SHA-256")
+    patch: StatusPatch = {
+        "phase": "Staging",
+        "sourceDigest": f"sha256:{spec.sha256}",
+        "sourceSize": size,
+        "message": "",
+    }
+    return StepResult(patch | status.set_conditions(upgrade, pinned, now=ctx.now))
+
+
+def get_image_spec(upgrade: Upgrade) -> ImageSpec:
+    """Return the upgrade's image, with its size once that is pinned."""
+    size = upgrade.status.get("sourceSize")
+    return ImageSpec(get_str(upgrade.spec, "imageSource", "sha256"), size if isinstance(size, int) and size else None)
+
+
+def _find_unsupported(upgrade: Upgrade) -> tuple[str, str] | None:
+    if upgrade.strategy in _UNSUPPORTED_STRATEGIES:
+        return "StrategyUnsupported", f"the strategy {upgrade.strategy} is not supported"
+    source = get_object(upgrade.spec, "imageSource")
+    if not upgrade.is_preinstalled and not (get_str(source, "url") and get_str(source, "sha256")):
+        return "SourceUnsupported", "the image must have a url and a sha256, or be preinstalled"
+    return None
+
+
+async def _check_device(ctx: StepContext, upgrade: Upgrade) -> StepResult:
+    target = upgrade.target_version
+    device, checks = await run_device_checks(ctx.deps, ctx.access, target=target, image_bytes=None)
+    prepares = upgrade.strategy == PREPARE_ONLY and not upgrade.is_preinstalled
+    if prepares and (failed := check_target_not_running(device.full_running, target)):
+        return _fail_preflight(ctx, upgrade, failed.reason, failed.message)
+    if matches_target(device.full_running, target) and not device.quiescence_problem:
+        return _succeed_without_change(ctx, upgrade, device.running)
+    if problem := _find_device_problem(upgrade, device, checks):
+        return _fail_preflight(ctx, upgrade, *problem)
+    patch = _describe_device(upgrade, device)
+    if upgrade.is_preinstalled:
+        prepared = await find_preparation(ctx.store, upgrade)
+        if message := find_preparation_problem(upgrade, prepared, device):
+            return _fail_preflight(ctx, upgrade, "PreparedReceiptInvalid", message)
+        patch["validatedVersion"] = get_str((prepared.receipt if prepared else None) or {}, "validatedVersion")
+    return StepResult(patch)
+
+
+def _find_device_problem(
+    upgrade: Upgrade, device: DeviceObservation, checks: tuple[PreflightCheck, ...]
+) -> tuple[str, str] | None:
+    assert device.verified is not None
+    if failed := next((check for check in checks if check.is_blocking), None):
+        return failed.reason, failed.message
+    if upgrade.strategy == NO_REBOOT and device.verified.individual_installs:
+        # Only its reload proves the standby's activation, and the active supervisor is not activated before that.
+        return "StrategyUnsupported", "NoReboot is not supported for supervisors that are activated one by one"
+    problem = find_standby_problem(device.verified.standby) if device.verified.individual_installs else ""
+    return ("StandbyUnavailable", problem) if problem else None
+
+
+def _describe_device(upgrade: Upgrade, device: DeviceObservation) -> StatusPatch:
+    assert device.verified is not None
+    members = device.install.value.members
+    return {
+        "stackMembers": list(members) if len(members) > 1 else None,
+        "previousVersion": device.running,
+        "runningVersion": device.running,
+        "individualSupervisorInstall": device.verified.individual_installs,
+        "inventoryState": get_inventory_state(device.install, upgrade.target_version),
+        "message": "",
+    }
+
+
+async def _fetch_image(ctx: StepContext, upgrade: Upgrade, spec: ImageSpec) -> tuple[int, tuple[PreflightCheck, ...]]:
+    """Get the image into the spool, and return its size and the device's checks for that size."""
+    async with ctx.deps.spool.open_image(spec, ctx.access.open_download, limiter=ctx.create_limiter(upgrade)) as image:
+        _, checks = await run_device_checks(ctx.deps, ctx.access, target=upgrade.target_version, image_bytes=image.size)
+        return image.size, checks
+
+
+def _succeed_without_change(ctx: StepContext, upgrade: Upgrade, running: str) -> StepResult:
+    patch = status.mark_ended(upgrade, "Succeeded", now=ctx.now, message=f"the device already runs {running}")
+    patch |= {"runningVersion": running, "previousVersion": running, "installCommit": {"state": "Committed"}}
+    return StepResult(patch)
+
+
+def _fail_preflight(ctx: StepContext, upgrade: Upgrade, reason: str, message: str) -> StepResult:
+    return StepResult(status.mark_ended(upgrade, "PreflightFailed", now=ctx.now, reason=reason, message=message))
+
+
+def _retry_until_deadline(ctx: StepContext, upgrade: Upgrade, error: GitopsError) -> StepResult:
+    if has_passed(get_readiness_deadline(upgrade), ctx.now):
+        return _fail_preflight(ctx, upgrade, error.reason, error.message)
+    return StepResult(status.report_waiting(upgrade, error.reason, error.message, now=ctx.now), Requeue.AFTER_POLL)

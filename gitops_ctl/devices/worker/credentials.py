@@ -1,0 +1,122 @@
+"""Builds a device's endpoints and credentials from its spec and Secrets. No I/O.
+
+A problem names the value that is unusable, but never quotes it.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import get_int, get_object, get_str
+from gitops_ctl.devices.access.credentials import SshEndpoint, parse_device_endpoint
+from gitops_ctl.devices.access.gnoi.target import GnoiTarget, parse_tls_material, select_port, select_transport
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
+from gitops_ctl.devices.model.worker_revision import DeviceSecrets, get_device_secrets, worker_revision
+from gitops_ctl.devices.worker.secret_reader import ObservedSecret
+
+DRIVER = "XE"
+_MAX_PROBLEM_LENGTH = 256
+_TLS_UNCONFIGURED = "gNOI over TLS needs spec.gnoi.tls.secretRef, a Secret with ca.crt"
+_PLAINTEXT_BEHIND_JUMP_HOST = (
+    "gNOI does not go through spec.jumpHost, and without TLS it could reach another device with the same address"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceCredentials:
+    """The credentials that the worker has loaded for one device.
+
+    Attributes:
+        revision: the worker revision that they amount to.
+        versions: the resourceVersions of the Secrets, empty where there is none.
+        endpoint: NETCONF; None if it is unusable.
+        target: gNOI; None if it is unusable.
+        problem: why a part is unusable; empty if none is. A missing `spec.gnoi` is not a problem, because only upgrades
+            need gNOI.
+    """
+
+    revision: str
+    versions: DeviceSecrets
+    endpoint: SshEndpoint | None
+    target: GnoiTarget | None
+    problem: str = ""
+    device_version: tuple[str, int] = ("", 0)
+    """The UID and generation of the device that the address and ports come from."""
+
+    @property
+    def gnoi_problem(self) -> str:
+        """Why `target` is None; empty when it is not."""
+        return self.problem or ("" if self.target is not None else _TLS_UNCONFIGURED)
+
+
+def build_credentials(
+    device: Device, secrets: Mapping[str, ObservedSecret | None], *, template_digest: str
+) -> DeviceCredentials:
+    """Build the credentials from a device and its Secrets by name; None is a missing Secret."""
+    secret_names = get_device_secrets(device.spec)
+    versions = DeviceSecrets(*(_get_version(secrets, name) for name in secret_names))
+    revision = worker_revision(template_digest=template_digest, **versions._asdict())
+    revision = add_jump_version(revision, _get_version(secrets, get_jump_secret(device.spec)))
+    device_version = device.uid, device.generation
+    missing = [name for name in list_secret_names(device.spec) if secrets.get(name) is None]
+    problem = f"Secret {', '.join(missing)} does not exist" if missing else _find_spec_problem(device, secret_names)
+    if problem:
+        return DeviceCredentials(revision, versions, None, None, problem[:_MAX_PROBLEM_LENGTH], device_version)
+    endpoint, netconf_problem = _build_endpoint(
+        device, _get_data(secrets, secret_names.credential), _get_data(secrets, get_jump_secret(device.spec))
+    )
+    target, gnoi_problem = _build_target(
+        device, endpoint, _get_data(secrets, secret_names.tls) if secret_names.tls else None
+    )
+    return DeviceCredentials(
+        revision, versions, endpoint, target, (netconf_problem or gnoi_problem)[:_MAX_PROBLEM_LENGTH], device_version
+    )
+
+
+def _find_spec_problem(device: Device, secret_names: DeviceSecrets) -> str:
+    if device.driver.upper() != DRIVER:
+        return f"driver {device.driver or 'none'} is not supported; use XE"
+    return "" if secret_names.credential else "spec.credentialSecretRef is not set"
+
+
+def _build_endpoint(
+    device: Device, data: Mapping[str, bytes], jump_data: Mapping[str, bytes]
+) -> tuple[SshEndpoint | None, str]:
+    try:
+        endpoint = parse_device_endpoint(device.spec, data, jump_data, name=device.name)
+    except GitopsError as error:
+        return None, f"{error.reason}: {error.message}"
+    return endpoint, ""
+
+
+def _build_target(
+    device: Device, endpoint: SshEndpoint | None, tls: Mapping[str, bytes] | None
+) -> tuple[GnoiTarget | None, str]:
+    gnoi = get_object(device.spec, "gnoi")
+    security = get_str(gnoi, "transportSecurity", default="auto")
+    transport = select_transport(security, has_tls_field=bool(get_object(gnoi, "tls")), has_credentials=True)
+    port = select_port(get_int(gnoi, "port"), transport=transport)
+    address = get_str(device.spec, "address")
+    try:
+        if transport == "plaintext":
+            return (None, _PLAINTEXT_BEHIND_JUMP_HOST) if "jumpHost" in device.spec else (GnoiTarget(address, port), "")
+        if tls is None:
+            return None, _TLS_UNCONFIGURED if gnoi else ""
+        login = endpoint.login if endpoint is not None else None
+        return GnoiTarget(address, port, tls=parse_tls_material(tls), login=login), ""
+    except GitopsError as error:
+        return None, f"{error.reason}: {error.message}"
+
+
+def _get_version(secrets: Mapping[str, ObservedSecret | None], name: str) -> str:
+    secret = secrets.get(name) if name else None
+    return secret.version if secret is not None else ""
+
+
+def _get_data(secrets: Mapping[str, ObservedSecret | None], name: str) -> Mapping[str, bytes]:
+    secret = secrets.get(name)
+    return secret.data if secret is not None else _NO_DATA
+
+
+_NO_DATA: Mapping[str, bytes] = {}

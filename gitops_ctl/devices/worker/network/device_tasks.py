@@ -1,0 +1,109 @@
+"""The network worker's periodic tasks for one device: report, samples, preflights and Lease."""
+
+import asyncio
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+
+from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
+from gitops_ctl.devices.worker.network.images import ImageChecker
+from gitops_ctl.devices.worker.network.maintenance import release_if_orphaned
+from gitops_ctl.devices.worker.network.preflight import PreflightQueries, PreflightRunner
+from gitops_ctl.devices.worker.network.report import ReservationQueries, WorkerReporter
+from gitops_ctl.devices.worker.network.rollout_requests import PreflightRequest, SampleRequirements
+from gitops_ctl.devices.worker.network.sampler import NetworkSampler
+
+
+@dataclass(frozen=True, slots=True)
+class CacheQueries:
+    """Queries of the worker's caches. The first argument is the UID of a device."""
+
+    get_sample_requirements: Callable[[str], SampleRequirements]
+    list_requests: Callable[[str], tuple[PreflightRequest, ...]]
+    list_ended_rollouts: Callable[[], frozenset[str]]
+    find_unsupported_call: Callable[[str, str], str]
+    list_upgrades: Callable[[str], tuple[Upgrade, ...]]
+    is_reserved: Callable[[str], bool]
+
+
+class DeviceTasks:
+    """Runs the periodic tasks of one device until it is cancelled."""
+
+    def __init__(
+        self, deps: NetworkWorkerDependencies, context: DeviceContext, *, images: ImageChecker, queries: CacheQueries
+    ) -> None:
+        self.context = context
+        self._deps = deps
+        reservations = ReservationQueries(
+            lambda: queries.list_upgrades(self._uid),
+            lambda: queries.is_reserved(self._uid),
+            lambda: queries.list_requests(self._uid),
+        )
+        reporter = WorkerReporter(deps, context, queries=reservations)
+        sampler = NetworkSampler(deps, context, get_requirements=queries.get_sample_requirements)
+        preflights = PreflightRunner(
+            deps,
+            context,
+            images=images,
+            queries=PreflightQueries(queries.list_requests, queries.list_ended_rollouts, queries.find_unsupported_call),
+        )
+        lease = partial(release_if_orphaned, deps, context)
+        actions = (
+            ("report", reporter.run_once),
+            ("sample", sampler.run_once),
+            ("preflight", preflights.run_once),
+            ("lease", lease),
+        )
+        retry_s = deps.intervals.worker_poll_s
+        self._tasks = tuple(
+            PeriodicTask(name, action, clock=deps.clock, retry_s=retry_s, subject=str(context.key))
+            for name, action in actions
+        )
+        context.on_reload = self.on_rollout_change
+        self._last_inputs = ""
+
+    @property
+    def _uid(self) -> str:
+        device = self.context.device
+        return device.uid if device is not None else ""
+
+    async def run(self) -> None:
+        """Run all tasks. Their starts are spread out, except for the report."""
+        random = self._deps.client.draw
+        spread_s = self._deps.intervals.spread_s
+        async with asyncio.TaskGroup() as group:
+            for task in self._tasks:
+                delay_s = 0.0 if task.name == "report" else spread_s * random()
+                group.create_task(task.run(delay_s=delay_s), name=f"{task.name} {self.context.key}")
+
+    def on_device_change(self) -> None:
+        """Handle a change of the CiscoDevice, including the worker's own writes."""
+        device = self.context.device
+        credentials = self.context.credentials
+        report, sample, preflight, lease = self._tasks
+        if device is None:
+            return
+        revision = device.network_worker_revision
+        inputs = f"{device.uid} {device.generation} {revision.desired if revision is not None else ''}"
+        is_outdated = credentials is None or (revision is not None and revision.desired != credentials.revision)
+        if inputs != self._last_inputs or is_outdated:
+            report.trigger()
+            preflight.trigger()
+        self._last_inputs = inputs
+        sample.trigger()
+        lease.trigger()
+
+    def on_rollout_change(self) -> None:
+        """Handle a change of a rollout or an upgrade."""
+        report, *others = self._tasks
+        for task in others:
+            task.trigger()
+        device = self.context.device
+        if device is not None and device.is_journal_lost:
+            report.trigger()
+
+    def on_journal_change(self) -> None:
+        """Handle a new journal record for the device."""
+        self._tasks[0].trigger()

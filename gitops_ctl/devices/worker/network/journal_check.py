@@ -1,0 +1,79 @@
+"""Checks that this worker's journal has every claim that the cluster knows of. No I/O.
+
+The cluster keeps two records: the journal in the device's worker report, and the claims in its upgrades. A journal that
+does not match them has lost history, even if it is new and intact.
+"""
+
+from collections.abc import Iterable
+from typing import Final
+
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.devices.access.journal.records import INSTALL_COMMIT, build_claim_key
+from gitops_ctl.devices.access.journal.store import ClaimHistoryLost, ClaimJournal, ReportedJournal
+from gitops_ctl.devices.access.operational.model import InstallState
+from gitops_ctl.devices.model.device import JOURNAL_READY, Device
+from gitops_ctl.devices.model.upgrade import Upgrade
+
+UNKNOWN_JOURNAL_ID: Final = "00000000-0000-0000-0000-000000000000"
+"""The id reported for a reserved device whose journal is unknown. No real journal has it."""
+
+
+def get_reported_journal(device: Device) -> ReportedJournal | None:
+    """Return the journal in the device's worker report, or None."""
+    journal = device.worker_report.journal if device.worker_report is not None else None
+    return ReportedJournal(journal.id, journal.sequence) if journal is not None and journal.id else None
+
+
+def list_unknown_claims(journal: ClaimJournal, upgrades: Iterable[Upgrade]) -> tuple[str, ...]:
+    """Return, as `upgrade: stage`, the claims of unresolved upgrades that the journal lacks."""
+    known = journal.claims
+    return tuple(
+        f"{upgrade.name}: {stage}"
+        for upgrade in upgrades
+        if not upgrade.is_outcome_resolved and upgrade.recovery is None
+        for stage in _list_claimed_stages(upgrade)
+        if build_claim_key(upgrade, stage) not in known
+    )
+
+
+def _list_claimed_stages(upgrade: Upgrade) -> Iterable[str]:
+    yield from (claim.stage for claim in upgrade.claims)
+    if get_str(upgrade.status, "installCommit", "requestedAt"):
+        yield INSTALL_COMMIT
+
+
+def may_be_activating(install: InstallState, *, version: str) -> bool:
+    """Return True if an idle-looking device may have accepted the activation of a version.
+
+    That is the case if it has the version but runs another. A device shows nothing between its response to OS.Activate
+    and the first effect. A cluster restored from before the device was admitted has neither an upgrade nor a lock for
+    it, so without the journal the image is the only trace of the rollout.
+    """
+    listed_versions = {item.name for item in install.list_matching(version)}
+    return bool(listed_versions) and install.running not in listed_versions
+
+
+def find_history_problem(journal: ClaimJournal, device: Device | None, upgrade: Upgrade) -> str:
+    """Return why the journal cannot be trusted for this upgrade, or an empty string if it can.
+
+    While it cannot, nothing may be claimed, and no claim counts as unsent.
+    """
+    if device is None:
+        return "the device does not exist"
+    reported = get_reported_journal(device)
+    if reported is None:
+        return "no journal has been reported for the device yet"
+    try:
+        journal.require_history(device.uid, reported, name=device.name)
+    except ClaimHistoryLost as error:
+        return error.message
+    report = device.worker_report.journal if device.worker_report is not None else None
+    if report is not None and report.state != JOURNAL_READY:
+        return f"the device's journal state is {report.state}"
+    return describe_unknown_claims(journal, list_unknown_claims(journal, (upgrade,)))
+
+
+def describe_unknown_claims(journal: ClaimJournal, unknown: tuple[str, ...]) -> str:
+    """Return a message about claims that the journal lacks; empty if there are none."""
+    return f"journal {journal.id} lacks claims that the cluster has: {format_list(unknown)}" if unknown else ""

@@ -1,0 +1,255 @@
+"""Runs the preflight of a device: read-only checks before a rollout is approved.
+
+It runs for each new plan, when the device, its Secrets or the plan change, and after the preflight interval. A check
+that cannot be evaluated is Unknown and counts as failed.
+"""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+from typing import Final
+
+from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.access.chassis import require_chassis
+from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
+from gitops_ctl.devices.access.operational import queries
+from gitops_ctl.devices.access.operational.model import DeviceReading, InstallState, Platform, SavedConfiguration
+from gitops_ctl.devices.access.preflight import image_checks, netconf_checks
+from gitops_ctl.devices.access.preflight.netconf_checks import CheckStatus, PreflightCheck, summarize_checks
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.identity import canonical_identity
+from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.worker.credentials import DeviceCredentials
+from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
+from gitops_ctl.devices.worker.network.images import ImageChecker, ImageCheckResult
+from gitops_ctl.devices.worker.network.rollout_requests import PreflightRequest
+
+MAX_ENTRIES: Final = 8
+_UNKNOWN_SIZE: Final = "the image size is unknown"
+_MIN_RETRY_S: Final = 60.0
+
+
+@dataclass(frozen=True, slots=True)
+class _LastRun:
+    """The time, inputs and result of the last preflight in this process."""
+
+    at_s: float
+    inputs: tuple[object, ...]
+    has_failed: bool
+
+
+@dataclass(frozen=True, slots=True)
+class PreflightObservation:
+    """One observation of the device. A part that could not be read is a reading with a gap."""
+
+    netconf_error: GitopsError | None
+    install: DeviceReading[InstallState]
+    platform: DeviceReading[Platform]
+    saved: DeviceReading[SavedConfiguration]
+    gnoi_error: GitopsError | None
+    running: str
+    unsupported_call: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class PreflightQueries:
+    """Queries of the worker's caches. The first argument is the UID of a device.
+
+    Attributes:
+        list_requests: returns the preflights to run.
+        list_ended_rollouts: returns the UIDs of the rollouts that have ended.
+        find_unsupported_call: returns a message if an upgrade found that the given version lacks a gNOI call.
+    """
+
+    list_requests: Callable[[str], tuple[PreflightRequest, ...]]
+    list_ended_rollouts: Callable[[], frozenset[str]]
+    find_unsupported_call: Callable[[str, str], str]
+
+
+class PreflightRunner:
+    """Runs the preflights of one device."""
+
+    def __init__(
+        self,
+        deps: NetworkWorkerDependencies,
+        context: DeviceContext,
+        *,
+        images: ImageChecker,
+        queries: PreflightQueries,
+    ) -> None:
+        self._deps = deps
+        self._context = context
+        self._images = images
+        self._queries = queries
+        self._last_runs: dict[str, _LastRun] = {}
+
+    async def run_once(self) -> float | None:
+        """Run the due preflights. Return the seconds until the next one, or None if none is needed.
+
+        Raises:
+            GitopsError: a result cannot be written.
+        """
+        device, credentials = self._context.device, self._context.credentials
+        if device is None or credentials is None or device.deleting or device.retired is not None:
+            return None
+        requests = self._queries.list_requests(device.uid)
+        self._last_runs = {
+            uid: last_run
+            for uid, last_run in self._last_runs.items()
+            if uid in {request.rollout_uid for request in requests}
+        }
+        for request in requests:
+            if self._get_seconds_left(device, credentials, request) <= 0:
+                await self._run_preflight(device, credentials, request)
+        left = [self._get_seconds_left(device, credentials, request) for request in requests]
+        return min(left, default=None)
+
+    def _get_seconds_left(self, device: Device, credentials: DeviceCredentials, request: PreflightRequest) -> float:
+        last_run = self._last_runs.get(request.rollout_uid)
+        if last_run is None or last_run.inputs != _compute_input_key(device, credentials, request):
+            return 0.0
+        interval_s = self._deps.intervals.preflight_s
+        # A failure may be fixed soon, so retry before the full interval.
+        wait_s = max(_MIN_RETRY_S, interval_s / 60) if last_run.has_failed else interval_s
+        return last_run.at_s + min(wait_s, interval_s) - self._deps.clock.boot_s()
+
+    async def _run_preflight(self, device: Device, credentials: DeviceCredentials, request: PreflightRequest) -> None:
+        observed = await self._observe(credentials)
+        image = ImageCheckResult((), None) if request.preinstalled else await self._images.check(request)
+        observed = replace(observed, unsupported_call=self._queries.find_unsupported_call(device.uid, observed.running))
+        checks = build_checks(observed, image, request, block=self._deps.block_on_unsaved)
+        if self._context.credentials is not credentials:
+            return  # the credentials changed; the next run uses the new ones
+        entry: dict[str, JsonValue] = {
+            "rolloutUID": request.rollout_uid,
+            "planHash": request.plan_hash,
+            "observedAt": to_rfc3339(self._deps.clock.wall()),
+            "workerPodUID": self._deps.identity.pod_uid,
+            "workerRevision": credentials.revision,
+            "result": summarize_checks(checks),
+        }
+        if image.size is not None:
+            entry["imageSize"] = image.size
+        if observed.running:
+            entry["runningVersion"] = observed.running
+        entry["checks"] = [_encode_check(check) for check in checks]
+        await self._write(device, entry)
+        has_failed = entry["result"] == "Failed"
+        at_s, inputs = self._deps.clock.boot_s(), _compute_input_key(device, credentials, request)
+        self._last_runs[request.rollout_uid] = _LastRun(at_s, inputs, has_failed)
+        self._deps.count_result("preflight", not has_failed)
+
+    async def _observe(self, credentials: DeviceCredentials) -> PreflightObservation:
+        async with self._context.lock:
+            running, gnoi_error = await self._try_verify(credentials)
+            try:
+                return await self._context.run_until_rotated(self._read(credentials, gnoi_error, running))
+            except GitopsError as error:
+                gaps = (f"{error.reason}: {error.message}",)
+                return PreflightObservation(
+                    error,
+                    DeviceReading(InstallState(), gaps),
+                    DeviceReading(Platform(), gaps),
+                    DeviceReading(SavedConfiguration(saved=False), gaps),
+                    gnoi_error,
+                    running,
+                )
+
+    async def _read(
+        self, credentials: DeviceCredentials, gnoi_error: GitopsError | None, running: str
+    ) -> PreflightObservation:
+        endpoint, device = require_endpoint(credentials, subject=str(self._context.key)), self._context.device
+        declared = canonical_identity(device.physical_identity) if device is not None else ""
+        async with self._deps.netconf.session(endpoint) as session:
+            require_chassis(
+                await queries.read_chassis_serial(session, declared), expected=declared, subject=endpoint.name
+            )
+            install = await queries.read_install_state(session)
+            platform = await queries.read_platform_info(session)
+            saved = await queries.read_saved_configuration(session)
+        return PreflightObservation(None, install, platform, saved, gnoi_error, running)
+
+    async def _try_verify(self, credentials: DeviceCredentials) -> tuple[str, GitopsError | None]:
+        try:
+            return await self._context.run_until_rotated(self._get_running_version(credentials)), None
+        except GitopsError as error:
+            return "", error
+
+    async def _get_running_version(self, credentials: DeviceCredentials) -> str:
+        if credentials.target is None:
+            raise GnoiUnavailable(credentials.gnoi_problem, subject=str(self._context.key))
+        async with self._deps.gnoi.session(credentials.target) as session:
+            return (await session.verify()).version
+
+    async def _write(self, device: Device, entry: JsonObject) -> None:
+        path = self._deps.get_device_path(self._context.key)
+        stored = get_objects(await self._deps.client.get(path), "status", "preflight")
+        if any(self._is_up_to_date(item, entry) for item in stored):
+            return
+        body: JsonObject = {
+            "metadata": {"uid": device.uid},
+            "status": {"preflight": list(merge_entry(stored, entry, ended=self._queries.list_ended_rollouts()))},
+        }
+        await self._deps.client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
+
+    def _is_up_to_date(self, stored: JsonObject, entry: JsonObject) -> bool:
+        """Return True if only the time differs, and the stored one is within the interval."""
+        observed = get_time(stored, "observedAt")
+        if observed is None or {**stored, "observedAt": ""} != {**entry, "observedAt": ""}:
+            return False
+        return (self._deps.clock.wall() - observed).total_seconds() < self._deps.intervals.preflight_s
+
+
+def build_checks(
+    observed: PreflightObservation, image: ImageCheckResult, request: PreflightRequest, *, block: bool
+) -> tuple[PreflightCheck, ...]:
+    """Return all checks of one preflight, in the order in which the status lists them."""
+    running = observed.install.value.expand_running(observed.running)
+    checks = [
+        netconf_checks.check_netconf(observed.netconf_error),
+        image_checks.check_target_not_running(running, request.version if request.prepares else "")
+        or image_checks.check_gnoi(
+            observed.gnoi_error, running=observed.running, unsupported_call=observed.unsupported_call
+        ),
+    ]
+    if not request.preinstalled:
+        checks += [*image.checks, _check_flash(observed, image, request.version)]
+    too_old = netconf_checks.check_releases(running=observed.running, target=request.version)
+    checks.append(too_old or netconf_checks.check_install_mode(observed.install))
+    checks.append(netconf_checks.check_quiescent(observed.install, verified=observed.running))
+    checks.append(netconf_checks.check_saved_configuration(observed.saved, block=block))
+    return tuple(checks)
+
+
+def _check_flash(observed: PreflightObservation, image: ImageCheckResult, target: str) -> PreflightCheck:
+    if image.size is None:
+        return PreflightCheck("FlashSpace", CheckStatus.UNKNOWN, "FlashSpaceInsufficient", _UNKNOWN_SIZE)
+    return netconf_checks.check_flash_space(observed.platform, observed.install, needed=image.size, target=target)
+
+
+def merge_entry(stored: Iterable[JsonObject], entry: JsonObject, *, ended: frozenset[str]) -> tuple[JsonObject, ...]:
+    """Add or replace a rollout's entry. If there are too many, drop the oldest of an ended rollout."""
+    others = [item for item in stored if item.get("rolloutUID") != entry["rolloutUID"]]
+    others.sort(key=lambda item: (get_str(item, "rolloutUID") in ended, _get_age_rank(item)))
+    return (*others[: MAX_ENTRIES - 1], entry)
+
+
+def _get_age_rank(entry: JsonObject) -> float:
+    """Return a sort key that is larger for older entries. An entry without a time is the oldest."""
+    observed = get_time(entry, "observedAt")
+    return -observed.timestamp() if observed is not None else float("inf")
+
+
+def _compute_input_key(device: Device, credentials: DeviceCredentials, request: PreflightRequest) -> tuple[object, ...]:
+    """Return the inputs of a preflight. It runs again when they change."""
+    return device.uid, device.generation, credentials.revision, credentials.problem, request
+
+
+def _encode_check(check: PreflightCheck) -> JsonObject:
+    message = f"{check.reason}: {check.message}" if check.reason and check.message else check.reason or check.message
+    entry: dict[str, JsonValue] = {"name": check.name, "status": check.status.value}
+    if message:
+        entry["message"] = message[:256]
+    return entry

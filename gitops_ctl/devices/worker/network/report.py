@@ -1,0 +1,187 @@
+"""Writes `status.workerReport`: the loaded revision and the state of the journal for a device.
+
+The report is written when one of its fields changes, never on a timer.
+"""
+
+import asyncio
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.access.chassis import require_chassis
+from gitops_ctl.devices.access.journal.store import ReportedJournal
+from gitops_ctl.devices.access.operational import queries
+from gitops_ctl.devices.access.preflight.netconf_checks import find_quiescence_problem
+from gitops_ctl.devices.model.device import JOURNAL_READY, Device, decode_device
+from gitops_ctl.devices.model.identity import canonical_identity
+from gitops_ctl.devices.model.upgrade import Upgrade, find_retained
+from gitops_ctl.devices.worker.credentials import DeviceCredentials
+from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
+from gitops_ctl.devices.worker.network.journal_check import (
+    UNKNOWN_JOURNAL_ID,
+    get_reported_journal,
+    list_unknown_claims,
+    may_be_activating,
+)
+from gitops_ctl.devices.worker.network.rollout_requests import PreflightRequest
+
+HISTORY_LOST: Final = "HistoryLost"
+
+
+@dataclass(frozen=True, slots=True)
+class ReservationQueries:
+    """Queries of the worker's caches about who has reserved a device.
+
+    Attributes:
+        list_upgrades: returns the upgrades of the device.
+        is_reserved: returns True if a rollout's status says that it has started on the device.
+        list_requests: returns the rollouts that target the device and have no upgrade for it in the cluster.
+    """
+
+    list_upgrades: Callable[[], tuple[Upgrade, ...]]
+    is_reserved: Callable[[], bool]
+    list_requests: Callable[[], tuple[PreflightRequest, ...]]
+
+    def list_pending_versions(self) -> set[str]:
+        """Return the versions that a rollout may still activate.
+
+        The approval for a prepared device may be in Git but missing from a restored cluster.
+        """
+        return {item.version for item in self.list_requests()} | {
+            item.target_version for item in find_retained(self.list_upgrades())
+        }
+
+
+class WorkerReporter:
+    """Writes the report of one device."""
+
+    def __init__(self, deps: NetworkWorkerDependencies, context: DeviceContext, *, queries: ReservationQueries) -> None:
+        self._deps = deps
+        self._context = context
+        self._queries = queries
+
+    async def run_once(self) -> float | None:
+        """Reload the credentials, write the report, and return the seconds until the next run.
+
+        Raises:
+            GitopsError: a read or write failed. As much as possible is reported first.
+        """
+        unreadable: GitopsError | None = None
+        try:
+            credentials = await self._context.reload_credentials()
+        except GitopsError as error:
+            unreadable, kept = error, self._context.credentials
+            if kept is None:
+                raise
+            credentials = kept
+        device = self._context.device
+        if device is not None:
+            await self._write(device, credentials)
+        if unreadable is not None:
+            raise unreadable
+        intervals = self._deps.intervals
+        return intervals.secrets_s if self._is_current(device, credentials) else intervals.worker_poll_s
+
+    def _is_current(self, device: Device | None, credentials: DeviceCredentials) -> bool:
+        """Return True if the loaded revision is the desired one; if not, Secrets or Pods are changing."""
+        desired = device.network_worker_revision if device is not None else None
+        return desired is not None and desired.desired == credentials.revision and not credentials.problem
+
+    async def _write(self, device: Device, credentials: DeviceCredentials) -> None:
+        stored = get_object(device.status, "workerReport")
+        report = await self._build_report(device, credentials)
+        if {**report, "loadedAt": ""} == {**stored, "loadedAt": ""}:
+            return
+        timestamp = to_rfc3339(self._deps.clock.wall())
+        removed: dict[str, JsonValue] = {name: None for name in stored if name not in report}
+        body: JsonObject = {
+            "metadata": {"uid": device.uid},
+            "status": {"workerReport": {**removed, **report, "loadedAt": timestamp}},
+        }
+        path = self._deps.get_device_path(self._context.key)
+        await self._deps.client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
+
+    async def _build_report(self, device: Device, credentials: DeviceCredentials) -> dict[str, JsonValue]:
+        report: dict[str, JsonValue] = {
+            "podUID": self._deps.identity.pod_uid,
+            "observedRevision": credentials.revision,
+            "materialValid": not credentials.problem,
+            "journal": await self._build_journal_status(device),
+        }
+        if credentials.problem:
+            report["message"] = credentials.problem
+        if self._deps.allowed_networks:
+            report["imageSourceAllow"] = list(self._deps.allowed_networks)
+        return report
+
+    async def _build_journal_status(self, device: Device) -> JsonObject:
+        """Build the field `journal`. A lost journal's id stays until the device is unreserved and idle."""
+        journal = self._deps.journal
+        if journal.problem:
+            await asyncio.to_thread(journal.retry_create)
+        ready: JsonObject = {
+            "id": journal.id,
+            "sequence": journal.get_sequence(device.uid),
+            "state": JOURNAL_READY,
+        }
+        if get_reported_journal(device) is not None and self._has_full_history(device):
+            return ready
+        # The cache may be older than this worker's last write.
+        live = await self._fetch_device()
+        reported = get_reported_journal(live)
+        if self._has_full_history(live) and (reported is not None or not self._is_reserved(live)):
+            return ready
+        lost = reported or ReportedJournal(journal.id if journal.problem else UNKNOWN_JOURNAL_ID, 0)
+        history_lost: JsonObject = {"id": lost.id, "sequence": lost.sequence, "state": HISTORY_LOST}
+        if journal.problem or reported is None or self._is_reserved(live) or not await self._is_quiescent():
+            return history_lost
+        # An upgrade may have started while the device was being observed.
+        return history_lost if self._is_reserved(await self._fetch_device()) else ready
+
+    async def _fetch_device(self) -> Device:
+        return decode_device(await self._deps.client.get(self._deps.get_device_path(self._context.key)))
+
+    def _has_full_history(self, device: Device) -> bool:
+        """Return True if the journal has every claim that the cluster knows of for the device."""
+        journal = self._deps.journal
+        if journal.get_state(device.uid, get_reported_journal(device)) != JOURNAL_READY:
+            return False
+        return not list_unknown_claims(journal, self._queries.list_upgrades())
+
+    def _is_reserved(self, device: Device) -> bool:
+        """Return True if a lock, a rollout or an upgrade shows that the device is reserved."""
+        return (
+            device.lock is not None or self._queries.is_reserved() or any(map(_is_open, self._queries.list_upgrades()))
+        )
+
+    async def _is_quiescent(self) -> bool:
+        """Return True if the device is idle at a known version, with no sign of a pending activation."""
+        try:
+            return await self._context.run_until_rotated(self._check_quiescence())
+        except GitopsError:
+            return False
+
+    async def _check_quiescence(self) -> bool:
+        credentials, name = self._context.credentials, str(self._context.key)
+        endpoint, device = require_endpoint(credentials, subject=name), self._context.device
+        if credentials is None or credentials.target is None or device is None or device.retired is not None:
+            return False
+        declared = canonical_identity(device.physical_identity)
+        async with self._context.lock:
+            async with self._deps.netconf.session(endpoint) as session:
+                require_chassis(await queries.read_chassis_serial(session, declared), expected=declared, subject=name)
+                install = await queries.read_install_state(session)
+            async with self._deps.gnoi.session(credentials.target) as software:
+                verified = await software.verify()
+        if find_quiescence_problem(install, verified=verified.version):
+            return False
+        return not any(may_be_activating(install.value, version=item) for item in self._queries.list_pending_versions())
+
+
+def _is_open(upgrade: Upgrade) -> bool:
+    """Return True if an upgrade may still act. For one stopped before its first claim, the lock decides."""
+    return not (upgrade.is_outcome_resolved or upgrade.is_abandoned)

@@ -1,0 +1,187 @@
+"""Derives what the rollouts of a namespace need from one device: samples and preflights.
+
+These are pure functions over the cached rollouts and upgrades.
+"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S, freshness_limit
+from gitops_ctl.devices.model.network_gate import NetworkRules
+from gitops_ctl.devices.model.upgrade import INSTALL_S, PREPARE_ONLY, TERMINAL, decode_upgrade
+
+ENDED_PHASES: Final = ("Succeeded", "Failed", "Cancelled")
+"""Phases in which a rollout starts nothing more."""
+SETTLED_PHASES: Final = ("Succeeded", "Cancelled")
+"""Phases with nothing left to settle. A failed rollout still needs samples to settle its claims."""
+
+UNSUPPORTED_CALLS: Final = {"InstallUnsupported": "OS.Install", "ActivationUnsupported": "OS.Activate"}
+"""Failure reasons that record an unimplemented gNOI call for the version that was running."""
+_RESERVED_PHASES: Final = ("Admitted", "Running", "Soaking", "Cancelling")
+"""Phases of a target whose device is reserved. Blocked is left out: it may be waiting for this worker's journal."""
+
+
+@dataclass(frozen=True, slots=True)
+class SampleRequirements:
+    """The maximum age of a sample in seconds, and the interfaces that it must include."""
+
+    freshness_s: int
+    interfaces: frozenset[str]
+
+
+@dataclass(frozen=True, slots=True)
+class PreflightRequest:
+    """One preflight to run. `preinstalled` skips the checks of the image.
+
+    Attributes:
+        version: the plan's `targetVersion`.
+        secret: the name of the Secret of an sftp source; empty for https.
+        secret_uid: the UID of that Secret in the frozen plan.
+        install_s: the plan's `installTimeoutSeconds`.
+        max_bytes_per_s: the download rate limit; 0 for none.
+        prepares: the version is only installed, and activated later.
+    """
+
+    rollout_uid: str
+    plan_hash: str
+    version: str
+    url: str
+    sha256: str
+    secret: str
+    secret_uid: str
+    preinstalled: bool
+    install_s: int
+    max_bytes_per_s: int = 0
+    prepares: bool = False
+
+
+def get_sample_requirements(
+    device_uid: str, rollouts: Iterable[JsonObject], *, policy_s: int = DEFAULT_OBSERVATION_AGE_S, is_ready: bool = True
+) -> SampleRequirements:
+    """Return the strictest requirements of the policy and the rollouts that may target the device.
+
+    A Ready device also meets a plan's default limit, because a new rollout checks the samples when it is planned.
+    """
+    freshness_s, interfaces = freshness_limit(policy_s) if is_ready else policy_s, set[str]()
+    for rollout in rollouts:
+        targets = get_objects(rollout, "status", "frozenPlan", "targets")
+        is_named = not targets or any(get_str(target, "deviceUID") == device_uid for target in targets)
+        if get_str(rollout, "status", "phase") in SETTLED_PHASES or not is_named:
+            continue
+        health = get_object(rollout, "spec", "plan", "health")
+        freshness_s = min(
+            freshness_s, freshness_limit(_get_policy_freshness_s(rollout), get_int(health, "maxObservationAgeSeconds"))
+        )
+        interfaces.update(NetworkRules.from_json(get_object(health, "network")).required_interfaces)
+    return SampleRequirements(freshness_s, frozenset(interfaces))
+
+
+def _get_policy_freshness_s(rollout: JsonObject) -> int:
+    """Return the lower of the rollout's effective and frozen policy limits."""
+    status = get_object(rollout, "status")
+    known = (get_object(status, "effectivePolicy", "policy"), get_object(status, "frozenPlan", "policy"))
+    limits = [get_int(policy, "healthFreshnessSeconds") for policy in known]
+    return min((limit for limit in limits if limit > 0), default=DEFAULT_OBSERVATION_AGE_S)
+
+
+def list_preflight_requests(
+    device_uid: str, rollouts: Iterable[JsonObject], upgrades: Iterable[JsonObject]
+) -> tuple[PreflightRequest, ...]:
+    """Return the preflights that the device needs, sorted by rollout UID."""
+    own = (
+        upgrade for upgrade in upgrades if get_str(upgrade, "metadata", "annotations", names.DEVICE_UID) == device_uid
+    )
+    started = {_get_upgrade_key(upgrade) for upgrade in own if not decode_upgrade(upgrade).awaits_rearm}
+    requests = (_build_request(device_uid, rollout, started) for rollout in rollouts)
+    return tuple(
+        sorted((request for request in requests if request is not None), key=lambda request: request.rollout_uid)
+    )
+
+
+def _get_upgrade_key(upgrade: JsonObject) -> tuple[str, str, bool]:
+    annotations = get_object(upgrade, "metadata", "annotations")
+    is_activation = bool(get_str(annotations, names.PREPARED_UPGRADE_UID))
+    return get_str(annotations, names.CAMPAIGN_UID), get_str(annotations, names.DEVICE_UID), is_activation
+
+
+def _build_request(
+    device_uid: str, rollout: JsonObject, started: set[tuple[str, str, bool]]
+) -> PreflightRequest | None:
+    uid, plan = get_str(rollout, "metadata", "uid"), get_object(rollout, "status", "frozenPlan")
+    targets = [target for target in get_objects(plan, "targets") if get_str(target, "deviceUID") == device_uid]
+    if not targets or not uid:
+        return None
+    activates = "activationApproval" in get_object(rollout, "spec")
+    phase = get_str(rollout, "status", "phase")
+    has_ended = phase in ENDED_PHASES and not (activates and phase == "Succeeded")
+    if has_ended or (uid, device_uid, activates) in started:
+        return None
+    source, spec_plan = get_object(targets[0], "source"), get_object(rollout, "spec", "plan")
+    prepares = get_str(spec_plan, "strategy") == PREPARE_ONLY and not activates
+    return PreflightRequest(
+        rollout_uid=uid,
+        plan_hash=get_str(plan, "hash"),
+        version=get_str(spec_plan, "targetVersion"),
+        url=get_str(source, "url"),
+        sha256=get_str(source, "sha256").removeprefix("sha256:"),
+        secret=get_str(source, "secretName"),
+        secret_uid=get_str(source, "secretUID"),
+        preinstalled=activates,
+        install_s=get_int(spec_plan, "installTimeoutSeconds", default=INSTALL_S),
+        max_bytes_per_s=get_int(targets[0], "maxTransferBytesPerSecond"),
+        prepares=prepares,
+    )
+
+
+def is_reserved(device_uid: str, rollouts: Iterable[JsonObject]) -> bool:
+    """Return True if an unsettled rollout reports that it has started on the device."""
+    running = [rollout for rollout in rollouts if get_str(rollout, "status", "phase") not in SETTLED_PHASES]
+    targets = [target for rollout in running for target in get_objects(rollout, "status", "targets")]
+    own = [target for target in targets if get_str(target, "deviceUID") == device_uid]
+    return any(get_str(target, "phase") in _RESERVED_PHASES for target in own)
+
+
+def find_unsupported_call(device_uid: str, running: str, upgrades: Iterable[JsonObject]) -> str:
+    """Return a message if an earlier upgrade found that the running version lacks a gNOI call.
+
+    The result applies only to that version; any other one is tried again.
+    """
+    for upgrade in upgrades:
+        reason, version = (
+            get_str(upgrade, "status", field_name) for field_name in ("failureReason", "previousVersion")
+        )
+        is_own = get_str(upgrade, "metadata", "annotations", names.DEVICE_UID) == device_uid
+        if is_own and reason in UNSUPPORTED_CALLS and running and version == running:
+            name = get_str(upgrade, "metadata", "name")
+            return f"{running} does not support {UNSUPPORTED_CALLS[reason]}: upgrade {name} failed with {reason}"
+    return ""
+
+
+def list_sources_in_use(rollouts: Iterable[JsonObject]) -> frozenset[tuple[str, str, str]]:
+    """Return the URL, SHA-256 and Secret UID of each image source of an unfinished rollout."""
+    running = [rollout for rollout in rollouts if get_str(rollout, "status", "phase") not in ENDED_PHASES]
+    targets = (target for rollout in running for target in get_objects(rollout, "status", "frozenPlan", "targets"))
+    return frozenset(_get_source_key(get_object(target, "source")) for target in targets)
+
+
+def _get_source_key(source: JsonObject) -> tuple[str, str, str]:
+    return get_str(source, "url"), get_str(source, "sha256").removeprefix("sha256:"), get_str(source, "secretUID")
+
+
+def list_ended_rollouts(rollouts: Iterable[JsonObject]) -> frozenset[str]:
+    """Return the UIDs of the existing rollouts that have ended."""
+    return frozenset(
+        get_str(rollout, "metadata", "uid")
+        for rollout in rollouts
+        if get_str(rollout, "status", "phase") in ENDED_PHASES
+    )
+
+
+def list_needed_images(upgrades: Iterable[JsonObject]) -> frozenset[str]:
+    """Return the SHA-256 of each image that an unfinished upgrade needs."""
+    unfinished = [upgrade for upgrade in upgrades if get_str(upgrade, "status", "phase") not in TERMINAL]
+    digests = (get_str(upgrade, "spec", "imageSource", "sha256").removeprefix("sha256:") for upgrade in unfinished)
+    return frozenset(digest for digest in digests if digest)

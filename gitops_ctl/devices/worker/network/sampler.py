@@ -1,0 +1,128 @@
+"""Collects the network samples of a device over NETCONF, at a third of their maximum age.
+
+A sample is written only into a `healthObservation` that the manager has created. An unreachable device gets one
+incomplete sample, and is not contacted again until the next one is due.
+"""
+
+from collections.abc import Callable
+
+from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject, get_int, get_str
+from gitops_ctl.devices.access.operational import queries
+from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading
+from gitops_ctl.devices.access.operational.network_sample import (
+    SampleCollector,
+    SampleRun,
+    build_failed_sample,
+    build_sample,
+)
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
+from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.worker.credentials import DeviceCredentials
+from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
+from gitops_ctl.devices.worker.network.rollout_requests import SampleRequirements
+
+OPTIONAL_FIELDS = ("unknownReason",)
+"""Fields that a sample may omit. The patch clears them, so that no old value remains."""
+
+
+class NetworkSampler:
+    """Collects the samples of one device."""
+
+    def __init__(
+        self,
+        deps: NetworkWorkerDependencies,
+        context: DeviceContext,
+        *,
+        get_requirements: Callable[[str], SampleRequirements],
+    ) -> None:
+        """`get_requirements` returns the requirements for the device with a given UID."""
+        self._deps = deps
+        self._context = context
+        self._get_requirements = get_requirements
+        self._latest: JsonObject = {}
+
+    async def run_once(self) -> float | None:
+        """Collect and write a sample if one is due, and return the seconds until the next one.
+
+        Raises:
+            GitopsError: the sample cannot be written.
+        """
+        device, credentials = self._context.device, self._context.credentials
+        if device is None or credentials is None or not _needs_samples(device):
+            return None
+        requirements = self._get_requirements(device.uid)
+        if (left_s := self._get_seconds_left(device, credentials, requirements)) > 0:
+            return left_s
+        sample = await self._collect(device, credentials, requirements)
+        await self._write(device, sample)
+        self._latest = sample
+        self._deps.count_result("sample", bool(sample["complete"]))
+        return requirements.freshness_s / 3
+
+    def _get_seconds_left(
+        self, device: Device, credentials: DeviceCredentials, requirements: SampleRequirements
+    ) -> float:
+        """Return the time until the next sample is due; 0 if the last is from another Pod or revision."""
+        stored = device.health.network if device.health is not None else None
+        sample = max((stored or {}, self._latest), key=lambda item: get_int(item, "sampleSequence"))
+        ours = (self._deps.identity.pod_uid, credentials.revision)
+        if (get_str(sample, "workerPodUID"), get_str(sample, "producerRevision")) != ours:
+            return 0.0
+        observed = get_time(sample, "observedAt")
+        if stored is None or observed is None:
+            return 0.0
+        age_s = (self._deps.clock.wall() - observed).total_seconds()
+        return requirements.freshness_s / 3 - age_s if age_s >= 0 else 0.0
+
+    async def _collect(
+        self, device: Device, credentials: DeviceCredentials, requirements: SampleRequirements
+    ) -> JsonObject:
+        chassis, started, problem = canonical_identity(device.physical_identity), self._deps.clock.wall(), ""
+        reading: DeviceReading[Connectivity] | None = None
+        try:
+            connectivity, serial = await self._context.run_until_rotated(self._read(credentials, chassis))
+            if serial.value:
+                chassis = canonical_identity(serial.value)
+            reading = (
+                connectivity if serial.value else DeviceReading(connectivity.value, (*serial.gaps, *connectivity.gaps))
+            )
+        except GitopsError as error:
+            reading, problem = None, f"{error.reason}: {error.message}"
+        collector = SampleCollector(self._deps.identity.pod_uid, credentials.revision, device_identity_hash(chassis))
+        run = SampleRun(started, self._deps.clock.wall(), self._get_next_sequence(device), requirements.interfaces)
+        return (
+            build_failed_sample(problem, collector=collector, run=run)
+            if reading is None
+            else build_sample(reading, collector=collector, run=run)
+        )
+
+    async def _read(
+        self, credentials: DeviceCredentials, declared: str
+    ) -> tuple[DeviceReading[Connectivity], DeviceReading[str]]:
+        """Read the device's connectivity and the serial number of its chassis."""
+        endpoint = require_endpoint(credentials, subject=str(self._context.key))
+        async with self._context.lock, self._deps.netconf.session(endpoint) as session:
+            serial = await queries.read_chassis_serial(session, declared)
+            return await queries.read_connectivity(session), serial
+
+    def _get_next_sequence(self, device: Device) -> int:
+        """Sequence numbers increase across Pods too, so readers need not know which Pod is current."""
+        stored = device.health.network if device.health is not None else None
+        return max(get_int(stored or {}, "sampleSequence"), get_int(self._latest, "sampleSequence")) + 1
+
+    async def _write(self, device: Device, sample: JsonObject) -> None:
+        network: JsonObject = {**dict.fromkeys(OPTIONAL_FIELDS), **sample}
+        body: JsonObject = {
+            "metadata": {"uid": device.uid},
+            "status": {"healthObservation": {"network": network}},
+        }
+        path = self._deps.get_device_path(self._context.key)
+        await self._deps.client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
+
+
+def _needs_samples(device: Device) -> bool:
+    is_gone = device.deleting or device.retired is not None
+    return not is_gone and device.health is not None and bool(device.physical_identity)

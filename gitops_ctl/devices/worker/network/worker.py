@@ -1,0 +1,233 @@
+"""The network worker of one namespace. It runs tasks for each CiscoDevice and for each upgrade.
+
+It draws no conclusion from a missing object until all informers have synced. In read-only mode it observes, samples and
+reports, but claims nothing.
+"""
+
+import asyncio
+from collections.abc import Callable, Iterable
+from typing import Final, Protocol
+
+from gitops_ctl.api.predicates import strip_managed_fields
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.handoff import get_handoff_phase
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
+from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
+from gitops_ctl.devices.worker.network import rollout_requests
+from gitops_ctl.devices.worker.network.device_tasks import CacheQueries, DeviceTasks
+from gitops_ctl.devices.worker.network.images import ImageChecker
+from gitops_ctl.devices.worker.watches import KeyedTasks
+from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE
+from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
+from gitops_ctl.kube.runtime.informer import Informer, InformerTiming, run_informers
+
+DRAIN_S: Final = 25.0
+"""How long a running upgrade step may continue after `stop`. The next worker settles what is cut off."""
+
+
+class UpgradeRunner(Protocol):
+    """Executes upgrades. `rollout.worker` implements it."""
+
+    async def reconcile(self, context: DeviceContext, key: NamespacedName) -> float | None:
+        """Reconcile an upgrade. Return the seconds until the next reconcile, or None to wait for a change."""
+        ...
+
+
+class NetworkWorker:
+    """Runs until `stop` is called."""
+
+    def __init__(
+        self, deps: NetworkWorkerDependencies, *, executor: UpgradeRunner | None, timing: InformerTiming | None = None
+    ) -> None:
+        """Without an executor, the worker runs no upgrades."""
+        self.on_new_login: Callable[[NamespacedName], None] = lambda _device: None
+        """Called when a changed Secret has replaced the NETCONF login of a device."""
+        self._deps = deps
+        self._executor = executor
+        self._informers = {
+            resource: Informer(
+                deps.client, resource, trim=strip_managed_fields, namespace=deps.namespace, timing=timing
+            )
+            for resource in (DEVICE, ROLLOUT, UPGRADE)
+        }
+        self._contexts: dict[NamespacedName, DeviceContext] = {}
+        self._devices: dict[NamespacedName, DeviceTasks] = {}
+        self._upgrades: dict[NamespacedName, tuple[NamespacedName, PeriodicTask]] = {}
+        self._device_tasks: KeyedTasks[NamespacedName] = KeyedTasks()
+        self._upgrade_tasks: KeyedTasks[NamespacedName] = KeyedTasks()
+        self._images = ImageChecker(deps)
+        self._changed = asyncio.Event()
+        self._is_stopping = False
+        self._informers[DEVICE].add_handler(self._on_device_change)
+        self._informers[ROLLOUT].add_handler(self._on_rollout_change)
+        self._informers[UPGRADE].add_handler(self._on_upgrade_change)
+
+    @property
+    def is_ready(self) -> bool:
+        """True once all informers have synced."""
+        return all(informer.synced.is_set() for informer in self._informers.values())
+
+    @property
+    def contexts(self) -> Iterable[DeviceContext]:
+        """The context of each device that the worker serves."""
+        return [tasks.context for tasks in self._devices.values()]
+
+    @property
+    def deps(self) -> NetworkWorkerDependencies:
+        """The clients and settings of this worker."""
+        return self._deps
+
+    def find_context(self, key: NamespacedName) -> DeviceContext | None:
+        """Return the state of that CiscoDevice, or None if it does not exist or was released."""
+        return self._get_context(key) if _is_served(self._informers[DEVICE].cache.get(key)) else None
+
+    async def run(self) -> None:
+        """Run until `stop` is called."""
+        async with run_informers(*self._informers.values()):
+            try:
+                while not self._is_stopping:
+                    self._changed.clear()
+                    if self.is_ready:
+                        await self._sync_tasks()
+                        await self._changed.wait()
+                    else:
+                        await self._deps.clock.sleep(0.1)
+                for _, task in self._upgrades.values():
+                    task.stop()
+                await self._upgrade_tasks.wait(seconds=DRAIN_S)
+            finally:
+                await self._upgrade_tasks.cancel_all()
+                await self._device_tasks.cancel_all()
+
+    def stop(self) -> None:
+        """Start no new work, and shut down."""
+        self._is_stopping = True
+        self._changed.set()
+
+    async def _sync_tasks(self) -> None:
+        """Start tasks for new objects, and cancel those of deleted ones."""
+        devices = {key for key, obj in self._informers[DEVICE].cache.items() if _is_served(obj)}
+        for key in set(self._device_tasks.keys) - devices:
+            await self._device_tasks.cancel(key)
+            del self._devices[key]
+            self._contexts.pop(key, None)
+        for key in sorted(devices - set(self._device_tasks.keys)):
+            self._start_device(key)
+        upgrades = dict(self._informers[UPGRADE].cache.items()) if self._executor is not None else {}
+        for key in set(self._upgrade_tasks.keys) - set(upgrades):
+            await self._upgrade_tasks.cancel(key)
+            device, _ = self._upgrades.pop(key)
+            if device not in self._devices and device not in {name for name, _ in self._upgrades.values()}:
+                self._contexts.pop(device, None)
+        for key in sorted(set(upgrades) - set(self._upgrade_tasks.keys)):
+            self._start_upgrade(key, upgrades[key])
+        objects = self._list_cached(UPGRADE)
+        self._deps.spool.keep(rollout_requests.list_needed_images(objects))
+        self._images.retain(rollout_requests.list_sources_in_use(self._list_cached(ROLLOUT)))
+
+    def _start_device(self, key: NamespacedName) -> None:
+        queries = CacheQueries(
+            get_sample_requirements=lambda uid: rollout_requests.get_sample_requirements(
+                uid, self._list_cached(ROLLOUT), policy_s=self._deps.freshness_s, is_ready=self._is_device_ready(key)
+            ),
+            list_requests=lambda uid: rollout_requests.list_preflight_requests(
+                uid, self._list_cached(ROLLOUT), self._list_cached(UPGRADE)
+            ),
+            find_unsupported_call=lambda uid, running: rollout_requests.find_unsupported_call(
+                uid, running, self._list_cached(UPGRADE)
+            ),
+            list_ended_rollouts=lambda: rollout_requests.list_ended_rollouts(self._list_cached(ROLLOUT)),
+            list_upgrades=self._list_upgrades,
+            is_reserved=lambda uid: rollout_requests.is_reserved(uid, self._list_cached(ROLLOUT)),
+        )
+        tasks = DeviceTasks(self._deps, self._get_context(key), images=self._images, queries=queries)
+        self._devices[key] = tasks
+        self._device_tasks.start(key, tasks.run(), name=f"device {key}")
+
+    def _start_upgrade(self, key: NamespacedName, obj: JsonObject) -> None:
+        device = NamespacedName(key.namespace, get_str(obj, "spec", "deviceRef", "name"))
+        retry_s = self._deps.intervals.worker_poll_s
+        task = PeriodicTask(
+            "upgrade",
+            lambda: self._reconcile_upgrade(device, key),
+            clock=self._deps.clock,
+            retry_s=retry_s,
+            subject=str(key),
+        )
+        self._upgrades[key] = device, task
+        self._upgrade_tasks.start(key, task.run(), name=f"upgrade {key}")
+
+    async def _reconcile_upgrade(self, device: NamespacedName, upgrade: NamespacedName) -> float | None:
+        assert self._executor is not None
+        uid, journal = self._get_uid(device), self._deps.journal
+        before = journal.get_sequence(uid)
+        try:
+            return await self._executor.reconcile(self._get_context(device), upgrade)
+        finally:
+            if journal.get_sequence(uid) != before and device in self._devices:
+                self._devices[device].on_journal_change()
+
+    def _get_context(self, key: NamespacedName) -> DeviceContext:
+        if key not in self._contexts:
+            cache = self._informers[DEVICE].cache
+            self._contexts[key] = self._deps.create_context(key, get_cached=lambda: cache.get(key))
+            self._contexts[key].on_new_login = lambda: self.on_new_login(key)
+        return self._contexts[key]
+
+    def _list_cached(self, resource: object) -> tuple[JsonObject, ...]:
+        return tuple(
+            obj for kind, informer in self._informers.items() if kind is resource for obj in _list_objects(informer)
+        )
+
+    def _is_device_ready(self, key: NamespacedName) -> bool:
+        return get_str(self._informers[DEVICE].cache.get(key) or {}, "status", "phase") == "Ready"
+
+    def _get_uid(self, key: NamespacedName) -> str:
+        return get_str(self._informers[DEVICE].cache.get(key) or {}, "metadata", "uid")
+
+    def _list_upgrades(self, uid: str) -> tuple[Upgrade, ...]:
+        objects = self._list_cached(UPGRADE)
+        own = (obj for obj in objects if get_str(obj, "metadata", "annotations", names.DEVICE_UID) == uid)
+        return tuple(map(decode_upgrade, own))
+
+    def _on_device_change(self, change: CacheChange[JsonObject]) -> None:
+        old, new = change.values
+        if _is_served(old) != _is_served(new):
+            self._changed.set()
+        if change.key in self._devices:
+            self._devices[change.key].on_device_change()
+        for device, task in self._upgrades.values():
+            if device == change.key:
+                task.trigger()
+
+    def _on_rollout_change(self, change: CacheChange[JsonObject]) -> None:
+        self._changed.set()
+        for tasks in self._devices.values():
+            tasks.on_rollout_change()
+
+    def _on_upgrade_change(self, change: CacheChange[JsonObject]) -> None:
+        if change.kind != "modified" or _get_phase(change.old) != _get_phase(change.new):
+            self._changed.set()
+        if change.key in self._upgrades:
+            self._upgrades[change.key][1].trigger()
+        for entry in (change.old, change.new):
+            if entry is not None:
+                name = get_str(entry.value, "spec", "deviceRef", "name")
+                tasks = self._devices.get(NamespacedName(change.key.namespace, name))
+                if tasks is not None:
+                    tasks.on_rollout_change()
+
+
+def _is_served(device: JsonObject | None) -> bool:
+    return device is not None and not get_handoff_phase(device).is_released
+
+
+def _list_objects(informer: Informer[JsonObject]) -> list[JsonObject]:
+    return [obj for _, obj in informer.cache.items()]
+
+
+def _get_phase(entry: CacheEntry[JsonObject] | None) -> str:
+    return get_str(entry.value, "status", "phase") if entry is not None else ""

@@ -1,0 +1,135 @@
+"""Takes the applications of one device as far as one NETCONF session can."""
+
+from dataclasses import replace
+from typing import Final
+
+import structlog
+
+from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
+from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.devices.access.netconf.client import NetconfSession
+from gitops_ctl.devices.access.operational import queries
+from gitops_ctl.devices.access.outcome import CallRejected
+from gitops_ctl.devices.apps.inventory import read_inventory
+from gitops_ctl.devices.apps.model import AppInventory, Problem, Step, StepOutcome, StepRecord, Workload
+from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_app
+from gitops_ctl.devices.apps.pod_status import build_pod_status
+from gitops_ctl.devices.apps.requests import send_step
+from gitops_ctl.devices.model.apps import find_maintenance_blocker
+from gitops_ctl.devices.worker.device_context import DeviceContext
+from gitops_ctl.devices.worker.node.app_lease import AppLease
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.merge_patch import covers
+from gitops_ctl.kube.resources import POD
+
+log = structlog.get_logger(__name__)
+
+_SAVING: Final = Wait(Problem("StepInProgress", "waiting for the configuration to be saved"), is_in_flight=True)
+
+
+async def report_state(client: KubeClient, workload: Workload, state: Problem | Running | Removed) -> Workload:
+    """Write the Pod's status if it differs, and complete the deletion of a Pod whose application is removed.
+
+    Raises:
+        Conflict: the Pod changed since it was read.
+    """
+    if not workload.pod:
+        return workload
+    metadata = get_object(workload.pod, "metadata")
+    path = POD.path(get_str(metadata, "namespace"), get_str(metadata, "name"))
+    status = build_pod_status(workload, state, now=client.clock.wall())
+    if not covers(get_object(workload.pod, "status"), status):
+        body = {"metadata": {name: get_str(metadata, name) for name in ("uid", "resourceVersion")}, "status": status}
+        pod = await client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
+        workload = replace(workload, pod=pod)
+    if isinstance(state, Removed) and metadata.get("deletionGracePeriodSeconds"):
+        await client.delete(path, uid=get_str(metadata, "uid"), grace_s=0)
+    return workload
+
+
+async def fetch_inventory(session: NetconfSession) -> AppInventory:
+    """Return a complete inventory, or raise Unavailable."""
+    reading = await read_inventory(session)
+    if not reading.is_complete:
+        raise Unavailable(f"the applications cannot be listed: {reading.gap_summary}", subject=session.name)
+    return reading.value
+
+
+class AppDriver:
+    """Sends steps in a session with the verified chassis. `inventory` is read again after each step."""
+
+    def __init__(
+        self,
+        client: KubeClient,
+        context: DeviceContext,
+        *,
+        session: NetconfSession,
+        lease: AppLease,
+        inventory: AppInventory,
+    ) -> None:
+        self.inventory = inventory
+        self._client = client
+        self._context = context
+        self._session = session
+        self._lease = lease
+
+    async def drive(self, workload: Workload) -> tuple[Wait | Running | Removed, StepRecord | None]:
+        """Send steps until the application runs, is removed or has to wait. Return that and the latest step."""
+        previous = None
+        while True:
+            action = plan_app(workload, self.inventory, now=self._client.clock.wall())
+            if isinstance(action, GiveUp):
+                workload = replace(workload, failure=action.problem, is_ending=True)
+            elif not isinstance(action, Step):
+                return await self._settle(workload, action), workload.record
+            elif wait := (_SAVING if action is previous else await self._find_blocker(workload)):
+                return await self._settle(workload, wait), workload.record
+            else:
+                workload, previous = await self._send(workload, action), action
+                self.inventory = await fetch_inventory(self._session)
+
+    async def _settle(self, workload: Workload, action: Wait | Running | Removed) -> Wait | Running | Removed:
+        if not (isinstance(action, Wait) and action.is_in_flight):
+            await self._lease.release(workload.name)
+        record = workload.record
+        if isinstance(action, Running) and (record is None or record.outcome is not StepOutcome.RUNNING):
+            workload = replace(workload, record=StepRecord(Step.START, StepOutcome.RUNNING, self._client.clock.wall()))
+        await report_state(self._client, workload, action.problem if isinstance(action, Wait) else action)
+        return action
+
+    async def _find_blocker(self, workload: Workload) -> Wait | None:
+        device = self._context.device
+        blocker = find_maintenance_blocker(device) if device else "the device is gone"
+        blocker = blocker or self._lease.find_blocker(workload.name)
+        if not blocker:
+            # Someone may also upgrade the device by hand.
+            install = await queries.read_install_state(self._session)
+            is_upgrading = install.value.operation or install.value.timer
+            blocker = install.gap_summary or ("a software upgrade is in progress" if is_upgrading else "")
+        return Wait(Problem("DeviceBusy", blocker)) if blocker else None
+
+    async def _send(self, workload: Workload, step: Step) -> Workload:
+        """Take the Lease, record the step on the Pod, and only then send it."""
+        await self._lease.hold(workload, step)
+        if step is Step.SAVE:  # its record is the step that made it necessary
+            await send_step(self._session, step, workload)
+            return workload
+        was_running = workload.record is not None and workload.record.outcome is StepOutcome.RUNNING
+        record = StepRecord(step, StepOutcome.SENT, self._client.clock.wall())
+        claimed = replace(
+            workload, record=record, restarts=workload.restarts + (was_running and not workload.is_ending)
+        )
+        state = Problem("StepInProgress", f"waiting for the effect of step {step}")
+        claimed = await report_state(self._client, claimed, state)
+        log.info("sending an application step", device=str(self._context.key), app=workload.name, step=step.value)
+        try:
+            outcome = await send_step(self._session, step, claimed)
+        except Unavailable as error:
+            await report_state(self._client, replace(workload, pod=claimed.pod), Problem("DeviceBusy", error.message))
+            await self._lease.release(workload.name)
+            raise
+        if not isinstance(outcome, CallRejected):
+            return claimed
+        rejected = replace(record, outcome=StepOutcome.REJECTED, message=outcome.message)
+        return await report_state(self._client, replace(claimed, record=rejected), state)

@@ -1,0 +1,159 @@
+"""Runs the Pods of one device's Node as applications, in the role of a kubelet.
+
+Each iteration reads the Pods, the mutation Lease and the device afresh. The watch only says when to look.
+"""
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.core.errors import Conflict, GitopsError
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.devices.access.chassis import require_chassis
+from gitops_ctl.devices.access.operational import queries
+from gitops_ctl.devices.apps.model import AppInventory, Problem, StepRecord, Workload
+from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_untouched
+from gitops_ctl.devices.apps.pod_status import read_workload
+from gitops_ctl.devices.model.apps import is_app_name, is_device_clean
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.identity import canonical_identity
+from gitops_ctl.devices.worker.device_context import (
+    DeviceContext,
+    DeviceWorkerDependencies,
+    NetconfSessionFactory,
+    require_endpoint,
+)
+from gitops_ctl.devices.worker.node.app_driver import AppDriver, fetch_inventory, report_state
+from gitops_ctl.devices.worker.node.app_lease import AppLease
+from gitops_ctl.kube.resources import POD
+from gitops_ctl.kube.runtime.cache import CacheChange
+from gitops_ctl.kube.runtime.informer import Informer, run_informers
+
+_STEP_POLL_S: Final = 3.0
+
+
+class PodRunner:
+    """The Pods of one Node. It is run only while the Node is bound to this worker."""
+
+    def __init__(
+        self,
+        deps: DeviceWorkerDependencies,
+        context: DeviceContext,
+        *,
+        netconf: NetconfSessionFactory,
+        node_name: str,
+        on_change: Callable[[], None],
+    ) -> None:
+        """`on_change` is called when the Node's status is outdated."""
+        self._deps = deps
+        self._context = context
+        self._netconf = netconf
+        self._node_name = node_name
+        self._on_change = on_change
+        self._records: dict[str, StepRecord] = {}
+        """The latest step of each application without a Pod. The Lease records it only while it is held."""
+        self._selector = f"spec.nodeName={node_name}"
+        self._pods = Informer(deps.client, POD, trim=_compute_trigger_key, field_selector=self._selector)
+        self._pods.add_handler(self._on_pod_change)
+        self.task = PeriodicTask(
+            "pods", self._reconcile, clock=deps.clock, retry_s=deps.intervals.worker_poll_s, subject=str(context.key)
+        )
+
+    @property
+    def is_watching(self) -> bool:
+        """True if a Pod that is scheduled to the Node would be noticed."""
+        return self._pods.synced.is_set()
+
+    async def run(self) -> None:
+        """Run until cancelled."""
+        async with run_informers(self._pods):
+            await self._pods.synced.wait()
+            self._on_change()
+            await self.task.run()
+
+    def _on_pod_change(self, change: CacheChange[int]) -> None:
+        old, new = change.values
+        if old != new:
+            self.task.trigger()
+
+    async def _reconcile(self) -> float | None:
+        device = self._context.device
+        if device is None:
+            return None
+        hosting = get_object(device.spec, "appHosting")
+        try:
+            listed = await self._deps.client.collect(
+                POD.path(), keep=lambda pod: read_workload(pod, hosting), field_selector=self._selector
+            )
+            workloads = [item for item in listed.items if not await self._settle_without_device(item)]
+            return await self._drive_all(device, {item.name: item for item in workloads})
+        except Conflict:
+            return 0.0
+
+    async def _settle_without_device(self, workload: Workload) -> bool:
+        """Report a Pod that has nothing on the device and will not get anything. Return False for any other."""
+        action = Removed() if is_device_clean(workload.pod) else plan_untouched(workload)
+        if isinstance(action, GiveUp):
+            workload, action = replace(workload, failure=action.problem), Removed()
+        if action is not None:
+            await report_state(self._deps.client, workload, action.problem if isinstance(action, Wait) else action)
+        return action is not None
+
+    async def _drive_all(self, device: Device, workloads: dict[str, Workload]) -> float | None:
+        """The session does not take the device's lock: a step can last minutes, and heartbeats must go on."""
+        client, subject = self._deps.client, str(self._context.key)
+        lease = await AppLease.fetch(client, self._context.key, namespace=self._deps.lease_namespace)
+        waits: list[float] = []
+        is_connected = False
+        try:
+            async with self._netconf.session(require_endpoint(self._context.credentials, subject=subject)) as session:
+                serial = await queries.read_chassis_serial(session, device.physical_identity)
+                require_chassis(serial, expected=canonical_identity(device.physical_identity), subject=subject)
+                before, is_connected = await fetch_inventory(session), True
+                driver = AppDriver(client, self._context, session=session, lease=lease, inventory=before)
+                everything = [*workloads.values(), *self._list_orphans(before, lease, workloads)]
+                # The Lease's holder first, and removals before the installs that may need their resources.
+                for workload in sorted(everything, key=lambda item: (item.name != lease.app, not item.is_ending)):
+                    waits += self._get_wait(await self._drive(driver, workload))
+        except GitopsError as error:
+            if not is_connected:
+                await self._report_unavailable(workloads, error)
+            raise
+        if driver.inventory != before:
+            self._on_change()
+        return min(waits, default=None)
+
+    async def _drive(self, driver: AppDriver, workload: Workload) -> Wait | Running | Removed:
+        result, record = await driver.drive(workload)
+        if not workload.pod and record is not None and isinstance(result, Wait):
+            self._records[workload.name] = record
+        else:
+            self._records.pop(workload.name, None)
+        return result
+
+    def _list_orphans(self, inventory: AppInventory, lease: AppLease, known: dict[str, Workload]) -> Iterator[Workload]:
+        """Yield our applications whose Pods were deleted by force, or ended before the install did."""
+        own = {name for name, app in inventory.apps.items() if is_app_name(name) and app.node == self._node_name}
+        for name in sorted((own | inventory.list_late_installs() | {lease.app}) - {"", *known}):
+            yield Workload(name=name, record=lease.get_record(name) or self._records.get(name))
+
+    def _get_wait(self, result: Wait | Running | Removed) -> list[float]:
+        intervals = self._deps.intervals
+        if isinstance(result, Wait):
+            return [min(_STEP_POLL_S, intervals.worker_poll_s) if result.is_in_flight else intervals.worker_poll_s]
+        if isinstance(result, Running):
+            return [intervals.heartbeat_s if result.address else min(intervals.heartbeat_s, intervals.worker_poll_s)]
+        return []
+
+    async def _report_unavailable(self, workloads: dict[str, Workload], error: GitopsError) -> None:
+        """A running Pod keeps its status: if the device stays away, Kubernetes marks the Node's Pods as not ready."""
+        for workload in workloads.values():
+            if get_str(workload.pod, "status", "phase") != "Running":
+                await report_state(self._deps.client, workload, Problem("DeviceUnavailable", error.message))
+
+
+def _compute_trigger_key(pod: JsonObject) -> int:
+    """Return a value that this worker's own status writes do not change."""
+    metadata = get_object(pod, "metadata")
+    return hash(repr((metadata.get("uid"), metadata.get("deletionTimestamp"), metadata.get("generation"))))

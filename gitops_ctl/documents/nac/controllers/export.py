@@ -1,0 +1,156 @@
+"""Builds the NetworkControllerConfig of a project, and compares it with the file of an earlier run. Writes nothing."""
+
+import posixpath
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+from typing import Any, Final
+
+from gitops_ctl.api.names import CONFIG_API_VERSION
+from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
+from gitops_ctl.documents.loader import LoadLimits
+from gitops_ctl.documents.nac.controllers.resolve import ResolvedDocument
+from gitops_ctl.documents.nac.export import (
+    MAX_OBJECT_BYTES,
+    SOURCE_ANNOTATION,
+    ExportPlan,
+    build_metadata,
+    is_same_source,
+    read_resolved_files,
+    sort_keys,
+)
+from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.model import NacError, Origin
+from gitops_ctl.documents.nac.writer import format_yaml
+from gitops_ctl.documents.pointer import format_pointer, parse_pointer
+
+KIND: Final = "NetworkControllerConfig"
+MAX_SECRET_REFS: Final = 128
+_HEADER: Final = "# Written by `gitops-ctl nac resolve`. Change the raw data instead of source or secretRefs.\n"
+_GENERATED_FIELDS: Final = ("controllerRef", "mode", "modelSource", "managedSections", "secretRefs", "source")
+_SPLIT_HINT: Final = "split the project, and give each part's NetworkControllerConfig its own spec.scope"
+
+
+@dataclass(frozen=True, slots=True)
+class ControllerModel:
+    """What an adapter accepts: its controller type, and the format, version and sections of its documents."""
+
+    type: str
+    format: str
+    version: str
+    sections: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class ExportTarget:
+    """Where a document is written. An empty setting keeps the value in the existing file.
+
+    Attributes:
+        source: the path from `directory` to the project.
+        has_moved: tells whether another such path no longer exists, in which case this project takes over its file.
+    """
+
+    directory: str
+    source: str
+    namespace: str = ""
+    controller: str = ""
+    name: str = ""
+    has_moved: Callable[[str], bool] = lambda _: False
+
+
+def list_managed_sections(
+    document: ResolvedDocument, model: ControllerModel, left_out: Collection[str] = ()
+) -> list[str]:
+    """Return the sections of the data that the adapter knows, without those in `left_out`."""
+    return sorted(set(document.sections).intersection(model.sections).difference(left_out))
+
+
+def list_left_out_sections(config: JsonObject, product: str) -> list[str]:
+    """Return the sections that a resolved file has in its document, and that its owner took out of managedSections."""
+    managed = get_list(config, "spec", "managedSections")
+    return [name for name in get_object(config, "spec", "source", "inline", product) if managed and name not in managed]
+
+
+def build_config(
+    document: ResolvedDocument, model: ControllerModel, target: ExportTarget, existing: JsonObject
+) -> dict[str, Any]:
+    """Build the NetworkControllerConfig. Metadata and the other fields of `existing` are kept."""
+    controller = target.controller or get_str(existing, "spec", "controllerRef", "name", default=model.type)
+    name = target.name or get_str(existing, "metadata", "name", default=controller)
+    managed = list_managed_sections(document, model, list_left_out_sections(existing, document.product))
+    if not managed:
+        hint = "add a section to managedSections in the resolved file, or delete that file"
+        raise NacError("the data has only sections that managedSections leaves out", document.tree.origin, hint=hint)
+    references = [
+        {"section": section, "path": format_pointer(path), "source": secret.key}
+        for secret in sorted(document.secrets, key=lambda secret: secret.pointer)
+        for section, *path in [parse_pointer(secret.pointer)]
+        if section in managed
+    ]
+    spec = {
+        "controllerRef": {"name": controller},
+        "mode": get_str(existing, "spec", "mode", default="report"),
+        **{key: value for key, value in get_object(existing, "spec").items() if key not in _GENERATED_FIELDS},
+        "modelSource": {
+            "format": model.format,
+            "modelVersion": model.version,
+            "resolved": True,
+            "exporter": "gitops-ctl",
+        },
+        "managedSections": managed,
+        **({"secretRefs": references} if references else {}),
+        "source": {"inline": {document.product: sort_keys(document.sections)}},
+    }
+    metadata = build_metadata(name, namespace=target.namespace, source=target.source, existing=existing)
+    return {"apiVersion": CONFIG_API_VERSION, "kind": KIND, "metadata": metadata, "spec": spec}
+
+
+def plan_config_export(
+    document: ResolvedDocument, model: ControllerModel, files: ProjectFiles, target: ExportTarget
+) -> ExportPlan:
+    """Compare a document without errors with the files in the target directory."""
+    plan = ExportPlan()
+    try:
+        path, existing = _find_own_file(model, files, target, plan)
+        config = build_config(document, model, target, existing)
+        path = path or posixpath.join(target.directory, f"{config['metadata']['name'][:200]}-config.yaml")
+        if existing and canonical_json(existing) == canonical_json(config):
+            plan.unchanged.append(path)
+        elif not existing and (files.is_file(path) or files.is_directory(path)):
+            hint = "choose another --name, or write to another directory"
+            raise NacError("this file was not resolved from this project", Origin(path), hint=hint)  # noqa: TRY301
+        else:
+            (plan.changed if existing else plan.created)[path] = _format_config(config, document.tree.origin)
+    except NacError as error:
+        plan.problems.append(error.problem)
+    return plan
+
+
+def _find_own_file(
+    model: ControllerModel, files: ProjectFiles, target: ExportTarget, plan: ExportPlan
+) -> tuple[str, JsonObject]:
+    candidates = [
+        (path, obj, get_str(obj, "metadata", "annotations", SOURCE_ANNOTATION))
+        for path, obj in read_resolved_files(files, target.directory, plan.problems, kind=KIND)
+        if get_str(obj, "spec", "modelSource", "format") == model.format
+    ]
+    own = [(path, obj) for path, obj, source in candidates if is_same_source(source, target.source)]
+    own = own or [(path, obj) for path, obj, source in candidates if target.has_moved(source)]
+    if len(own) > 1:
+        raise NacError(f"{own[0][0]} was resolved from this project too", Origin(own[1][0]), hint="delete one")
+    return own[0] if own else ("", {})
+
+
+def _format_config(config: dict[str, Any], origin: Origin) -> bytes:
+    data = (_HEADER + format_yaml(config)).encode()
+    measures = (
+        ("bytes of JSON", len(canonical_json(config)), MAX_OBJECT_BYTES),
+        ("bytes of YAML", len(data), LoadLimits().document_bytes),
+        ("secret references", len(config["spec"].get("secretRefs", ())), MAX_SECRET_REFS),
+    )
+    for unit, count, limit in measures:
+        if count > limit:
+            message = f"the document has {count:,} {unit}; a {KIND} holds at most {limit:,}"
+            raise NacError(message, origin, code=ErrorCode.NAC_LIMIT, hint=_SPLIT_HINT)
+    return data

@@ -1,0 +1,62 @@
+"""Detects which products a project has data for, without parsing the data."""
+
+import posixpath
+import re
+from collections.abc import Collection
+from contextlib import suppress
+from typing import Final
+
+from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles, read_text
+from gitops_ctl.documents.nac.model import NacError
+from gitops_ctl.documents.nac.terraform import find_inputs, guess_root
+
+IOSXE: Final = "iosxe"
+CONTROLLER_PRODUCTS: Final = ("catalyst_center", "sdwan", "vxlan")
+"""The top-level keys of the controller models. `vxlan` describes a fabric of Nexus Dashboard."""
+PRODUCTS: Final = (IOSXE, *CONTROLLER_PRODUCTS)
+
+_TOP_LEVEL_KEY: Final = re.compile(r"""^( *)(?:\{\s*)?["']?(\w+)["']?[ \t]*:""", re.MULTILINE)
+
+
+def list_file_products(files: ProjectFiles, path: str) -> set[str]:
+    """Return the products among the top-level keys of a data file; none if it cannot be read."""
+    try:
+        text = read_text(files, path)
+    except NacError:
+        return set()
+    first = _TOP_LEVEL_KEY.search(text)
+    if first is None or not any(product in text for product in PRODUCTS):
+        return set()
+    keys = {key for indent, key in _TOP_LEVEL_KEY.findall(text) if indent == first[1]}
+    return keys.intersection(PRODUCTS)
+
+
+def list_products(files: ProjectFiles, root: str) -> list[str]:
+    """Return the products that the project at `root` has data for, in the order of PRODUCTS."""
+    recorded = RecordingFiles(files)
+    by_file: dict[str, set[str]] = {}
+    products = []
+    for product in PRODUCTS:
+        with suppress(NacError):  # resolving reports it
+            inputs = find_inputs(recorded, root, product=product)
+            by_file |= {path: list_file_products(recorded, path) for path in inputs.data_files if path not in by_file}
+            is_inline = inputs.model is not None and inputs.model.find_child(product) is not None
+            if is_inline or any(product in by_file[path] for path in inputs.data_files):
+                products.append(product)
+    return products
+
+
+def select_device_files(files: ProjectFiles, data_files: Collection[str]) -> list[str]:
+    """Return the data files that may belong to an IOS-XE project.
+
+    A file without a product, such as one with only `defaults`, is left out if a project of controllers alone reads it.
+    """
+    products = {path: list_file_products(files, path) for path in data_files}
+    directories = {posixpath.dirname(path) for path in data_files}
+    roots = {guess_root(files, path, directories) for path, keys in products.items() if keys - {IOSXE}}
+    roots = {root for root in roots if IOSXE not in list_products(files, root)}
+    return [
+        path
+        for path, keys in products.items()
+        if IOSXE in keys or not (keys or (roots and guess_root(files, path, directories) in roots))
+    ]

@@ -1,0 +1,266 @@
+"""Resolves one device: variables, the nine layers, defaults, interface groups, CLI blocks and secrets."""
+
+import posixpath
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cache
+from typing import Any, Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.nac.defaults import apply_defaults
+from gitops_ctl.documents.nac.files import ProjectFiles, join_path, read_text
+from gitops_ctl.documents.nac.hcl.functions.catalog import PROVIDER_FUNCTIONS, build_functions
+from gitops_ctl.documents.nac.hcl.values import Budget
+from gitops_ctl.documents.nac.interfaces import InterfaceExpander
+from gitops_ctl.documents.nac.inventory import CLI_KEYS, Inventory, Section, find_named, read_section
+from gitops_ctl.documents.nac.merge import Merger
+from gitops_ctl.documents.nac.model import (
+    SECRET_PLACEHOLDER,
+    CliBlock,
+    FindModelType,
+    NacError,
+    Node,
+    Origin,
+    ResolvedDevice,
+    SecretReference,
+    build_problem,
+)
+from gitops_ctl.documents.nac.scalars import INTERFACE_GROUP_PATH, ScalarReader
+from gitops_ctl.documents.nac.secrets import VAULT_HEADER, contains_secret, require_whole_secret
+from gitops_ctl.documents.nac.templates import SourceText, TemplateRenderer, Variables, has_template
+from gitops_ctl.documents.nac.terraform import ProjectInputs
+from gitops_ctl.documents.nac.yang_profile import read_yang_profile
+from gitops_ctl.documents.pointer import format_pointer
+
+_MAX_NAME_LENGTH: Final = 253
+_DEFAULTS_LAYER: Final = "defaults"
+
+
+def build_object_name(name: str) -> str:
+    """Turn a device name into the name of a Kubernetes object: `FUSION_1` becomes `fusion-1`. May be empty."""
+    labels = (re.sub(r"[^a-z0-9-]+", "-", label).strip("-") for label in name.lower().split("."))
+    object_name = ".".join(filter(None, labels))
+    return object_name if len(object_name) <= _MAX_NAME_LENGTH else ""
+
+
+@dataclass(frozen=True, slots=True)
+class _Contributor:
+    """Global, a group or the device, with the variables that its templates see."""
+
+    section: Section
+    layer: str
+    variables: Variables
+
+
+class DeviceResolver:
+    """Resolves the devices of one project, and caches what they share."""
+
+    def __init__(
+        self,
+        inventory: Inventory,
+        inputs: ProjectInputs,
+        files: ProjectFiles,
+        find_type: FindModelType,
+        scalars: ScalarReader,
+    ) -> None:
+        self._inventory = inventory
+        self._inputs = inputs
+        self._files = files
+        self._find_type = cache(find_type)
+        self._problems = problems = scalars.problems
+        self._is_legacy = inputs.version.startswith("0.")
+        self._is_provider = bool(inputs.version) and not self._is_legacy
+        functions = build_functions(files, inputs.base) | (PROVIDER_FUNCTIONS if self._is_provider else {})
+        self._renderer = TemplateRenderer(functions, Budget(0), scalars)
+        self._merger = Merger(Budget(0), problems)
+        self._sources: dict[Node, SourceText] = {}
+        self._labelled: dict[tuple[Node, str], Node] = {}
+
+    def resolve(self, device: Section, budget: Budget) -> ResolvedDevice:
+        """Resolve a device, or raise `NacError` or `LimitError`."""
+        self._renderer.budget = budget
+        self._merger = Merger(budget, self._problems)
+        levels = self._list_contributors(device)
+        own = levels[-1][0]
+        layers = [layer for level in levels for layer in self._build_layers(level)]
+        tree = self._merger.merge([Node({}, device.origin, own.layer), *layers])
+        tree = self._renderer.render_values(tree, own.variables)
+        tree = self._complete(tree, own)
+        secrets: list[SecretReference] = []
+        return ResolvedDevice(
+            name=device.name,
+            object_name=build_object_name(device.name),
+            origin=device.origin,
+            configuration=_extract_configuration(tree, [], secrets, budget),
+            tree=tree,
+            secrets=tuple(sorted(secrets, key=lambda secret: secret.pointer)),
+            cli=self._collect_cli(levels),
+            yang_profile=read_yang_profile(contributor.section for level in levels for contributor in level),
+        )
+
+    def _list_contributors(self, device: Section) -> list[list[_Contributor]]:
+        """Return the three levels: global, the groups, and the device."""
+        global_section, groups = self._inventory.global_section, self._inventory.groups_by_device[device.name]
+        variables = {"GLOBAL": self._inventory.product}
+        for section in (global_section, *groups, device):
+            variables.update(section.get("variables", {}))
+        return [
+            [_Contributor(global_section, "global", variables)],
+            # Two groups may use one template with different values, so a group's own variables come last here.
+            [_Contributor(group, f"group {group.name}", variables | group.get("variables", {})) for group in groups],
+            [_Contributor(device, f"device {device.name}", variables)],
+        ]
+
+    def _list_templates(self, contributor: _Contributor, kind: str) -> Iterator[tuple[Section, str]]:
+        for reference in contributor.section.get("templates", []):
+            template = find_named(self._inventory.templates, reference, "template")
+            if template.get("type", "") == kind:
+                yield template, f"{contributor.layer}, {kind} template {template.name}"
+
+    def _build_layers(self, level: list[_Contributor]) -> Iterator[Node]:
+        """Yield the file templates, then the model templates, then the configurations of one level."""
+        for contributor in level:
+            for template, layer in self._list_templates(contributor, "file"):
+                yield self._renderer.render_file(self._read_source(template), contributor.variables, layer)
+        # Module 0.1.0 keeps the model templates of groups in a map, which Terraform iterates by name.
+        for contributor in sorted(level, key=lambda item: item.section.name) if self._is_legacy else level:
+            rendered = [
+                self._renderer.render_values(self._label_configuration(template, layer), contributor.variables)
+                for template, layer in self._list_templates(contributor, "model")
+            ]
+            if rendered:
+                yield self._merger.merge(rendered)
+        for contributor in level:
+            yield self._label_configuration(contributor.section, contributor.layer)
+
+    def _label_configuration(self, section: Section, layer: str) -> Node:
+        node = section.fields.get("configuration")
+        if node is None:
+            return Node({}, section.origin, layer)
+        if (node, layer) not in self._labelled:
+            self._labelled[node, layer] = node.copy_to_layer(layer)
+        return self._labelled[node, layer]
+
+    def _read_source(self, template: Section) -> SourceText:
+        reference = template.fields["file"]
+        if reference not in self._sources:
+            base = self._inputs.base
+            path = join_path(base, reference.value, reference.origin)
+            # Paths are relative to the Terraform root. If only its data directory was named, the root is further up.
+            while not self._files.is_file(path) and base and not self._inputs.is_terraform:
+                base = posixpath.dirname(base)
+                path = posixpath.normpath(posixpath.join(base, reference.value))
+                base = "" if path.startswith("..") else base
+            if path.startswith("..") or not self._files.is_file(path):
+                hint = "write the path relative to the Terraform root, or to the directory that holds data/"
+                raise NacError(f"the template file {reference.value!r} does not exist", reference.origin, hint=hint)
+            self._sources[reference] = SourceText(read_text(self._files, path), Origin(path))
+            if not self._sources[reference].text.strip():
+                self._problems.append(build_problem("the template file is empty", Origin(path), severity="warning"))
+        return self._sources[reference]
+
+    def _complete(self, tree: Node, device: _Contributor) -> Node:
+        """Apply defaults and interface groups."""
+
+        @cache
+        def render_group(group: Section) -> Node:
+            configuration = self._label_configuration(group, f"interface group {group.name}")
+            return self._renderer.render_values(configuration, device.variables, INTERFACE_GROUP_PATH)
+
+        # The output of write_model_file has only devices. Its interfaces still name the groups that were applied.
+        is_rendered = self._inventory.product.value.keys() == {"devices"} and "managed" in device.section.fields
+
+        def find_group(reference: Node) -> Node:
+            if is_rendered:
+                return Node({}, reference.origin)
+            return render_group(find_named(self._inventory.interface_groups, reference, "interface group"))
+
+        policy = device.section.fields.get("interface_group_policy")
+        expander = InterfaceExpander(self._merger, find_group, policy, device.layer)
+        defaults = self._label_configuration(self._inventory.device_defaults, _DEFAULTS_LAYER)
+        if defaults.value and not self._is_legacy:
+            # From module 1.0.0 defaults come first, so a default beats the value of an interface group.
+            tree = expander.expand(apply_defaults(tree, defaults, self._find_type))
+            self._problems.extend(_find_winning_defaults(tree))
+            return tree
+        tree = expander.expand(tree)
+        if not self._is_provider:  # module 0.1.0 reads most defaults from defaults.iosxe.configuration
+            for more in (defaults, self._label_configuration(self._inventory.defaults, _DEFAULTS_LAYER)):
+                tree = apply_defaults(tree, more, self._find_type) if more.value else tree
+        return tree
+
+    def _collect_cli(self, levels: list[list[_Contributor]]) -> tuple[CliBlock, ...]:
+        entries: list[tuple[Section, str, str]] = []
+        for level, contributors in enumerate(levels):
+            for contributor in contributors:
+                suffix = f"/{contributor.section.name}" if level == 1 else ""
+                for template, _ in self._list_templates(contributor, "cli"):
+                    if content := template.fields.get("content"):
+                        text = self._renderer.render_text(content, contributor.variables)
+                        entries.append((template, template.name + suffix, text))
+        for item in levels[-1][0].section.get("cli_templates", []):
+            direct = read_section(item, CLI_KEYS, self._problems)
+            entries.append((direct, direct.name, direct.get("content", "")))
+        blocks: dict[str, CliBlock] = {}
+        for section, name, text in sorted(entries, key=lambda entry: self._read_order(entry[0])):
+            if text.strip():
+                block = CliBlock(name, text, section.fields["content"].origin)
+                if blocks.setdefault(name, _check_cli(block)).content != text:
+                    raise NacError(f"the CLI block {name} is also defined at {blocks[name].origin}", section.origin)
+        return tuple(blocks.values())
+
+    def _read_order(self, template: Section) -> int:
+        order = template.fields.get("order") or self._inventory.template_defaults.fields.get("order")
+        if order is not None and order.value not in range(10):
+            raise NacError("order must be between 0 and 9", order.origin)
+        return int(order.value) if order else 0
+
+
+def _check_cli(block: CliBlock) -> CliBlock:
+    if contains_secret(block.content) or re.search(r"(?:^|\s)!env +\w+\s*$", block.content, re.MULTILINE):
+        hint = "configure this value through the data model, where it becomes a reference to a Secret"
+        raise NacError("CLI text cannot hold an !env or !vault value", block.origin, hint=hint)
+    return block
+
+
+def _find_winning_defaults(node: Node) -> Iterator[Diagnostic]:
+    if type(node.value) in (dict, list):
+        for child in node.value.values() if type(node.value) is dict else node.value:
+            yield from _find_winning_defaults(child)
+    elif node.layer == _DEFAULTS_LAYER and node.overrode is not None and node.overrode.value != node.value:
+        message = f"the default at {node.origin} overrides this value of an interface group"
+        hint = "remove the default, or set the value on the interface"
+        yield build_problem(message, node.overrode.origin, hint=hint, severity="warning")
+
+
+def _extract_configuration(node: Node, path: list[str | int], secrets: list[SecretReference], budget: Budget) -> Any:
+    """Return plain data without nulls, and collect the secret references in it."""
+    value = node.value
+    if type(value) is str:
+        budget.spend(len(value) >> 6)
+        if contains_secret(value):
+            secrets.append(SecretReference(format_pointer(path), require_whole_secret(node), node.origin))
+            return SECRET_PLACEHOLDER
+        _check_resolved(node)
+    if type(value) is not dict and type(value) is not list:
+        return value
+    budget.spend(len(value))
+    children = {}
+    for step, child in value.items() if type(value) is dict else enumerate(value):
+        if child.value is not None:
+            path.append(step)
+            children[step] = _extract_configuration(child, path, secrets, budget)
+            path.pop()
+    return children if type(value) is dict else list(children.values())
+
+
+def _check_resolved(node: Node) -> None:
+    if has_template(node.value):
+        hint = "defaults and values of variables are not rendered; for a literal ${ or %{ use a cli template"
+        message = "the resolved value still contains ${ or %{"
+        raise NacError(message, node.origin, code=ErrorCode.NAC_TEMPLATE_INVALID, hint=hint)
+    if VAULT_HEADER in node.value or node.value.startswith(("!env ", "!vault ")):
+        hint = "write the value with the tag !env or !vault in a data file"
+        raise NacError("this text looks like a secret reference, but it is not one", node.origin, hint=hint)

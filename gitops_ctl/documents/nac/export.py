@@ -1,0 +1,303 @@
+"""Builds the IOSXEConfig of each device, and compares it with the files of an earlier run. Writes nothing itself."""
+
+import posixpath
+import shlex
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Final
+
+from gitops_ctl.api.cisco.iosxe_config import MAX_CLI_BLOCK_LENGTH
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_CLI_BLOCKS, MAX_SECRET_REFS
+from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE, CONFIG_API_VERSION
+from gitops_ctl.core.canonical import canonical_json, digest_bytes
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.loader import LoadLimits, load
+from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.model import NacError, Origin, ResolvedDevice, ResolvedProject, build_problem
+from gitops_ctl.documents.nac.writer import format_yaml
+
+SOURCE_ANNOTATION: Final = ANNOTATION_NAC_SOURCE
+
+DEFAULT_SECRET_NAME: Final = "nac-secrets"  # noqa: S105
+MAX_OBJECT_BYTES: Final = 1280 * 1024
+"""etcd stores at most 1.5 MiB per object, and the status needs room too."""
+
+_HEADER: Final = "# Written by `gitops-ctl nac resolve`. Change the raw data instead of source, secretRefs or cli.\n"
+_GENERATED_FIELDS: Final = ("deviceRef", "driftPolicy", "modelSource", "yangProfile", "source", "secretRefs", "cli")
+_LEADING_KEYS: Final = {key: rank for rank, key in enumerate(("type", "id", "sequence", "seq", "name", "ip"))}
+
+
+@dataclass(frozen=True, slots=True)
+class ExportOptions:
+    """Settings of the generated objects. An empty setting keeps the value in the existing file.
+
+    Attributes:
+        enforces: given an object's name and the drift policy that it would have, returns True to make that `revert`.
+    """
+
+    namespace: str = ""
+    drift_policy: str = ""
+    secret_name: str = ""
+    enforces: Callable[[str, str], bool] = lambda _name, _policy: False
+
+
+@dataclass(slots=True)
+class ExportPlan:
+    """The file changes that bring a directory up to date. If there are problems, nothing may be written.
+
+    Attributes:
+        documents: the path and the object of each device's file, by the device's name in the data.
+    """
+
+    created: dict[str, bytes] = field(default_factory=dict)
+    changed: dict[str, bytes] = field(default_factory=dict)
+    removed: list[str] = field(default_factory=list)
+    unchanged: list[str] = field(default_factory=list)
+    problems: list[Diagnostic] = field(default_factory=list)
+    documents: dict[str, tuple[str, JsonObject]] = field(default_factory=dict)
+
+
+def find_source(file: str, obj: JsonObject, *, kind: str = "IOSXEConfig") -> str | None:
+    """Return the project of a resolved file, relative to the checkout; None for any other document."""
+    source = get_str(obj, "metadata", "annotations", SOURCE_ANNOTATION)
+    if not source or obj.get("kind") != kind:
+        return None
+    path = posixpath.normpath(posixpath.join(posixpath.dirname(file), source))
+    return "" if path == "." else path
+
+
+def report_lost_source(files: ProjectFiles, file: str, root: str) -> Diagnostic | None:
+    """Return an error for a resolved file if the project that it names is not in the checkout."""
+    is_outside = f"{root}/".startswith("../") or root.startswith("/")
+    if not is_outside and (files.is_directory(root) or files.is_file(root)):
+        return None
+    message = f"the file was resolved from {root}, which is not in the repository"
+    hint = (
+        f"resolve the data again from its new location, delete the file, or remove the annotation {SOURCE_ANNOTATION}"
+    )
+    return Diagnostic(ErrorCode.NAC_RESOLVED_STALE, message, file, hint=hint)
+
+
+def sort_keys(value: Any) -> Any:
+    """Order keys by name, after those that identify a list item, so that the order in the raw data does not matter."""
+    if type(value) is dict:
+        keys = sorted(value, key=lambda key: (_LEADING_KEYS.get(key, len(_LEADING_KEYS)), key))
+        return {key: sort_keys(value[key]) for key in keys}
+    return [sort_keys(item) for item in value] if type(value) is list else value
+
+
+def build_document(
+    device: ResolvedDevice, *, source: str, model_version: str, options: ExportOptions, existing: JsonObject
+) -> dict[str, Any]:
+    """Build the IOSXEConfig of a device. Metadata and the other fields of `existing` are kept."""
+    secret_name = options.secret_name or _find_secret_name(existing) or DEFAULT_SECRET_NAME
+    content: dict[str, Any] = {"source": {"inline": sort_keys(device.configuration)}}
+    if device.secrets:
+        content["secretRefs"] = [
+            {"pointer": secret.pointer, "name": secret_name, "key": secret.key} for secret in device.secrets
+        ]
+    if device.cli:
+        content["cli"] = [{"name": block.name, "content": block.content} for block in device.cli]
+    encoded = canonical_json(content)
+    _check_limits(device, len(encoded))
+    metadata = build_metadata(device.object_name, namespace=options.namespace, source=source, existing=existing)
+    policy = options.drift_policy or get_str(existing, "spec", "driftPolicy", default="report")
+    spec = {
+        "deviceRef": {"name": device.object_name},
+        "driftPolicy": "revert" if options.enforces(device.object_name, policy) else policy,
+        **{key: value for key, value in get_object(existing, "spec").items() if key not in _GENERATED_FIELDS},
+        # No release number and no digest of other inputs: a changed spec starts a rollout on this device.
+        "modelSource": {
+            "format": "netascode-iosxe",
+            "modelVersion": model_version,
+            "resolved": True,
+            "exporter": "gitops-ctl",
+            "digest": digest_bytes(encoded),
+        },
+        **({"yangProfile": device.declared_profile} if device.yang_profile else {}),
+        **content,
+    }
+    if reference := get_object(existing, "spec", "deviceRef"):  # a CiscoDevice may have had its name before
+        spec["deviceRef"] = dict(reference)
+    return {"apiVersion": CONFIG_API_VERSION, "kind": "IOSXEConfig", "metadata": metadata, "spec": spec}
+
+
+def is_edited_by_hand(obj: JsonObject) -> bool:
+    """Return True if the generated content of a resolved file is not what it was written with."""
+    spec = get_object(obj, "spec")
+    content = {key: spec[key] for key in ("source", "secretRefs", "cli") if key in spec}
+    return get_str(spec, "modelSource", "digest") != digest_bytes(canonical_json(content))
+
+
+def build_metadata(name: str, *, namespace: str, source: str, existing: JsonObject) -> dict[str, Any]:
+    """Build the metadata of a resolved file, keeping that of `existing`."""
+    metadata: dict[str, Any] = {"name": name}
+    if namespace := namespace or get_str(existing, "metadata", "namespace"):
+        metadata["namespace"] = namespace
+    metadata |= {key: value for key, value in get_object(existing, "metadata").items() if key not in metadata}
+    metadata["annotations"] = {**get_object(existing, "metadata", "annotations"), SOURCE_ANNOTATION: source}
+    return metadata
+
+
+def _find_secret_name(obj: JsonObject) -> str:
+    return next((get_str(reference, "name") for reference in get_objects(obj, "spec", "secretRefs")), "")
+
+
+def _check_limits(device: ResolvedDevice, size: int) -> None:
+    measures = [
+        ("bytes of JSON", size, MAX_OBJECT_BYTES, device.origin),
+        ("secret references", len(device.secrets), MAX_SECRET_REFS, device.origin),
+        ("CLI blocks", len(device.cli), MAX_CLI_BLOCKS, device.origin),
+        *(
+            ("characters in a CLI block", len(block.content), MAX_CLI_BLOCK_LENGTH, block.origin)
+            for block in device.cli
+        ),
+    ]
+    for unit, count, limit, origin in measures:
+        if count > limit:
+            message = f"device {device.name} has {count:,} {unit}; an IOSXEConfig holds at most {limit:,}"
+            raise NacError(message, origin, code=ErrorCode.NAC_LIMIT)
+
+
+def _format_document(document: JsonObject, device: ResolvedDevice) -> bytes:
+    data = (_HEADER + format_yaml(document)).encode()
+    if len(data) > (limit := LoadLimits().document_bytes):
+        message = f"the file of device {device.name} has {len(data):,} bytes; a document has at most {limit:,}"
+        raise NacError(message, device.origin, code=ErrorCode.NAC_LIMIT)
+    return data
+
+
+def read_resolved_files(
+    files: ProjectFiles, directory: str, problems: list[Diagnostic], *, kind: str = "IOSXEConfig"
+) -> Iterator[tuple[str, JsonObject]]:
+    """Yield the path and the object of each resolved file of a kind. Diagnostics are appended to `problems`."""
+    for path in sorted(files.list_directory(directory)) if files.is_directory(directory) else ():
+        if posixpath.basename(path).startswith(".") or not path.endswith((".yaml", ".yml")) or not files.is_file(path):
+            continue
+        data = files.read_file(path)
+        if SOURCE_ANNOTATION.encode() not in data:
+            continue
+        loaded = load(data, file=path)
+        errors = [problem for problem in loaded.problems if problem.is_error]
+        objects = [
+            document.tree for document in loaded.documents if find_source(path, document.tree, kind=kind) is not None
+        ]
+        if objects and len(loaded.documents) > 1:
+            errors.append(build_problem("a resolved file holds one document", Origin(path), hint="move the others"))
+        problems += errors
+        if objects and not errors:
+            yield path, objects[0]
+
+
+def _find_shared_value(values: Iterable[str]) -> str:
+    distinct = set(values) - {""}
+    return distinct.pop() if len(distinct) == 1 else ""
+
+
+def is_same_source(first: str, second: str) -> bool:
+    """Return True if two paths name one project, which may be named by its root or by its `data` directory."""
+    return _strip_data(first) == _strip_data(second)
+
+
+def _strip_data(source: str) -> str:
+    path = posixpath.normpath(source)
+    return posixpath.normpath(f"{path}/..") if posixpath.basename(path) == "data" else path
+
+
+def plan_export(
+    project: ResolvedProject,
+    files: ProjectFiles,
+    directory: str,
+    *,
+    source: str,
+    options: ExportOptions = ExportOptions(),
+    has_moved: Callable[[str], bool] = lambda _: False,
+) -> ExportPlan:
+    """Compare a project without errors with the files in `directory`.
+
+    `source` is the path from that directory to the project. `has_moved` tells whether another such path no longer
+    exists, in which case this project takes over the files of its devices.
+    """
+    plan = ExportPlan()
+    desired = {device.object_name for device in project.devices}
+    own: dict[str, tuple[str, JsonObject]] = {}
+    try:
+        for path, obj in read_resolved_files(files, directory, plan.problems):
+            name, other = get_str(obj, "metadata", "name"), get_str(obj, "metadata", "annotations", SOURCE_ANNOTATION)
+            is_own = is_same_source(other, source) or (name in desired and has_moved(other))
+            if is_own and own.setdefault(name, (path, obj))[0] != path:
+                plan.problems.append(build_problem(f"{own[name][0]} holds {name} too", Origin(path), hint="delete one"))
+    except NacError as error:
+        plan.problems.append(error.problem)
+    if not plan.problems:
+        plan.removed = [path for name, (path, _) in own.items() if name not in desired]
+        _plan_devices(plan, project, _Target(files, directory, source, own), options)
+    return plan
+
+
+@dataclass(frozen=True, slots=True)
+class _Target:
+    """A directory, and the path and content of the project's files in it by object name."""
+
+    files: ProjectFiles
+    directory: str
+    source: str
+    own: Mapping[str, tuple[str, JsonObject]]
+
+
+def _plan_devices(plan: ExportPlan, project: ResolvedProject, target: _Target, options: ExportOptions) -> None:
+    # A new device joins the namespace and the Secret of the others, so that no option has to be repeated.
+    namespace = _find_shared_value(get_str(obj, "metadata", "namespace") for _, obj in target.own.values())
+    secret_name = _find_shared_value(_find_secret_name(obj) for _, obj in target.own.values())
+    for device in project.devices:
+        new_path = posixpath.join(target.directory, f"{device.object_name[:240]}.yaml")
+        path, existing = target.own.get(device.object_name, (new_path, {}))
+        settings = ExportOptions(
+            options.namespace or ("" if existing else namespace),
+            options.drift_policy,
+            options.secret_name or _find_secret_name(existing) or secret_name,
+            options.enforces,
+        )
+        try:
+            document = build_document(
+                device, source=target.source, model_version=project.model_version, options=settings, existing=existing
+            )
+            plan.documents[device.name] = (path, document)
+            if existing and canonical_json(existing) == canonical_json(document):
+                plan.unchanged.append(path)
+            elif existing:
+                plan.changed[path] = _format_document(document, device)
+            elif path in plan.created or target.files.is_file(path) or target.files.is_directory(path):
+                message = f"device {device.name} needs this file, which was not resolved from this project"
+                plan.problems.append(
+                    build_problem(message, Origin(path), hint="move it, or write to another directory")
+                )
+            else:
+                plan.created[path] = _format_document(document, device)
+        except NacError as error:
+            plan.problems.append(error.problem)
+
+
+def format_resolve_command(root: str, directory: str) -> str:
+    """Return the command that writes the resolved files, for the top of the checkout."""
+    names = [shlex.quote(f"./{path}" if path.startswith("-") else path or ".") for path in (root, directory)]
+    return f"gitops-ctl nac resolve {names[0]} --write {names[1]}"
+
+
+def find_stale_files(project: ResolvedProject, files: ProjectFiles, directory: str) -> list[Diagnostic]:
+    """Report each file in `directory` that `nac resolve` would write or remove. All paths are in one checkout."""
+    source = posixpath.relpath(f"/{project.root}", f"/{directory}")
+    plan = plan_export(project, files, directory, source=source)
+    hint = f"run `{format_resolve_command(project.root, directory)}` and commit the result"
+    findings = (
+        (plan.created, "the raw data has this device, but its resolved file is missing"),
+        (plan.changed, "the file differs from what the raw data resolves to"),
+        (plan.removed, "the raw data no longer manages this device"),
+    )
+    return plan.problems + [
+        build_problem(message, Origin(path), code=ErrorCode.NAC_RESOLVED_STALE, hint=hint)
+        for paths, message in findings
+        for path in paths
+    ]

@@ -1,0 +1,96 @@
+"""Expands interface ranges and interface groups."""
+
+import re
+from collections.abc import Callable, Iterator
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.nac.merge import Merger
+from gitops_ctl.documents.nac.model import NacError, Node
+
+MAX_RANGE_SIZE: Final = 4096
+_GROUPS: Final = "interface_groups"
+_POLICY: Final = "interface_group_policy"
+_PORT: Final = re.compile(r"((?:[0-9]+[/.])*)([0-9]{1,9})")
+
+
+class InterfaceExpander:
+    """Expands the interfaces of one device.
+
+    Attributes:
+        find_group: returns the rendered configuration of the interface group that a node names.
+        policy: the `interface_group_policy` of the device.
+        device_layer: the layer of the device's own configuration.
+    """
+
+    def __init__(
+        self, merger: Merger, find_group: Callable[[Node], Node], policy: Node | None, device_layer: str
+    ) -> None:
+        self._merger = merger
+        self._find_group = find_group
+        self._policy = policy
+        self._device_layer = device_layer
+
+    def expand(self, configuration: Node) -> Node:
+        """Return the configuration without `ranges`, `interface_groups` and `interface_group_policy`."""
+        interfaces = configuration.value.get("interfaces")
+        if interfaces is None or type(interfaces.value) is not dict:
+            return configuration
+        lists = dict(interfaces.value)
+        ranges = lists.pop("ranges", None)
+        if ranges is not None and ranges.value is not None:
+            if type(ranges.value) is not dict:
+                raise NacError("ranges must be a mapping with ethernets or port_channels", ranges.origin)
+            for kind, entries in ranges.value.items():
+                generated = entries.replace_value(list(_expand_ranges(entries)))
+                lists[kind] = self._merger.merge([generated, lists[kind]] if kind in lists else [generated])
+        expanded = interfaces.replace_value({kind: self._expand_list(items) for kind, items in lists.items()})
+        return configuration.replace_value({**configuration.value, "interfaces": expanded})
+
+    def _expand_list(self, items: Node) -> Node:
+        if type(items.value) is not list:
+            return items
+        return items.replace_value(
+            [self._expand_item(item) if type(item.value) is dict else item for item in items.value]
+        )
+
+    def _expand_item(self, item: Node) -> Node:
+        if not item.value.keys() & {_GROUPS, _POLICY, "subinterfaces"}:
+            return item
+        children = dict(item.value)
+        references = self._select_groups(children.pop(_GROUPS, None), children.pop(_POLICY, self._policy))
+        if "subinterfaces" in children:
+            children["subinterfaces"] = self._expand_list(children["subinterfaces"])
+        groups = map(self._find_group, references)
+        return self._merger.merge([item.replace_value({}), *groups, item.replace_value(children)])
+
+    def _select_groups(self, groups: Node | None, policy: Node | None) -> list[Node]:
+        if policy is not None and policy.value not in ("merge", "replace", None):
+            raise NacError(f"{_POLICY} must be merge or replace", policy.origin)
+        if groups is None or groups.value is None:
+            return []
+        if type(groups.value) is not list:
+            raise NacError(f"{_GROUPS} must be a list of names", groups.origin)
+        references: list[Node] = groups.value
+        if policy is not None and policy.value == "replace":
+            return [reference for reference in references if reference.layer == self._device_layer] or references
+        return references
+
+
+def _expand_ranges(entries: Node) -> Iterator[Node]:
+    count = 0
+    for entry in entries.value if type(entries.value) is list else [entries]:
+        children = dict(entry.value) if type(entry.value) is dict else {}
+        first, last = children.pop("from", None), children.pop("to", None)
+        start, end = (bound and _PORT.fullmatch(str(bound.value)) for bound in (first, last))
+        if not (first and start and end) or start[1] != end[1] or int(start[2]) > int(end[2]):
+            message = "a range needs from and to, which differ only in their last number, in ascending order"
+            raise NacError(message, entry.origin)
+        numbers = range(int(start[2]), int(end[2]) + 1)
+        count += len(numbers)
+        if count > MAX_RANGE_SIZE:
+            message = f"the ranges cover more than {MAX_RANGE_SIZE:,} interfaces"
+            raise NacError(message, entry.origin, code=ErrorCode.NAC_LIMIT)
+        for number in numbers:
+            identifier = number if type(first.value) is int else f"{start[1]}{number}"
+            yield entry.replace_value({**children, "id": first.replace_value(identifier)})

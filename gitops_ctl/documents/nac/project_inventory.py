@@ -1,0 +1,25 @@
+"""Reads the devices and groups of a project without resolving their configuration."""
+
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles
+from gitops_ctl.documents.nac.hcl.values import Budget
+from gitops_ctl.documents.nac.inventory import Inventory, read_inventory
+from gitops_ctl.documents.nac.merge import Merger
+from gitops_ctl.documents.nac.model import NacError, Node, Origin
+from gitops_ctl.documents.nac.resolve import MAX_PROJECT_STEPS, load_data
+from gitops_ctl.documents.nac.terraform import ProjectInputs
+
+
+def load_inventory(files: ProjectFiles, inputs: ProjectInputs) -> Inventory:
+    """Return the merged data.
+
+    Raises:
+        NacError: the first error in the data.
+    """
+    problems: list[Diagnostic] = []
+    documents = load_data(RecordingFiles(files), inputs, problems)
+    merged = Merger(Budget(MAX_PROJECT_STEPS), problems).merge([Node({}, Origin(inputs.base or ".")), *documents])
+    inventory = read_inventory(merged, problems)
+    if error := next((problem for problem in problems if problem.is_error), None):
+        raise NacError(error.message, Origin(error.file, error.line, error.column), code=error.code, hint=error.hint)
+    return inventory

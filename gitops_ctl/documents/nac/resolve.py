@@ -1,0 +1,183 @@
+"""Resolves a Network as Code project into one configuration per device."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
+from gitops_ctl.documents.nac.device import DeviceResolver, build_object_name
+from gitops_ctl.documents.nac.files import ProjectFiles, RecordingFiles, read_text
+from gitops_ctl.documents.nac.hcl.values import Budget, LimitError
+from gitops_ctl.documents.nac.inventory import Inventory, Section, find_named, read_inventory, report_misplaced_keys
+from gitops_ctl.documents.nac.loader import YamlLoader
+from gitops_ctl.documents.nac.merge import Merger
+from gitops_ctl.documents.nac.model import (
+    FindModelType,
+    NacError,
+    Node,
+    Origin,
+    ResolvedDevice,
+    ResolvedProject,
+    build_problem,
+)
+from gitops_ctl.documents.nac.scalars import DataModel, ScalarReader
+from gitops_ctl.documents.nac.skipped_files import report_file_names
+from gitops_ctl.documents.nac.terraform import ProjectInputs, find_inputs
+
+MAX_DEVICE_STEPS: Final = 2_000_000
+MAX_PROJECT_STEPS: Final = 100_000_000
+
+
+class DeviceSelection:
+    """Decides which data files are read and which devices are resolved. This class selects all."""
+
+    def load_data(self, files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagnostic]) -> list[Node]:
+        """Return the documents to merge."""
+        return load_data(files, inputs, problems)
+
+    def includes(self, _name: str, /) -> bool:
+        """Return True if the managed device with this name is to be resolved."""
+        return True
+
+    def wrap_sources(self, inventory: Inventory, files: ProjectFiles) -> tuple[Inventory, ProjectFiles]:
+        """Return what the templates read from."""
+        return inventory, files
+
+
+def resolve_project(
+    files: ProjectFiles,
+    root: str,
+    *,
+    find_type: FindModelType = lambda _: None,
+    model: DataModel | None = None,
+    selection: DeviceSelection | None = None,
+) -> ResolvedProject:
+    """Resolve the project at `root`, a path relative to the checkout. Bad input is reported in `problems`.
+
+    `find_type` supplies what only the mapping tables know. It keeps defaults for the items of a list away from devices
+    without that list, and it recognizes configuration that is indented too little. `model` has the types of the values.
+    """
+    recorded, selection = RecordingFiles(files), selection or DeviceSelection()
+    problems: list[Diagnostic] = []
+    project = ResolvedProject(root)
+    try:
+        inputs = find_inputs(recorded, root)
+        documents = selection.load_data(recorded, inputs, problems)
+        problems.extend(report_file_names(files, inputs, "iosxe"))
+        scalars = ScalarReader(model or DataModel(), problems)
+        documents = [scalars.read_document(document) for document in documents]
+        inventory = None if _has_errors(problems) else _merge_documents(documents, inputs, root, problems)
+        if inventory is not None:
+            problems[:] = report_misplaced_keys(inventory, find_type, problems)
+        if inventory is not None and not _has_errors(problems):
+            skipped = dict(_find_skipped(inventory, inputs))
+            managed = [device for device in inventory.devices.values() if device.name not in skipped]
+            problems.extend(_check_object_names(managed))
+            inventory, sources = selection.wrap_sources(inventory, recorded)
+            resolver = DeviceResolver(inventory, inputs, sources, find_type, scalars)
+            selected = [device for device in managed if selection.includes(device.name)]
+            devices = tuple(_resolve_devices(resolver, selected, problems))
+            project = ResolvedProject(root, devices, skipped=skipped, model_version=inputs.version or "1.0.0")
+    except NacError as error:
+        problems.append(error.problem)
+    return replace(project, problems=sort_diagnostics(problems), input_files=tuple(sorted(recorded.contents)))
+
+
+def _has_errors(problems: list[Diagnostic]) -> bool:
+    return any(problem.is_error for problem in problems)
+
+
+def load_data(
+    files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagnostic], *, product: str = "iosxe"
+) -> list[Node]:
+    """Return the documents of a project in merge order. Diagnostics are appended to `problems`."""
+    documents = []
+    for path in inputs.data_files:
+        try:
+            loaded = YamlLoader(path, problems).load_documents(read_text(files, path))
+        except NacError as error:
+            problems.append(error.problem)
+            continue
+        if loaded and all(
+            type(document.value) is dict and {"apiVersion", "kind"} <= document.value.keys() for document in loaded
+        ):
+            del files.contents[path]  # Kubernetes manifests, such as the resolved files, may be among the data
+        elif len(loaded) > 1:
+            hint = "put each document into a separate file"
+            problems.append(build_problem("a data file holds one YAML document", loaded[1].origin, hint=hint))
+        elif loaded and type(loaded[0].value) is not dict:
+            problems.append(build_problem(f"a data file must be a mapping with the key {product}", loaded[0].origin))
+        else:
+            documents += loaded
+    return [*documents, inputs.model] if inputs.model else documents
+
+
+def _merge_documents(documents: list[Node], inputs: ProjectInputs, root: str, problems: list[Diagnostic]) -> Inventory:
+    origin = Origin(root or ".")
+    try:
+        merged = Merger(Budget(MAX_PROJECT_STEPS // 10), problems).merge([Node({}, origin), *documents])
+    except LimitError as error:
+        raise NacError(f"merging the data files: {error}", origin, code=ErrorCode.NAC_LIMIT) from None
+    inventory = read_inventory(merged, problems)
+    if "devices" not in inventory.product.value and not _has_errors(problems):
+        # Most likely the wrong path. An empty result would remove every resolved file.
+        hint = "name the whole project; to manage no device, write devices: []"
+        raise NacError("the data has no iosxe.devices", origin, hint=hint)
+    ignored = inventory.defaults.fields.get("configuration")
+    if ignored is not None and inputs.version and not inputs.version.startswith("0."):
+        message = f"module {inputs.version} ignores defaults.iosxe.configuration"
+        hint = "move it to defaults.iosxe.devices.configuration"
+        problems.append(build_problem(message, ignored.origin, hint=hint, severity="warning"))
+    return inventory
+
+
+def _find_skipped(inventory: Inventory, inputs: ProjectInputs) -> Iterator[tuple[str, str]]:
+    selected = {find_named(inventory.devices, reference, "device").name for reference in inputs.managed_devices}
+    selected_groups = {
+        find_named(inventory.groups, reference, "device group").name for reference in inputs.managed_device_groups
+    }
+    for name, device in inventory.devices.items():
+        if not device.get("managed", inventory.device_defaults.get("managed", True)):
+            yield name, "it has managed: false"
+        elif selected and name not in selected:
+            yield name, "it is not in managed_devices of the module block"
+        elif selected_groups and selected_groups.isdisjoint(group.name for group in inventory.groups_by_device[name]):
+            yield name, "it is in none of the managed_device_groups of the module block"
+
+
+def _check_object_names(devices: list[Section]) -> Iterator[Diagnostic]:
+    owners: dict[str, Section] = {}
+    for device in devices:
+        name = build_object_name(device.name)
+        owner = owners.setdefault(name, device)
+        if not name:
+            message = "a device name needs an ASCII letter or digit, and has at most 253 characters"
+            yield build_problem(message, device.origin)
+        elif owner is not device:
+            message = f"{device.name} and {owner.name} (at {owner.origin}) both get the object name {name}"
+            yield build_problem(message, device.origin, hint="rename one of the devices")
+
+
+def _resolve_devices(
+    resolver: DeviceResolver, devices: list[Section], problems: list[Diagnostic]
+) -> Iterator[ResolvedDevice]:
+    failures: dict[Diagnostic, list[str]] = {}
+    steps = 0
+    for device in devices:
+        budget = Budget(MAX_DEVICE_STEPS)
+        try:
+            if steps > MAX_PROJECT_STEPS:
+                raise LimitError(f"the devices together take more than {MAX_PROJECT_STEPS:,} steps")  # noqa: TRY301
+            yield resolver.resolve(device, budget)
+        except (LimitError, RecursionError) as error:
+            message = str(error) if isinstance(error, LimitError) else "the configuration is nested too deeply"
+            failures[build_problem(message, device.origin, code=ErrorCode.NAC_LIMIT)] = [device.name]
+        except NacError as error:
+            failures.setdefault(error.problem, []).append(device.name)
+        steps += budget.limit - budget.left
+        if failures and next(reversed(failures)).code is ErrorCode.NAC_LIMIT:
+            break  # the next device would probably spend its whole budget too
+    for problem, (first, *others) in failures.items():
+        more = f" and {len(others)} more" if others else ""
+        problems.append(replace(problem, message=f"{problem.message} (device {first}{more})"))

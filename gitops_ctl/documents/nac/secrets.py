@@ -1,0 +1,54 @@
+"""References to secrets, which travel through variables and templates as marked strings.
+
+The value of an `!env` or `!vault` tag is never read. The tag becomes a marker that holds the key of a Secret.
+"""
+
+import hashlib
+import re
+from typing import Final
+
+from gitops_ctl.documents.nac.model import NacError, Node
+
+_START: Final = "\ue000secret:"  # private-use characters: valid in YAML, and absent from device configuration
+_END: Final = "\ue001"
+_KEY: Final = r"[A-Za-z0-9_][-._A-Za-z0-9]{0,252}"
+_MARKER: Final = re.compile(f"{_START}({_KEY}){_END}")
+VAULT_HEADER: Final = "$ANSIBLE_VAULT;"
+
+
+def build_env_marker(name: str) -> str | None:
+    """Return the marker of `!env NAME`, or None if the name cannot be the key of a Secret."""
+    return f"{_START}{name}{_END}" if re.fullmatch(_KEY, name) else None
+
+
+def build_vault_marker(ciphertext: str) -> str | None:
+    """Return the marker of a `!vault` value, or None if it is not encrypted: the key would be a hash of a password."""
+    compact = "".join(ciphertext.split())
+    if not compact.startswith(VAULT_HEADER):
+        return None
+    return f"{_START}vault-{hashlib.sha256(compact.encode()).hexdigest()[:12]}{_END}"
+
+
+def contains_secret(text: str) -> bool:
+    """Return True if the text contains a marker."""
+    return _START in text
+
+
+def find_secret_key(text: str) -> str | None:
+    """Return the key of the Secret if the whole text is one marker."""
+    match = _MARKER.fullmatch(text)
+    return match[1] if match else None
+
+
+def require_whole_secret(node: Node) -> str:
+    """Return the key of the Secret that a marked value stands for; raises NacError."""
+    key = find_secret_key(node.value)
+    if key is None:
+        hint = "make the secret the whole value; keep the complete text in the Secret"
+        raise NacError("an !env or !vault value cannot be part of a longer string", node.origin, hint=hint)
+    return key
+
+
+def describe_secrets(text: str) -> str:
+    """Replace each marker with a readable description."""
+    return _MARKER.sub(r"(secret key \1)", text)

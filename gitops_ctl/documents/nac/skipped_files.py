@@ -1,0 +1,24 @@
+"""Names the files whose name decides whether their data is read."""
+
+import posixpath
+from collections.abc import Iterator
+
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.nac.controllers.products import list_file_products
+from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.documents.nac.model import Origin, build_problem
+from gitops_ctl.documents.nac.terraform import DATA_SUFFIXES, ProjectInputs
+
+
+def report_file_names(files: ProjectFiles, inputs: ProjectInputs, product: str) -> Iterator[Diagnostic]:
+    """Yield a warning for data of a product that is skipped, and for data that only Cisco's module would skip."""
+    for path in inputs.skipped_files:
+        if product in list_file_products(files, path):
+            is_hidden = posixpath.basename(path).startswith(".")
+            hint = "remove the dot at the start of its name" if is_hidden else "end its name with .yaml"
+            message = f"the file has {product} data, but it is not read because of its name"
+            yield build_problem(message, Origin(path), hint=f"{hint}, or move it away", severity="warning")
+    for path in inputs.data_files:
+        if not path.endswith(DATA_SUFFIXES) and path.lower().endswith(DATA_SUFFIXES):
+            message = "the file is read, but Cisco's Terraform module skips a name that does not end in .yaml or .yml"
+            yield build_problem(message, Origin(path), hint="write the extension in lower case", severity="warning")

@@ -1,0 +1,59 @@
+"""Helpers for the comments, labels and statuses that are posted to a forge."""
+
+import re
+from collections.abc import Iterable
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.git.forge.model import ForgeAccount, PullComment
+
+CLOSE_MARKER: Final = "<!-- gitops-ctl:closed -->"
+"""Marks the comment that explains why the controller closed a pull request."""
+
+OPEN_MARKER: Final = "<!-- gitops-ctl:open -->"
+"""Added to that comment when the pull request is reopened."""
+
+LABEL_COLOUR: Final = "0b7285"
+LABEL_TEXT: Final = "Opened by gitops-ctl"
+
+_MAX_STATUS_LENGTH: Final = 140
+
+
+def add_marker(text: str, marker: str) -> str:
+    """Return the comment body with its marker, safe to post."""
+    return escape_quick_actions(text if marker in text else f"{text.rstrip()}\n\n{marker}")
+
+
+def escape_quick_actions(text: str) -> str:
+    """Indent lines that start with a slash, which GitLab would run with the token's permissions.
+
+    An example is `/merge`.
+    """
+    # GitLab removes carriage returns before it looks for commands.
+    return re.sub(r"(?m)^\r*/", " /", text)
+
+
+def find_own_comment(comments: Iterable[PullComment], *, login: str, marker: str) -> PullComment | None:
+    """Return the first comment by `login` that has the marker. Copies by other users are ignored."""
+    for comment in comments:
+        if comment.author.login.lower() == login.lower() and marker in comment.text:
+            return comment
+    return None
+
+
+def format_status_text(text: str) -> str:
+    """Return one line that fits every forge's status description. GitHub's limit is the lowest."""
+    line = " ".join(text.split())
+    return line if len(line) <= _MAX_STATUS_LENGTH else f"{line[: _MAX_STATUS_LENGTH - 1]}…"
+
+
+def get_account(obj: JsonObject, *path: str, login: str = "login") -> ForgeAccount:
+    """Return the account at `path`, which is empty for a deleted account."""
+    account = get_object(obj, *path)
+    return ForgeAccount(get_str(account, login), get_int(account, "id"))
+
+
+def find_account(obj: JsonObject, *path: str, login: str = "login") -> ForgeAccount | None:
+    """Return the account at `path`, or None."""
+    account = get_account(obj, *path, login=login)
+    return account if account.login else None

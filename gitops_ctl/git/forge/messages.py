@@ -1,0 +1,238 @@
+"""Format pull request titles and bodies, commit messages and manual instructions.
+
+Text from objects and files is untrusted. It is truncated, redacted and placed in code spans, so that it cannot add
+formatting, mentions or links, or close an issue.
+"""
+
+import difflib
+import json
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.redact import REDACTED, redact_object, redact_text
+from gitops_ctl.core.secret_names import is_secret_name
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.documents.edit.editor import Absent, YamlEdit
+from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.git.forge.comments import escape_quick_actions
+from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit
+
+MAX_BODY: Final = 60_000
+"""In characters. Forges truncate or reject longer bodies."""
+
+TITLE_START: Final = "gitops-ctl: "
+MAX_TITLE: Final = 120
+MAX_DIFF: Final = 1200
+MAX_VALUE: Final = 200
+MAX_LINE: Final = 500
+MAX_EXPLANATION_LINES: Final = 200
+"""A rollout plan in the explanation can list up to 100 devices."""
+
+MAX_SHOWN: Final = 40
+"""Maximum number of changes or notes that a body lists before "and N more"."""
+
+_TITLE: Final = re.compile(r"[^A-Za-z0-9 .,=+()'/_:-]+")
+_CONTROL: Final = re.compile(r"[\x00-\x1f\x7f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]+")
+
+
+@dataclass(frozen=True, slots=True)
+class MessageInputs:
+    """The inputs for a proposal's texts.
+
+    Attributes:
+        explanation: multi-line text from the requesting controller.
+        notes: unchanged lines that a reviewer should check.
+    """
+
+    subject: ObjectId
+    purpose: str
+    explanation: str
+    edits: tuple[FileEdit, ...]
+    notes: tuple[str, ...]
+    branch: str
+    base: str
+    expires: datetime | None
+
+
+def format_code(text: str, *, limit: int = MAX_VALUE) -> str:
+    """Return any text as a redacted, single-line code span."""
+    line = format_plain(text, limit=limit)
+    longest = max((len(run) for run in re.findall(r"`+", line)), default=0)
+    fence = "`" * (longest + 1)
+    padding = " " if longest or line != line.strip() or not line else ""
+    return f"{fence}{padding}{line}{padding}{fence}"
+
+
+def format_plain(text: str, *, limit: int = MAX_LINE) -> str:
+    """Return one redacted line without markup, for conditions and commit messages."""
+    # A comment that resembles the marker would invalidate the real one.
+    return truncate(_CONTROL.sub(" ", redact_text(text)).replace("<!--", "<! --").strip(), limit=limit)
+
+
+def format_value(edit: YamlEdit, value: object) -> str:
+    """Return a value as JSON, or redacted if its field has a sensitive name."""
+    steps = parse_pointer(edit.inner[-1].pointer if edit.inner else edit.pointer)
+    if isinstance(value, Absent):
+        return "(absent)"
+    if any(is_secret_name(step) for step in steps):
+        return REDACTED
+    return json.dumps(redact_object({"value": value})["value"] if isinstance(value, dict | list) else value)
+
+
+def format_location(edit: FileEdit) -> str:
+    """Return an edit's file, document and pointer, plus any pointers into embedded text."""
+    file, change = edit
+    inner = "".join(f" → {level.pointer}" for level in change.inner)
+    number = f" (document {change.document})" if change.document else ""
+    return f"{file}{number} {change.pointer}{inner}"
+
+
+def format_title(inputs: MessageInputs) -> str:
+    """Return a title without characters that a forge would interpret."""
+    first = (
+        inputs.explanation.strip().split("\n", 1)[0]
+        or f"Change asked for by {inputs.subject.kind} {inputs.subject.name}"
+    )
+    words = " ".join(_TITLE.sub(" ", _CONTROL.sub(" ", redact_text(first))).split())
+    return truncate(TITLE_START + (words or inputs.purpose), limit=MAX_TITLE)
+
+
+def format_body(inputs: MessageInputs) -> str:
+    """Return the managed block: the waiting object, the changes, the deadline and the next steps."""
+    lines = [
+        (
+            f"**Waiting:** {format_code(str(inputs.subject))} is waiting for this change (purpose "
+            f"{format_code(inputs.purpose)})."
+        ),
+        "",
+        *_format_fenced(inputs.explanation),
+        "",
+        "**Changes:**",
+        "",
+        *_limit_lines([_format_change(edit) for edit in inputs.edits]),
+        "",
+    ]
+    if inputs.notes:
+        lines += [
+            "**Unchanged lines to review:**",
+            "",
+            *_limit_lines([f"- {format_code(note, limit=MAX_LINE)}" for note in inputs.notes]),
+            "",
+        ]
+    until = f"{to_rfc3339(inputs.expires)}; after that this pull request is closed" if inputs.expires else "none"
+    lines += [
+        f"**Deadline:** {until}.",
+        "",
+        (
+            "**Manual alternative:** make the same edits in your own commit; this pull request then closes "
+            "automatically."
+        ),
+        "",
+        *format_merge_help(inputs),
+        "",
+        (
+            "**Next steps:** once the base branch has these values, the waiting object continues automatically. "
+            "gitops-ctl never merges. If you close this pull request, the same change is not proposed again unless "
+            "you request it."
+        ),
+    ]
+    return truncate("\n".join(lines), limit=MAX_BODY)
+
+
+def format_merge_help(inputs: MessageInputs) -> list[str]:
+    """Return the lines that warn against a fast-forward and show the command for a signed merge."""
+    return [
+        (
+            "**Merging:** the commit is signed by the controller's proposer key, which authorizes nothing. Merge it "
+            "with a **merge commit**, or squash and sign it yourself; a fast-forward is rejected. A squash at the "
+            "forge needs `merges.allowSquash` in the trust policy."
+        ),
+        "",
+        "```sh",
+        f"git fetch origin {inputs.branch}",
+        f"git merge --no-ff -S FETCH_HEAD   # on {inputs.base if _is_plain_ref(inputs.base) else 'the base branch'}",
+        "```",
+    ]
+
+
+def format_manual_steps(edits: Sequence[FileEdit]) -> str:
+    """Return the edits as one line of instructions."""
+    parts = [_format_instruction(edit) for edit in edits[:MAX_SHOWN]]
+    return "; ".join(parts) + (f"; and {len(edits) - MAX_SHOWN} more" if len(edits) > MAX_SHOWN else "")
+
+
+def format_diff(edited: EditedFiles) -> str:
+    """Return a redacted unified diff, for plain Git.
+
+    It has no context lines, because a line in isolation may not be recognizable as a secret.
+    """
+    lines: list[str] = []
+    for path in sorted(edited.changed):
+        sides = (edited.before[path], edited.files[path][1])
+        old, new = (side.decode(errors="replace").splitlines() for side in sides)
+        lines += difflib.unified_diff(old, new, f"a/{path}", f"b/{path}", lineterm="", n=0)
+    return truncate("\n".join(redact_text(line) for line in lines), limit=MAX_DIFF)
+
+
+def format_commit_message(inputs: MessageInputs, *, operation: str, content: str) -> str:
+    """Return the commit message: subject, changes, and trailers for the operation and content."""
+    lines = [
+        format_title(inputs),
+        "",
+        *(f"- {format_plain(_format_instruction(edit))}" for edit in inputs.edits[:MAX_SHOWN]),
+        "",
+    ]
+    lines += [
+        f"Gitops-Ctl-Purpose: {inputs.purpose}",
+        f"Gitops-Ctl-Operation: {operation}",
+        f"Gitops-Ctl-Content: {content}",
+    ]
+    return "\n".join(lines) + "\n"
+
+
+def _format_change(edit: FileEdit) -> str:
+    file, change = edit
+    prefix = f"- {format_code(file)}, {format_code(format_location(edit).removeprefix(file).strip())}: "
+    match change.op:
+        case "add":
+            return prefix + f"add {format_code(format_value(change, change.after))}"
+        case "remove":
+            return prefix + f"remove (now {format_code(format_value(change, change.before))})"
+        case _:
+            return (
+                prefix
+                + f"{format_code(format_value(change, change.before))} becomes {format_code(format_value(change, change.after))}"
+            )
+
+
+def _format_instruction(edit: FileEdit) -> str:
+    _, change = edit
+    location = format_plain(format_location(edit))
+    if change.op == "remove":
+        return f"in {location} remove the key"
+    value = format_plain(format_value(change, change.after), limit=MAX_VALUE)
+    return f"in {location} {'add' if change.op == 'add' else 'set'} {value}"
+
+
+def _format_fenced(text: str) -> list[str]:
+    """Return the lines in a code fence that their content cannot close."""
+    lines = [escape_quick_actions(format_plain(line)) for line in text.strip().splitlines() if line.strip()][
+        :MAX_EXPLANATION_LINES
+    ]
+    longest = max((len(run) for line in lines for run in re.findall(r"`+", line)), default=0)
+    fence = "`" * max(3, longest + 1)
+    return [f"{fence}text", *lines, fence] if lines else []
+
+
+def _limit_lines(lines: list[str]) -> list[str]:
+    more = len(lines) - MAX_SHOWN
+    return lines[:MAX_SHOWN] + ([f"- and {more} more"] if more > 0 else [])
+
+
+def _is_plain_ref(name: str) -> bool:
+    return re.fullmatch(r"[A-Za-z0-9._/-]+", name) is not None

@@ -1,0 +1,77 @@
+"""Build the Proposal objects that a domain applies to request a change in Git."""
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.api.names import ANNOTATION_WHY, API_VERSION
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.git.forge.file_edits import FileEdit, edit_to_json
+
+_ENDED: Final = frozenset({"Closed", "Superseded", "Expired"})
+
+
+@dataclass(frozen=True, slots=True)
+class DesiredProposal:
+    """A requested change.
+
+    Attributes:
+        source: a GitSource in the same namespace.
+        subject: {apiVersion, kind, namespace?, name, uid?} of the waiting object. `uid` identifies
+            the requesting operation.
+        purpose: such as `cni/<cluster>/<target>`. With the subject, it determines the branch name.
+        reason: multi-line text on what is waiting and what happens after the merge.
+        changes: if empty, the change is withdrawn and an unmodified pull request is closed.
+        expires: when to close the pull request if it is still open.
+    """
+
+    namespace: str
+    name: str
+    source: str
+    subject: JsonObject
+    purpose: str
+    reason: str
+    changes: tuple[FileEdit, ...]
+    expires: datetime | None = None
+
+
+def build_proposal(desired: DesiredProposal, *, owner: JsonObject | None = None) -> JsonObject:
+    """Return the Proposal to apply. `owner` is an owner reference, for garbage collection."""
+    metadata: dict[str, JsonValue] = {"name": desired.name, "namespace": desired.namespace}
+    if desired.reason:
+        metadata["annotations"] = {ANNOTATION_WHY: desired.reason}
+    if owner is not None:
+        metadata["ownerReferences"] = [owner]
+    spec: dict[str, JsonValue] = {
+        "sourceRef": {"name": desired.source},
+        "subject": desired.subject,
+        "reason": desired.purpose,
+        "changes": [edit_to_json(edit) for edit in desired.changes],
+    }
+    if desired.expires is not None:
+        spec["expires"] = to_rfc3339(desired.expires)
+    return {"apiVersion": API_VERSION, "kind": "Proposal", "metadata": metadata, "spec": spec}
+
+
+def is_watched(proposal: JsonObject) -> bool:
+    """Return True if a Proposal has or may get a pull request, or is watched for a revert."""
+    return get_str(proposal, "status", "phase") not in _ENDED and bool(get_objects(proposal, "spec", "changes"))
+
+
+def build_withdrawn(proposal: JsonObject) -> JsonObject:
+    """Return the Proposal without changes. Applying it closes an unmodified pull request."""
+    return {**extract_desired(proposal), "spec": {**get_object(proposal, "spec"), "changes": []}}
+
+
+def extract_desired(proposal: JsonObject) -> JsonObject:
+    """Return the applied fields of a stored Proposal, for comparison with the desired one."""
+    metadata = get_object(proposal, "metadata")
+    kept = {name: metadata[name] for name in ("name", "namespace", "ownerReferences") if name in metadata}
+    explanation = get_str(metadata, "annotations", ANNOTATION_WHY)
+    return {
+        "apiVersion": get_str(proposal, "apiVersion"),
+        "kind": get_str(proposal, "kind"),
+        "metadata": {**kept, "annotations": {ANNOTATION_WHY: explanation}} if explanation else kept,
+        "spec": get_object(proposal, "spec"),
+    }

@@ -1,0 +1,411 @@
+"""The adapter for GitLab (REST v4).
+
+Quirks:
+
+* An approval names no commit, so its time is compared with that of the last push.
+
+* A commit's list of merge requests can be incomplete.
+
+* `locked` means open and merging, and a merge may land as a squash or rebase.
+
+* Setting a pending status again returns 400.
+"""
+
+import re
+from collections.abc import AsyncIterator, Mapping
+from datetime import datetime
+from typing import Final, NoReturn
+from urllib.parse import urlencode
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.json_value import (
+    JsonObject,
+    JsonValue,
+    get_bool,
+    get_int,
+    get_list,
+    get_object,
+    get_objects,
+    get_str,
+)
+from gitops_ctl.git.forge.comments import (
+    CLOSE_MARKER,
+    add_marker,
+    find_account,
+    find_own_comment,
+    format_status_text,
+    get_account,
+)
+from gitops_ctl.git.forge.errors import BaseMissing, HeadMissing, PullRequestExists, RepositoryUnavailable
+from gitops_ctl.git.forge.model import (
+    ForgeBranch,
+    ForgeRepository,
+    MergeState,
+    PullBase,
+    PullComment,
+    PullHead,
+    PullRequest,
+    PullReview,
+    PullState,
+    StatusState,
+)
+from gitops_ctl.git.forge.rest import RestClient, RestResponse, find_time, get_time, quote_segment, take
+
+_READ: Final = "the scope read_api and the role Reporter"
+_WRITE: Final = "the scope api and the role Developer"
+_PAGE_SIZE: Final = "100"
+_OLDEST_FIRST: Final = {"sort": "asc", "order_by": "created_at"}
+_DEVELOPER: Final = 30
+_MAX_MERGED_SCANNED: Final = 200
+"""How many merged merge requests to search if a commit's list omits the one that created it."""
+
+_USER: Final = "username"
+_APPROVAL_NOTE: Final = "approved this merge request"
+_RETARGET_NOTE: Final = re.compile(r"changed target branch |deleted the .* This merge request now targets")
+"""The texts of `change_branch` in app/services/system_notes/merge_requests_service.rb."""
+_STATES: Final[dict[str, PullState]] = {"opened": "open", "locked": "open", "closed": "closed", "merged": "merged"}
+_STATUS: Final[dict[StatusState, str]] = {
+    "pending": "pending",
+    "success": "success",
+    "failure": "failed",
+    "error": "failed",
+}
+_PENDING_MERGE_STATUSES: Final = ("checking", "unchecked", "preparing", "approvals_syncing", "")
+# Values of `detailed_merge_status`: app/graphql/types/merge_requests/detailed_merge_status_enum.rb, and two older names.
+_MERGE_BLOCKERS: Final = {
+    "blocked_status": "blocked by another merge request",
+    "merge_request_blocked": "blocked by another merge request",
+    "code_owners_approval": "a code owner has to approve",
+    "commits_status": "the source branch is missing or has no commits",
+    "jira_association_missing": "title or description has to name a Jira issue",
+    "locked_lfs_files": "it changes locked files",
+    "locked_paths": "it changes locked files",
+    "merge_time": "it may not be merged before a set time",
+    "security_policy_violations": "blocked by a policy of the project",
+    "title_regex": "the title does not match the pattern of the project",
+    "ci_must_pass": "the pipeline has to succeed",
+    "ci_still_running": "the pipeline is still running",
+    "conflict": "conflicts",
+    "discussions_not_resolved": "discussions are not resolved",
+    "draft_status": "draft",
+    "need_rebase": "head is behind base",
+    "not_approved": "approvals missing",
+    "policies_denied": "blocked by a policy of the project",
+    "requested_changes": "changes requested",
+    "status_checks_must_pass": "a check is not successful",
+}
+
+
+class GitlabAdapter:
+    """A client for one GitLab project."""
+
+    name = "gitlab"
+
+    def __init__(self, rest: RestClient, *, project: str) -> None:
+        self._rest = rest
+        self._project = project
+        self._root = f"/projects/{quote_segment(project)}"
+        self._login = ""
+
+    async def get_repository(self) -> ForgeRepository:
+        obj = (await self._rest.get(self._root, permission=_READ)).object
+        full_name = get_str(obj, "path_with_namespace")
+        if not self._project.isdigit() and full_name.lower() != self._project.lower():
+            raise RepositoryUnavailable(f"the project {self._project} was moved to {full_name}")
+        number = str(get_int(obj, "id"))
+        if self._project.isdigit() and number != self._project:
+            raise RepositoryUnavailable(
+                f"requested the project {self._project}, but the forge returned the project {number}"
+            )
+        levels = [
+            get_int(obj, "permissions", kind, "access_level")
+            for kind in ("project_access", "group_access")
+            if get_object(obj, "permissions", kind)
+        ]
+        return ForgeRepository(
+            id=number,
+            full_name=full_name,
+            default_branch=get_str(obj, "default_branch"),
+            clone_url=get_str(obj, "http_url_to_repo"),
+            archived=get_bool(obj, "archived"),
+            can_push=max(levels) >= _DEVELOPER if levels else None,
+        )
+
+    async def get_branch(self, name: str) -> ForgeBranch | None:
+        response = await self._rest.find(f"{self._root}/repository/branches/{quote_segment(name)}", permission=_READ)
+        if response is None:
+            return None
+        obj = response.object
+        return ForgeBranch(
+            name=name,
+            sha=get_str(obj, "commit", "id"),
+            protected=get_bool(obj, "protected"),
+            can_push=get_bool(obj, "can_push") if "can_push" in obj else None,
+        )
+
+    async def find_open(self, head_branch: str, *, base: str) -> PullRequest | None:
+        async for pr in self._list_pulls(state="opened", source_branch=head_branch, target_branch=base):
+            if pr.head.branch == head_branch and pr.base.branch == base and not pr.is_fork:
+                return pr
+        return None
+
+    async def list_open(self, base: str, *, limit: int = 50) -> tuple[PullRequest, ...]:
+        pulls = self._list_pulls(state="opened", target_branch=base, order_by="updated_at", sort="desc")
+        return tuple([pr async for pr in take(pulls, limit)])
+
+    async def find_by_marker(self, marker: str, *, limit: int = 200) -> tuple[PullRequest, ...]:
+        pulls = self._list_pulls(state="all", order_by="updated_at", sort="desc")
+        return tuple([pr async for pr in take(pulls, limit) if marker in pr.body])
+
+    async def get(self, number: int) -> PullRequest:
+        return _parse_pull(await self._get_merge_request(number))
+
+    async def create(self, head: str, *, base: str, title: str, body: str, labels: tuple[str, ...] = ()) -> PullRequest:
+        payload: dict[str, JsonValue] = {
+            "source_branch": head,
+            "target_branch": base,
+            "title": title,
+            "description": body,
+            "remove_source_branch": False,
+        }
+        if labels:
+            payload["labels"] = ",".join(labels)
+        response = await self._rest.try_send("POST", f"{self._root}/merge_requests", payload)
+        if response.status != 201:
+            await self._raise_create_error(response, head=head, base=base)
+        return _parse_pull(response.object)
+
+    async def update(
+        self,
+        pr: PullRequest,
+        *,
+        title: str | None = None,
+        body: str | None = None,
+        labels: tuple[str, ...] | None = None,
+    ) -> PullRequest:
+        payload: dict[str, JsonValue] = {}
+        if title is not None:
+            payload["title"] = title
+        if body is not None:
+            payload["description"] = body
+        if missing := [name for name in labels or () if name not in pr.labels]:
+            payload["add_labels"] = ",".join(missing)
+        return await self._put(pr, payload) if payload else pr
+
+    async def list_comments(self, pr: PullRequest) -> tuple[PullComment, ...]:
+        notes = self._paginate(f"{self._get_pull_path(pr)}/notes", _OLDEST_FIRST)
+        return tuple(
+            [
+                PullComment(
+                    get_int(obj, "id"),
+                    get_account(obj, "author", login=_USER),
+                    get_str(obj, "body"),
+                    get_time(obj, "updated_at"),
+                )
+                async for obj in notes
+                if not get_bool(obj, "system")
+            ]
+        )
+
+    async def put_comment(self, pr: PullRequest, *, marker: str, text: str) -> int:
+        body = add_marker(text, marker)
+        existing = find_own_comment(await self.list_comments(pr), login=await self._get_own_login(), marker=marker)
+        path = f"{self._get_pull_path(pr)}/notes"
+        if existing is None:
+            return get_int((await self._rest.send("POST", path, {"body": body}, permission=_WRITE)).object, "id")
+        if existing.text != body:
+            await self._rest.send("PUT", f"{path}/{existing.id}", {"body": body}, permission=_WRITE)
+        return existing.id
+
+    async def close(self, pr: PullRequest, *, reason: str) -> PullRequest:
+        await self.put_comment(pr, marker=CLOSE_MARKER, text=reason)
+        return await self._put(pr, {"state_event": "close"})
+
+    async def reopen(self, pr: PullRequest) -> PullRequest:
+        if await self.get_branch(pr.head.branch) is None:
+            raise HeadMissing(f"the branch {pr.head.branch} of merge request {pr.number} does not exist")
+        return await self._put(pr, {"state_event": "reopen"})
+
+    async def list_reviews(self, pr: PullRequest) -> tuple[PullReview, ...]:
+        """Return the approvals. They survive pushes, so one counts only if it is newer than the head's push."""
+        approvals = get_objects(
+            (await self._rest.get(f"{self._get_pull_path(pr)}/approvals", permission=_READ)).object, "approved_by"
+        )
+        if not approvals:
+            return ()
+        noted_at = (
+            {} if all("approved_at" in approval for approval in approvals) else await self._read_approval_notes(pr)
+        )
+        pushed_at = await self._read_push_time(pr)
+        reviews = []
+        for approval in approvals:
+            user = get_account(approval, "user", login=_USER)
+            at = find_time(approval, "approved_at") or noted_at.get(user.id)
+            is_current = at is not None and at > pushed_at
+            commit = pr.head.sha if is_current else ""
+            reviews.append(PullReview(user, "approved", commit, at or pr.created, stale=not is_current))
+        return tuple(sorted(reviews, key=lambda approval: approval.at))
+
+    async def find_by_merge_commit(self, sha: str) -> PullRequest | None:
+        path = f"{self._root}/repository/commits/{quote_segment(sha)}"
+        if await self._rest.find(path, permission=_READ) is None:
+            return None
+        async for obj in self._paginate(f"{path}/merge_requests"):
+            if _parse_pull(obj).merge_sha == sha:
+                return await self.get(get_int(obj, "iid"))
+        async for pr in take(self._list_pulls(state="merged", order_by="updated_at", sort="desc"), _MAX_MERGED_SCANNED):
+            if pr.merge_sha == sha:
+                return await self.get(pr.number)
+        return None
+
+    async def find_base_change(self, pr: PullRequest) -> datetime | None:
+        path, query = f"{self._get_pull_path(pr)}/notes", {"sort": "desc", "order_by": "created_at"}
+        async for note in self._paginate(path, query, complete=True):
+            if get_bool(note, "system") and _RETARGET_NOTE.match(get_str(note, "body")):
+                return get_time(note, "created_at")
+        return None
+
+    async def get_merge_state(self, pr: PullRequest) -> MergeState:
+        obj = await self._get_merge_request(pr.number)
+        fresh = _parse_pull(obj)
+        blocker = _MERGE_BLOCKERS.get(get_str(obj, "detailed_merge_status"), "")
+        if blocker == _MERGE_BLOCKERS["not_approved"]:
+            blocker = await self._describe_missing_approvals(fresh)
+        return MergeState.from_pull(fresh, blocked=(blocker,) if blocker and fresh.state == "open" else ())
+
+    async def set_status(self, sha: str, *, context: str, state: StatusState, text: str, url: str = "") -> bool:
+        line, gitlab_state = format_status_text(text), _STATUS[state]
+        current = [
+            tuple(get_str(obj, name) for name in ("name", "status", "description", "target_url"))
+            async for obj in self._paginate(
+                f"{self._root}/repository/commits/{quote_segment(sha)}/statuses", {"name": context}
+            )
+        ]
+        if (context, gitlab_state, line, url) in current:
+            return False
+        payload: dict[str, JsonValue] = {"name": context, "state": gitlab_state, "description": line}
+        if url:
+            payload["target_url"] = url
+        response = await self._rest.try_send("POST", f"{self._root}/statuses/{quote_segment(sha)}", payload)
+        if response.status == 400 and "Cannot transition" in response.error_text:
+            return False  # the state is already set, and GitLab does not update its text
+        if response.status >= 300:
+            self._rest.raise_for_status(response, permission=_WRITE)
+        return True
+
+    async def get_verification(self, sha: str) -> str:
+        path = f"{self._root}/repository/commits/{quote_segment(sha)}/signature"
+        response = await self._rest.find(path, permission=_READ)
+        return "unsigned" if response is None else get_str(response.object, "verification_status", default="unverified")
+
+    def _get_pull_path(self, pr: PullRequest) -> str:
+        return f"{self._root}/merge_requests/{pr.number}"
+
+    async def _get_merge_request(self, number: int) -> JsonObject:
+        return (await self._rest.get(f"{self._root}/merge_requests/{number}", permission=_READ)).object
+
+    async def _get_own_login(self) -> str:
+        if not self._login:
+            self._login = get_str((await self._rest.get("/user", permission="the scope read_user")).object, _USER)
+        return self._login
+
+    async def _read_push_time(self, pr: PullRequest) -> datetime:
+        """Return when the current head was pushed, by GitLab's clock.
+
+        Raises:
+            Unavailable: the newest diff version has a different head.
+        """
+        pushed_at = None
+        # Newest first.  GitLab also makes versions of an unchanged head, for example when a merge request is reopened.
+        async for version in self._paginate(f"{self._get_pull_path(pr)}/versions"):
+            if get_str(version, "head_commit_sha") != pr.head.sha:
+                break
+            pushed_at = find_time(version, "created_at")
+        if pushed_at is None:
+            message = f"merge request {pr.number}: the head moved while its approvals were read"
+            raise Unavailable(message, code=ErrorCode.FORGE_UNAVAILABLE)
+        return pushed_at
+
+    async def _read_approval_notes(self, pr: PullRequest) -> dict[int, datetime]:
+        """Return the time of each account's last approval, for releases whose approvals carry no time."""
+        notes = self._paginate(f"{self._get_pull_path(pr)}/notes", _OLDEST_FIRST)
+        return {
+            get_int(note, "author", "id"): get_time(note, "created_at")
+            async for note in notes
+            if get_bool(note, "system") and get_str(note, "body") == _APPROVAL_NOTE
+        }
+
+    async def _describe_missing_approvals(self, pr: PullRequest) -> str:
+        obj = (await self._rest.get(f"{self._get_pull_path(pr)}/approvals", permission=_READ)).object
+        needed = get_int(obj, "approvals_required")
+        return f"approvals missing: {needed - get_int(obj, 'approvals_left')} of {needed}"
+
+    def _paginate(
+        self, path: str, query: Mapping[str, str] | None = None, *, complete: bool = False
+    ) -> AsyncIterator[JsonObject]:
+        parameters = {"per_page": _PAGE_SIZE, **(query or {})}
+
+        def next_page(response: RestResponse, _: int) -> str:
+            number = response.headers.get("x-next-page", "")
+            return f"?{urlencode({**parameters, 'page': number})}" if number else ""
+
+        return self._rest.paginate(path, permission=_READ, query=parameters, next_page=next_page, complete=complete)
+
+    async def _list_pulls(self, **query: str) -> AsyncIterator[PullRequest]:
+        async for obj in self._paginate(f"{self._root}/merge_requests", query):
+            yield _parse_pull(obj)
+
+    async def _put(self, pr: PullRequest, payload: JsonObject) -> PullRequest:
+        return _parse_pull((await self._rest.send("PUT", self._get_pull_path(pr), payload, permission=_WRITE)).object)
+
+    async def _raise_create_error(self, response: RestResponse, *, head: str, base: str) -> NoReturn:
+        """Raise the error for a failed create."""
+        if response.status == 409:
+            raise PullRequestExists(f"{response.call}: {self._rest.format_error(response)}")
+        if response.status in (400, 404, 422):
+            if await self.get_branch(base) is None:
+                raise BaseMissing(f"{response.call}: the base branch {base} does not exist")
+            if await self.get_branch(head) is None:
+                raise HeadMissing(f"{response.call}: the head branch {head} does not exist")
+        self._rest.raise_for_status(response, permission=_WRITE)
+
+
+def _parse_pull(obj: JsonObject) -> PullRequest:
+    """Parse a merge request. List responses have no `diff_refs`."""
+    state = _STATES.get(get_str(obj, "state"), "closed")
+    merge_sha = get_str(obj, "merge_commit_sha") or get_str(obj, "squash_commit_sha")
+    return PullRequest(
+        number=get_int(obj, "iid"),
+        url=get_str(obj, "web_url"),
+        state=state,
+        title=get_str(obj, "title"),
+        body=get_str(obj, "description"),
+        head=PullHead(_get_project_id(obj, "source_project_id"), get_str(obj, "source_branch"), get_str(obj, "sha")),
+        base=PullBase(
+            get_str(obj, "target_branch"),
+            get_str(obj, "diff_refs", "start_sha"),
+            _get_project_id(obj, "target_project_id"),
+        ),
+        author=get_account(obj, "author", login=_USER),
+        created=get_time(obj, "created_at"),
+        updated=get_time(obj, "updated_at"),
+        draft=get_bool(obj, "draft"),
+        labels=tuple(name for name in get_list(obj, "labels") if isinstance(name, str)),
+        mergeable=_is_mergeable(obj),
+        merge_sha=merge_sha if state == "merged" else "",
+        merged_at=find_time(obj, "merged_at"),
+        merged_by=find_account(obj, "merge_user", login=_USER),
+    )
+
+
+def _is_mergeable(obj: JsonObject) -> bool | None:
+    """Return whether it merges without conflicts, ignoring approvals and pipelines; None if unknown."""
+    if get_bool(obj, "has_conflicts"):
+        return False
+    return None if get_str(obj, "detailed_merge_status") in _PENDING_MERGE_STATUSES else True
+
+
+def _get_project_id(obj: JsonObject, name: str) -> str:
+    number = get_int(obj, name)
+    return str(number) if number else ""

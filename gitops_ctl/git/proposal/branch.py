@@ -1,0 +1,317 @@
+"""The Git operations of a Proposal reconcile: inspect the base and branch, and push one commit.
+
+Everything starts from the remote's current state and works on objects, without a checkout. New objects go into a
+temporary repository that uses the clone as an alternate. Reads run in threads, each with its own store.
+"""
+
+import asyncio
+import shutil
+import tempfile
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import partial
+from pathlib import Path
+from types import TracebackType
+from typing import Protocol, Self
+
+import pygit2
+from pygit2.enums import FileMode
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
+from gitops_ctl.core.repository.clones.cache import CloneCache, CloneLease, GarbageCollector
+from gitops_ctl.core.repository.commit_builder import (
+    GitIdentity,
+    PayloadSigner,
+    commit_files,
+    create_alternate_repository,
+    hash_contents,
+    read_file,
+)
+from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.remote.fetch import Credentials
+from gitops_ctl.core.repository.remote.push import GitPusher, PushRequest
+from gitops_ctl.core.repository.remote.transport import FetchRequest, GitTransport, Ref
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import diff_trees
+from gitops_ctl.git.forge.errors import BaseMissing
+from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, apply_edits, require_removed
+from gitops_ctl.git.proposal.model import BranchTip
+
+
+class ProposalGit(GitTransport, GitPusher, GarbageCollector, Protocol):
+    """The Git operations that Proposals need."""
+
+
+@dataclass(frozen=True, slots=True)
+class BaseView:
+    """The current base commit with the edits applied.
+
+    Attributes:
+        content: the digest of the edited files.
+    """
+
+    commit: str
+    edited: EditedFiles
+    content: str
+
+
+@dataclass(frozen=True, slots=True)
+class Authorship:
+    """The author, date and signing key of a proposal commit."""
+
+    author: GitIdentity
+    at: datetime
+    signer: PayloadSigner
+
+
+class ProposalBranch:
+    """Git access for one reconcile. Use it as a context manager, which removes temporary files."""
+
+    def __init__(
+        self,
+        git: ProposalGit,
+        clones: CloneCache,
+        request: FetchRequest,
+        *,
+        push_credentials: Credentials | None,
+        tenant: str,
+    ) -> None:
+        """`request` gives the base branch and fetch settings. Its `repository` is replaced."""
+        self._git = git
+        self._clones = clones
+        self._push_credentials = push_credentials
+        self._request = replace(request, repository=clones.get_path(request.url, tenant=tenant))
+        self._workdir = Path(tempfile.mkdtemp(prefix="gitops-ctl-proposal-"))
+        self._lease: CloneLease | None = None
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
+        if self._lease is not None:
+            self._lease.close()
+        await asyncio.to_thread(shutil.rmtree, self._workdir, ignore_errors=True)
+
+    @property
+    def base_branch(self) -> str:
+        return self._request.ref.name
+
+    async def fetch_base(self, *, keep: tuple[str, ...] = ()) -> str:
+        """Fetch the base branch and return its current tip.
+
+        Raises:
+            BaseMissing: the branch was deleted or renamed. No replacement is guessed.
+            TransientError, Refused: with a 30xx code.
+        """
+        try:
+            tip = (await self._git.fetch(replace(self._request, shallow_only=True))).tip
+        except GitopsError as error:
+            if error.code is ErrorCode.REPOSITORY_DAMAGED:
+                self._clones.discard(self._request.repository)
+            if not isinstance(error, NotFound) or error.code is not ErrorCode.REF_NOT_FOUND:
+                raise
+            message = f"the branch {self.base_branch} does not exist: it was renamed or deleted"
+            raise BaseMissing(message, subject=self._request.url.display) from error
+        repository = await self._clones.collect(self._request, keep=keep, collector=self._git)
+        self._request = replace(self._request, repository=repository)
+        if self._lease is None:
+            self._lease = self._clones.lease_path(repository)
+            await asyncio.to_thread(create_alternate_repository, self._workdir / "objects.git", origin=repository)
+        return tip
+
+    async def apply_edits(self, commit: str, edits: tuple[FileEdit, ...]) -> BaseView:
+        """Apply the edits to a commit.
+
+        Raises:
+            SpliceRefused, Refused: see `file_edits.apply_edits`.
+        """
+        return await asyncio.to_thread(self._apply_edits, commit, edits)
+
+    async def digest_content(self, commit: str, edits: tuple[FileEdit, ...]) -> str:
+        """Return the digest of the edited files on an older base, or an empty string if it is unknown."""
+        try:
+            return (await self.apply_edits(commit, edits)).content
+        except GitopsError:
+            return ""
+
+    async def has_change(self, commit: str, edits: tuple[FileEdit, ...]) -> bool:
+        """Return True if an older base already had the result of all edits."""
+        try:
+            return not (await self.apply_edits(commit, edits)).edited.changed
+        except GitopsError:
+            return False
+
+    async def require_removed(self, commit: str, edits: tuple[FileEdit, ...], *, since: str) -> None:
+        """Check that the keys to remove have not merely moved between `since` and `commit`.
+
+        Raises:
+            SpliceRefused: see `file_edits.require_removed`.
+        """
+        if any(edit.op == "remove" for _, edit in edits) and await self.ensure_commits(since):
+            await asyncio.to_thread(self._require_removed, commit, edits, since)
+
+    async def ensure_commits(self, oldest: str, *later: str) -> bool:
+        """Return True if these base commits are readable, deepening the clone if necessary."""
+        if await asyncio.to_thread(self._contains, oldest, *later):
+            return True
+        try:
+            await self._git.fetch(replace(self._request, known=oldest, shallow_only=False))
+        except GitopsError as error:
+            if error.code is not ErrorCode.FETCH_TOO_LARGE:
+                raise
+        return await asyncio.to_thread(self._contains, oldest, *later)
+
+    async def is_in_history(self, base: str, commit: str) -> bool:
+        """Return True if `commit` is in the locally known history of `base`."""
+        return await asyncio.to_thread(self._is_in_history, base, commit)
+
+    async def resolve_tip(self, branch: str) -> str | None:
+        """Return the server's current tip of a branch, or None."""
+        return (await self._git.resolve(replace(self._request, ref=Ref("branch", branch)))).commit
+
+    async def inspect_tip(self, branch: str, commit: str, *, base: BaseView, edits: tuple[FileEdit, ...]) -> BranchTip:
+        """Compare a commit that the controller pushed with the desired change."""
+        request = replace(self._request, ref=Ref("branch", branch))
+        fetched = await self._git.fetch(replace(request, shallow_only=True))
+        if fetched.tip != commit:
+            return BranchTip(fetched.tip, ours=False)
+        parent = await asyncio.to_thread(self._find_missing_parent, commit)
+        if parent:
+            await self._git.fetch(replace(request, known=parent, shallow_only=False))
+        return await asyncio.to_thread(self._inspect_tip, commit, base, edits)
+
+    async def commit(self, base: BaseView, *, message: str, authorship: Authorship) -> str:
+        """Create the commit that makes the change on `base`, and return its ID."""
+        return await asyncio.to_thread(self._commit, base, message, authorship)
+
+    async def is_resigned_copy(self, branch: str, commit: str, *, expected: str, signer: PayloadSigner) -> bool:
+        """Return True if the tip differs from `expected` only by a nondeterministic signature of this key."""
+        return not signer.is_deterministic and await self.is_signed(branch, commit, signer=signer, like=expected)
+
+    async def is_signed(self, branch: str, commit: str, *, signer: PayloadSigner, like: str = "") -> bool:
+        """Return True if `commit` is the branch tip and signed by `signer`.
+
+        If `like` is given, both commits must also have the same payload.
+        """
+        try:
+            fetched = await self._git.fetch(replace(self._request, ref=Ref("branch", branch), shallow_only=True))
+        except (NotFound, Refused):
+            return False
+        return fetched.tip == commit and await asyncio.to_thread(self._is_signed, commit, like or commit, signer)
+
+    async def push(self, branch: str, commit: str, *, base: BaseView, expected: str | None) -> None:
+        """Move the server's branch from `expected` to `commit`.
+
+        Raises:
+            LeaseLost, PushRefused, TransientError: see `ChildTransport.push`.
+        """
+        path = self._workdir / "objects.git"
+        remote = replace(self._request, repository=path, credentials=self._push_credentials)
+        files = tuple(sorted(base.edited.changed))
+        await self._git.push(PushRequest(remote, f"{commit}:refs/heads/{branch}", expected, base.commit, files))
+
+    def _open_store(self) -> ObjectStore:
+        edges = self._request.repository / "shallow"
+        if edges.exists():
+            # libgit2 uses this file for walks, and a fetch in this reconcile may have changed it.
+            shutil.copyfile(edges, self._workdir / "objects.git" / "shallow")
+        return ObjectStore.open(self._workdir / "objects.git")
+
+    def _apply_edits(self, commit: str, edits: tuple[FileEdit, ...]) -> BaseView:
+        with self._open_store() as store:
+            tree = store.links(commit).tree
+            result = apply_edits(lambda path: read_file(store, tree, path), edits)
+            return BaseView(commit, result, hash_contents(result.files))
+
+    def _require_removed(self, commit: str, edits: tuple[FileEdit, ...], since: str) -> None:
+        with self._open_store() as store:
+            then, now = (partial(read_file, store, store.links(item).tree) for item in (since, commit))
+            require_removed(edits, read_before=then, read_after=now)
+
+    def _contains(self, *commits: str) -> bool:
+        with self._open_store() as store:
+            return all(store.contains(commit) for commit in commits)
+
+    def _is_in_history(self, base: str, commit: str) -> bool:
+        with self._open_store() as store, suppress(NotFound):
+            return store.contains(commit) and is_ancestor(store, commit, base)
+        return False
+
+    def _is_signed(self, commit: str, like: str, signer: PayloadSigner) -> bool:
+        with self._open_store() as store, suppress(NotFound, Refused):
+            actual = store.commit(commit)
+            same = actual.payload == store.commit(like).payload
+            return same and actual.signature is not None and signer.has_signed(actual.payload, actual.signature)
+        return False
+
+    def _find_missing_parent(self, commit: str) -> str:
+        with self._open_store() as store:
+            parents = store.links(commit).parents
+            return next((parent for parent in parents if not store.contains(parent)), "")
+
+    def _inspect_tip(self, commit: str, base: BaseView, edits: tuple[FileEdit, ...]) -> BranchTip:
+        with self._open_store() as store:
+            links = store.links(commit)
+            if len(links.parents) != 1 or not store.contains(links.parents[0]):
+                return BranchTip(commit, ours=True)
+            parent = links.parents[0]
+            tree = store.links(parent).tree
+            try:
+                result = apply_edits(lambda path: read_file(store, tree, path), edits)
+            except GitopsError:
+                return BranchTip(commit, ours=True)
+            same = _has_files(store, links.tree, result) and {
+                change.path for change in diff_trees(store, tree, links.tree)
+            } <= set(result.changed)
+            return BranchTip(
+                commit,
+                ours=True,
+                is_current=same and parent == base.commit,
+                same_edit=same,
+                conflicts=any(_has_conflict(store, path, (parent, commit, base.commit)) for path in result.changed),
+                parent=parent,
+            )
+
+    def _commit(self, base: BaseView, message: str, authorship: Authorship) -> str:
+        changes: Mapping[str, bytes] = {path: base.edited.files[path][1] for path in base.edited.changed}
+        with self._open_store() as store:
+            return commit_files(
+                store,
+                base=base.commit,
+                changes=changes,
+                message=message,
+                author=authorship.author,
+                at=authorship.at,
+                signer=authorship.signer,
+            )
+
+
+def _has_files(store: ObjectStore, tree: str, result: EditedFiles) -> bool:
+    """Return True if the tree has exactly the edited versions of the files."""
+    return all(read_file(store, tree, path) == file for path, file in result.files.items())
+
+
+def _has_conflict(store: ObjectStore, path: str, commits: tuple[str, str, str]) -> bool:
+    """Return True if the file conflicts with the base. `commits` is (parent, proposal, current base)."""
+    sides = []
+    for commit in commits:
+        try:
+            file = read_file(store, store.links(commit).tree, path)
+        except (Refused, NotFound):
+            return True
+        if file is None:
+            return True
+        blob = store.repository.create_blob(file[1])
+        sides.append(pygit2.IndexEntry(path, blob, FileMode(file[0])))
+    if sides[0].id == sides[2].id:
+        return False
+    try:
+        parent, ours, theirs = sides
+        return not store.repository.merge_file_from_index(parent, ours, theirs).automergeable
+    except UnicodeDecodeError:
+        return True

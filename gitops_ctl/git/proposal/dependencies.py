@@ -1,0 +1,73 @@
+"""The dependencies of the Proposal reconciler, and the per-source objects built from them."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.api.gitops.kinds import GitSource, Proposal
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.repository.clones.cache import CloneCache, get_proposal_tenant
+from gitops_ctl.core.repository.commit_builder import GitIdentity
+from gitops_ctl.core.repository.remote.transport import FetchLimits, FetchRequest, Ref
+from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.git.forge import credentials
+from gitops_ctl.git.forge.github_app import GithubAppTokens
+from gitops_ctl.git.forge.registry import AdapterFactory
+from gitops_ctl.git.proposal.branch import Authorship, ProposalBranch, ProposalGit
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import Resource
+from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.trust.signatures.signing import load_signer
+
+MAX_FETCH_BYTES: Final = 500 * 2**20
+MAX_FETCH_S: Final = 120.0
+"""Caps the fetch timeout of the GitSource."""
+
+
+@dataclass(frozen=True, slots=True)
+class ProposalDependencies:
+    """The injected clients and callbacks of the Proposal reconciler."""
+
+    client: KubeClient
+    resource: Resource
+    git: ProposalGit
+    clones: CloneCache
+    events: EventRecorder
+    clock: Clock
+    require_leader: Callable[[], None]
+    adapter: AdapterFactory
+    apps: GithubAppTokens
+
+
+async def open_branch(deps: ProposalDependencies, source: GitSource, *, allow_file: bool) -> ProposalBranch:
+    """Open Git access for one reconcile, with the GitSource's credentials and limits."""
+    spec, client = source.spec, deps.client
+    request = FetchRequest(
+        url=parse_url(spec.url, allow_file=allow_file),
+        repository=Path(),
+        ref=Ref("branch", spec.ref.branch or ""),
+        credentials=await credentials.read_credentials(client, source=source, apps=deps.apps),
+        ca=await credentials.read_ca_bundle(client, source=source),
+        known_hosts=await credentials.read_known_hosts(client, source=source),
+        limits=FetchLimits(
+            objects=spec.limits.objects,
+            bytes=min(spec.limits.bytes, MAX_FETCH_BYTES),
+            timeout_s=min(to_seconds(spec.timeout), MAX_FETCH_S),
+        ),
+    )
+    push = await credentials.read_push_credentials(client, source=source, apps=deps.apps)
+    tenant = get_proposal_tenant(source.metadata.namespace, source=source.metadata.name)
+    return ProposalBranch(deps.git, deps.clones, request, push_credentials=push, tenant=tenant)
+
+
+async def load_authorship(deps: ProposalDependencies, source: GitSource, proposal: Proposal) -> Authorship:
+    """Return the GitSource's proposer identity and key, dated at the Proposal's creation."""
+    data, subject = await credentials.read_signing_key(deps.client, source=source)
+    proposer = source.spec.proposer
+    assert proposer is not None
+    signer = load_signer(data, subject=subject, clock=deps.clock)
+    created = proposal.metadata.creation_timestamp or ""
+    return Authorship(GitIdentity(proposer.name, proposer.email), from_rfc3339(created), signer)

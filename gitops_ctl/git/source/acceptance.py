@@ -1,0 +1,216 @@
+"""Pure functions that apply a poll or verdict to a source's snapshot.
+
+The durable acceptance record changes only here.
+"""
+
+from dataclasses import replace
+from datetime import datetime
+
+from gitops_ctl.api.gitops.kinds import GitSource
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.repository.remote.fetch import RemoteTip
+from gitops_ctl.git.source.forge_reviews import ReviewReading
+from gitops_ctl.git.source.model import Acceptance, ObservedTip, Rejection, SourceSnapshot
+from gitops_ctl.git.source.restore import evidence_to_json, parse_evidence, trim_evidence
+from gitops_ctl.git.source.status import ACCEPTED
+from gitops_ctl.git.source.verify import VerificationResult
+from gitops_ctl.trust.chain import VERIFIER_VERSION, RangeRequest, RangeVerdict, Root
+
+_VERSIONS_WITHOUT_POLICY_PATH = ("1", "2", "3", "4", "5", "6")
+_MAX_RECOVERIES = 20
+
+
+def observe_tip(snapshot: SourceSnapshot, *, commit: str, now: datetime) -> SourceSnapshot:
+    """Return the snapshot after a poll. A new `commit` is recorded as first seen at `now`.
+
+    Args:
+        snapshot: the current snapshot.
+        commit: the commit that the server's ref resolves to.
+        now: the wall time, which is stored in whole seconds.
+    """
+    previous = snapshot.observed if snapshot.observed is not None and snapshot.observed.revision == commit else None
+    observed = previous or ObservedTip(commit, now.replace(microsecond=0))
+    if snapshot.restored is not None and snapshot.restored.tip is None:
+        snapshot = replace(snapshot, restored=snapshot.restored.model_copy(update={"tip": commit}))
+    return replace(snapshot, observed=observed, first_seen=snapshot.first_seen.observed(commit, at=observed.at))
+
+
+def build_range_request(
+    source: GitSource, *, snapshot: SourceSnapshot, tip: RemoteTip, url: str, now: datetime
+) -> RangeRequest:
+    """Return the request to verify from the accepted revision to the tip.
+
+    Args:
+        source: a GitSource with `spec.trust`.
+        snapshot: the current snapshot, with the tip observed.
+        tip: the polled tip.
+        url: the URL without user info, for messages.
+        now: the wall time.
+    """
+    trust, accepted = source.spec.trust, snapshot.accepted
+    assert trust is not None
+    assert tip.commit is not None
+    ref = source.spec.ref
+    stored = parse_evidence(accepted.reviews) if accepted else {}
+    return RangeRequest(
+        url=url,
+        ref=f"refs/heads/{ref.branch}" if ref.branch else f"refs/tags/{ref.tag}",
+        root=Root(trust.root.commit, trust.root.policy_digest),
+        accepted=accepted.revision if accepted else None,
+        tip=tip.commit,
+        first_seen=snapshot.first_seen,
+        now=now,
+        tag=None if ref.branch else tip.tag,
+        policy_path=trust.policy_path,
+        limit=source.spec.limits.commits_per_pass,
+        accepted_root=accepted.root if accepted else None,
+        accepted_key_set_digest=accepted.key_set_digest if accepted else None,
+        accepted_verifier_version=accepted.verifier_version if accepted else None,
+        accepted_policy_path=_get_policy_path(accepted),
+        used_pin=accepted.used_pin or None if accepted else None,
+        accepted_tag=accepted.tag or None if accepted else None,
+        reviews=stored,
+        stored_reviews=frozenset(stored),
+        authority_since=accepted.authority_since or accepted.revision if accepted else None,
+    )
+
+
+def _get_policy_path(accepted: Acceptance | None) -> str | None:
+    """Return the record's policy path, or None if its verifier stored none, so an upgrade is not a change."""
+    if accepted is None or accepted.verifier_version in _VERSIONS_WITHOUT_POLICY_PATH:
+        return None
+    return accepted.policy_path
+
+
+def apply_verdict(
+    snapshot: SourceSnapshot,
+    *,
+    verified: VerificationResult,
+    request: RangeRequest,
+    readings: tuple[ReviewReading, ...] = (),
+) -> SourceSnapshot:
+    """Return the snapshot after a verdict. `readings` holds the reviews read in this reconcile."""
+    verdict = verified.verdict
+    message = verdict.message
+    if verdict.verdict == ACCEPTED:
+        message = f"accepted {verdict.accepted} after verifying the {verdict.objects_judged}"
+    evidence = _merge_evidence(snapshot.accepted, verified=verified, readings=readings)
+    return replace(
+        snapshot,
+        accepted=_build_acceptance(snapshot.accepted, verified=verified, request=request, reviews=evidence),
+        verdict=verdict.verdict,
+        message=message,
+        pending=verdict.pending,
+        effects_allowed=verdict.effects_allowed,
+        rejection=_build_rejection(verdict),
+        signer=verdict.signer or _get_known_signer(snapshot, verdict),
+    )
+
+
+def apply_offline_verdict(before: SourceSnapshot, *, verified: SourceSnapshot) -> SourceSnapshot:
+    """Return the snapshot after verifying the accepted revision offline, which says nothing of the tip.
+
+    Args:
+        before: the snapshot with the previous verdict on the tip.
+        verified: the snapshot with the verdict on the accepted revision.
+    """
+    if not verified.effects_allowed:
+        return verified
+    if before.rejection and not before.pending and before.effects_allowed and before.accepted == verified.accepted:
+        return replace(before, signer=verified.signer)
+    tip, accepted = verified.observed, verified.accepted
+    is_about_tip = verified.verdict == ACCEPTED and tip and accepted and tip.revision == accepted.revision
+    return verified if is_about_tip else clear_verdict(verified)
+
+
+def clear_verdict(snapshot: SourceSnapshot) -> SourceSnapshot:
+    """Return the snapshot without a verdict on the tip."""
+    return replace(snapshot, verdict="", message="", pending=False, rejection=None)
+
+
+def _get_known_signer(snapshot: SourceSnapshot, verdict: RangeVerdict) -> str:
+    """Return the signer of a revision that an earlier reconcile in this process accepted."""
+    return snapshot.signer if snapshot.accepted is not None and snapshot.accepted.revision == verdict.accepted else ""
+
+
+def _merge_evidence(
+    before: Acceptance | None, *, verified: VerificationResult, readings: tuple[ReviewReading, ...]
+) -> tuple[JsonObject, ...]:
+    """Return the stored review evidence, followed by what this reconcile used."""
+    kept = before.reviews if before else ()
+    new = tuple(
+        evidence_to_json(item, counted=verified.counted[item.evidence.merge])
+        for item in readings
+        if item.evidence.merge in verified.counted
+    )
+    return trim_evidence((*kept, *new), needed=verified.needed)
+
+
+def _build_rejection(verdict: RangeVerdict) -> Rejection | None:
+    refused = verdict.refused
+    if refused is None:
+        return None
+    return Rejection(
+        commit=refused.commit,
+        reason=refused.reason,
+        message=refused.message,
+        path=refused.path,
+        verb=refused.verb,
+        rule=refused.rule,
+        hint=refused.hint,
+        person=refused.person,
+        key=refused.key,
+        recover_command=refused.recover_command,
+    )
+
+
+def _build_acceptance(
+    before: Acceptance | None, *, verified: VerificationResult, request: RangeRequest, reviews: tuple[JsonObject, ...]
+) -> Acceptance | None:
+    """Return the record to store, or the old one with its timestamp if nothing changed.
+
+    A verdict without digests (a rewritten ref) was reached before the accepted revision was read, so it establishes
+    neither a root nor a verifier version.
+
+    While effects are disallowed, the revision still advances, so a force push cannot undo a revocation that was once
+    seen. The settings it was accepted under lag behind, which tells the next process to re-verify the range. A pin is
+    used up regardless: if it stayed new while the range is rejected, it would let such a force push through.
+    """
+    verdict = verified.verdict
+    pin = request.root.commit if before is None or verdict.is_pin_used else before.used_pin or before.root
+    if verdict.accepted is None or not verified.tree or not verdict.key_set_digest or not verdict.policy_digest:
+        return _set_used_pin(before, pin) if before is not None else None
+    root, version, policy_path = request.root.commit, VERIFIER_VERSION, request.policy_path
+    if before is not None and not verdict.effects_allowed:
+        root, version, policy_path = before.root, before.verifier_version, before.policy_path
+    record = Acceptance(
+        revision=verdict.accepted,
+        tag=_get_accepted_tag(before, verified=verified, request=request),
+        policy_digest=verdict.policy_digest,
+        key_set_digest=verdict.key_set_digest,
+        root=root,
+        verifier_version=version,
+        at=request.now.replace(microsecond=0),
+        reviews=reviews,
+        policy_path=policy_path,
+        authority_since=request.authority_since or request.root.commit,
+        recoveries=tuple(dict.fromkeys((*(before.recoveries if before else ()), *verdict.recoveries)))[
+            -_MAX_RECOVERIES:
+        ],
+    )
+    record = _set_used_pin(record, pin)
+    return before if before is not None and replace(record, at=before.at) == before else record
+
+
+def _set_used_pin(record: Acceptance, pin: str) -> Acceptance:
+    used = "" if pin == record.root else pin
+    return record if used == record.used_pin else replace(record, used_pin=used)
+
+
+def _get_accepted_tag(before: Acceptance | None, *, verified: VerificationResult, request: RangeRequest) -> str:
+    """Return the accepted tag object, which is the current one only if it was itself accepted."""
+    if verified.verdict.verdict == ACCEPTED:
+        return request.tag or ""
+    if before is None or request.has_new_policy_path:
+        return ""
+    return before.tag if before.revision == verified.verdict.accepted else ""

@@ -1,0 +1,380 @@
+"""Check a pull request head against the accepted base: documents, trust policy and affected objects.
+
+* The head never configures the check. The policy, schemas and ignore files come from the accepted base.
+
+* The check runs on the merge result, or on the head itself if the merge conflicts.
+
+* Only diagnostics that the base does not have are reported, and stale resolved files. Previews are shown only for trusted heads.
+
+* It runs in a sandboxed child process and never contacts a cluster.
+"""
+
+import stat
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Final, TypeAlias
+
+import pygit2
+from pygit2.enums import MergeFlag
+
+from gitops_ctl.api.names import ICHOR_GROUP
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.repository.history import find_merge_bases
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import FileEntry, PathChange, TreeLimits, diff_trees, walk_tree
+from gitops_ctl.documents.check.checker import DocumentChecker, check_cross_references, check_own_source
+from gitops_ctl.documents.check.per_sync import PerSyncChecker
+from gitops_ctl.documents.check.sync_paths import OldVersions, find_sync_paths
+from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
+from gitops_ctl.documents.document_set import DocumentSet, FileReader, assemble_set
+from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY, TreeFile, has_ignore_name, is_document_name
+from gitops_ctl.documents.loader import Document, Loaded, LoadLimits
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.documents.rules.references import ReferenceNode, collect_references
+from gitops_ctl.documents.rules.set_rules import validate_set
+from gitops_ctl.documents.rules.tree_rules import check_tree
+from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
+from gitops_ctl.git.source.checks.model import (
+    MAX_PATHS,
+    MAX_TOUCHED,
+    CheckRequest,
+    PullReport,
+    TouchedObject,
+    build_error_report,
+    summarize_diagnostics,
+)
+from gitops_ctl.git.source.checks.previews import DeviceComparison, build_plans, compare_devices, limit_device_changes
+from gitops_ctl.git.source.checks.required_approvals import IncomingCommits, list_requirements, verify_incoming
+from gitops_ctl.git.source.checks.review_forecast import forecast_reviews
+from gitops_ctl.trust.chain import RangeRequest, Root
+from gitops_ctl.trust.changes.classify import BlobDocuments, classify_changes
+from gitops_ctl.trust.changes.kind_verbs import DEVICE
+from gitops_ctl.trust.lru import LruCache
+from gitops_ctl.trust.policy.cache import PolicyReader
+from gitops_ctl.trust.policy.model import POLICY_LIMIT_BYTES, TrustPolicy
+from gitops_ctl.trust.policy.parser import load_policy
+from gitops_ctl.trust.verify.first_seen import FirstSeen, SeenTip
+from gitops_ctl.trust.verify.inspection import MergedPull, inspect_pull
+
+MAX_HEAD_BYTES: Final = 500 * 2**20
+"""The maximum total size of a head's files."""
+
+TALOS_MACHINE: Final = GroupKind(ICHOR_GROUP, "TalosMachine")
+DEVICES: Final = frozenset({DEVICE, TALOS_MACHINE})
+
+_TALOS_CLUSTER: Final = GroupKind(ICHOR_GROUP, "TalosCluster")
+_SIGNATURE: Final = pygit2.Signature("gitops-ctl", "gitops-ctl@invalid", 0, 0)
+_Revision: TypeAlias = tuple[DocumentSet, Sequence[FileEntry]]
+_Key: TypeAlias = tuple[str, str, str, str, ObjectId | None]
+
+
+def check_pull(request: CheckRequest) -> PullReport:
+    """Check a head and return the report. A head that cannot be fully read yields one diagnostic."""
+    try:
+        with ObjectStore.open(Path(request.repository)) as store:
+            return _Check(store, request).run()
+    except GitopsError as error:
+        if error.code is ErrorCode.REPOSITORY_DAMAGED:
+            return PullReport(unready=truncate(error.message, limit=500))
+        return build_error_report(error)
+    except pygit2.GitError as error:
+        return build_error_report(Refused(f"the merge cannot be tried: {error}", code=ErrorCode.CHECK_ENDED))
+
+
+@dataclass(frozen=True, slots=True)
+class _MergePreview:
+    """The tree to check and its baseline: the merge result and the base, or the head and its fork point."""
+
+    before: str
+    tree: str
+    conflicts: tuple[str, ...]
+
+
+class _Check:
+    """One check, which reads the base's documents once."""
+
+    def __init__(self, store: ObjectStore, request: CheckRequest) -> None:
+        self._store = store
+        self._check_request = request
+        self._limits = TreeLimits(entries=request.entries, depth=request.depth, bytes=MAX_HEAD_BYTES)
+        self._load_limits = LoadLimits()
+        self._cache = DocumentCache()
+
+    def run(self) -> PullReport:
+        store, request = self._store, self._check_request
+        policy = PolicyReader(store, path=request.policy_path, cache=LruCache(2)).get(request.base)
+        base_tree = store.links(request.base).tree
+        merged = self._preview_merge(base_tree)
+        base_files = list(walk_tree(store, base_tree, limits=self._limits))
+        head_files = list(walk_tree(store, merged.tree, limits=self._limits))
+        ignores = [file for file in base_files if has_ignore_name(file.path)]
+        base, head = self._load_set(base_files, ignores), self._load_set(head_files, ignores)
+        changed = diff_trees(store, merged.before, merged.tree)
+        base, head, diagnostics, rendered = self._render((base, base_tree), (head, merged.tree))
+        diagnostics += [*self._check_documents(base, head, head_files), *self._check_control_files(changed, policy)]
+        diagnostics += self._check_data((base, base_files), (head, head_files), changed)
+        findings, errors, warnings = summarize_diagnostics(sort_diagnostics(diagnostics))
+        incoming = verify_incoming(store, request=self._build_range_request(merged), policy=policy)
+        trusted = incoming.signed and not request.is_fork
+        touched = [*_list_touched(base, head), *rendered] if trusted else []
+        plans = build_plans(touched, base, head, now=request.now)
+        devices = tuple(sorted(_find_devices(touched, base, head) | plans.devices))
+        compared = compare_devices(base, head, request.live, request.now) if touched else DeviceComparison()
+        report = PullReport(
+            findings=findings,
+            errors=errors,
+            warnings=warnings,
+            conflicts=merged.conflicts,
+            trusted=trusted,
+            touched=tuple(TouchedObject(action, str(name)) for action, name in touched[:MAX_TOUCHED]),
+            touched_count=len(touched),
+            devices=tuple(str(name) for name in devices[:MAX_TOUCHED]),
+            device_count=len(devices),
+            plans=plans.shown,
+            plan_count=plans.count,
+            device_changes=limit_device_changes(compared.groups),
+            device_change_count=len(compared.groups),
+            enforced=tuple(compared.enforced),
+        )
+        return self._add_trust(report, incoming, merged=merged, changed=changed, policy=policy)
+
+    def _render(
+        self, base: tuple[DocumentSet, str], head: tuple[DocumentSet, str]
+    ) -> tuple[DocumentSet, DocumentSet, list[Diagnostic], Sequence[tuple[str, ObjectId]]]:
+        """Return both sets without the inputs of renders, the new diagnostics of those, and the touched objects."""
+        documents = (item for side, _ in (base, head) for item in (*side.documents, *side.duplicates, *side.unrendered))
+        if not any(sync.renders for sync in find_sync_paths(documents)):
+            return base[0], head[0], [], ()
+        from gitops_ctl.git.source.checks.renders import compare_renders  # noqa: PLC0415
+        from gitops_ctl.sync.render.trees import GitTree  # noqa: PLC0415 - the manager imports this module too
+
+        sides = [(side, GitTree(self._store, tree)) for side, tree in (base, head)]
+        result = compare_renders(self._check_request, sides[0], sides[1])
+        known = {_get_key(diagnostic) for diagnostic in result.base.diagnostics}
+        diagnostics = [item for item in result.head.diagnostics if _get_key(item) not in known]
+        return result.base.documents, result.head.documents, diagnostics, result.touched
+
+    def _add_trust(
+        self,
+        report: PullReport,
+        incoming: IncomingCommits,
+        *,
+        merged: _MergePreview,
+        changed: Iterable[PathChange],
+        policy: TrustPolicy,
+    ) -> PullReport:
+        """Add what the trust policy requires of the commits and of the reviews."""
+        request = self._check_request
+        documents = BlobDocuments(self._store, cache=self._cache, policy_path=request.policy_path)
+        changes = classify_changes(documents, changed, policy_path=request.policy_path, policy=policy)
+        forecast = None
+        if policy.merges is not None and (policy.merges.allow_squash or incoming.adopted == incoming.commits > 0):
+            pull = MergedPull(request.base, request.head, merged.tree, request.opened_by)
+            inspection = inspect_pull(self._store, pull, policy=policy, documents=documents)
+            inspection = replace(inspection, differences=merged.conflicts or inspection.differences)
+            forecast = forecast_reviews(changes, inspection=inspection, policy=policy)
+        return replace(
+            report,
+            needs=list_requirements(changes, policy=policy, allowed=incoming.allowed),
+            commits=incoming.commits,
+            proposed=incoming.proposed,
+            adopted=incoming.adopted,
+            refused=tuple(incoming.refused),
+            refused_count=incoming.refused_count,
+            by_forge=policy.merges is not None,
+            recovered_by=incoming.recovered_by,
+            forecast=forecast,
+        )
+
+    def _preview_merge(self, base_tree: str) -> _MergePreview:
+        store, request = self._store, self._check_request
+        for _ in walk_tree(store, store.links(request.head).tree, limits=self._limits):
+            pass  # enforce the limits here, because libgit2's merge has none
+        bases = find_merge_bases(store, request.base, request.head)
+        if len(bases) == 1:
+            # libgit2 would find the base using the `shallow` file, which also lists commits whose parents arrived
+            # later.
+            ancestor, theirs = (store.links(commit).tree for commit in (bases[0], request.head))
+            index = store.repository.merge_trees(ancestor, base_tree, theirs, flags=MergeFlag(0))
+        else:
+            index = store.repository.merge_commits(request.base, request.head, flags=MergeFlag(0))
+        if index.conflicts is None:
+            return _MergePreview(base_tree, str(index.write_tree(store.repository)), ())
+        paths = dict.fromkeys(_list_conflict_paths(index.conflicts))
+        before = store.links(bases[0]).tree if bases else base_tree
+        return _MergePreview(before, store.links(request.head).tree, tuple(paths)[:MAX_PATHS])
+
+    def _load_set(self, files: Sequence[FileEntry], ignores: Sequence[FileEntry]) -> DocumentSet:
+        """Load a tree's documents, applying the base's ignore files."""
+        entries = [TreeFile(*file) for file in files if not has_ignore_name(file.path)]
+        entries += [TreeFile(*file) for file in ignores]
+        reader = FileReader(lambda entry: self._store.blob(entry.id), self._load)
+        return assemble_set(reader, entries, path="", per_sync=True)
+
+    def _load(self, entry: TreeFile) -> Loaded:
+        size = self._store.size(entry.id)
+        if size > self._load_limits.file_bytes:
+            message = f"the file has {size / 2**20:.1f} MiB; the limit is {self._load_limits.file_bytes // 2**20} MiB"
+            return Loaded((), (Diagnostic(ErrorCode.DOCUMENT_TOO_LARGE, message, entry.path),))
+        return self._cache.load(
+            file=entry.path, blob=entry.id, read=lambda: self._store.blob(entry.id), limits=self._load_limits
+        )
+
+    def _check_documents(
+        self, base: DocumentSet, head: DocumentSet, head_files: Sequence[FileEntry]
+    ) -> Iterator[Diagnostic]:
+        """Yield the diagnostics that the head's documents have and the base's do not."""
+        known = {_get_key(diagnostic) for diagnostic in (*base.problems, *base.warnings, *_check_references(base))}
+        own = NamespacedName(*self._check_request.source)
+        diagnostics = [*head.problems, *head.warnings, *_check_references(head), *check_own_source(head, own=own)]
+        yield from (diagnostic for diagnostic in diagnostics if _get_key(diagnostic) not in known)
+        accepted = (*base.documents, *base.duplicates)
+        checker = PerSyncChecker(head.sync_paths, crds=[document for document in accepted if is_crd(document)])
+        old = OldVersions(
+            accepted,
+            sync_paths=head.sync_paths.merge(base.sync_paths),
+            exists={file.path for file in head_files}.__contains__,
+        )
+        same = {(document.file, document.blob) for document in accepted}
+        for document in (*head.documents, *head.duplicates):
+            if (document.file, document.blob) not in same:
+                yield from checker.check(document, before=old.find(document))
+
+    def _check_data(self, base: _Revision, head: _Revision, changed: Iterable[PathChange]) -> list[Diagnostic]:
+        """Return the new diagnostics in the head's raw data. The base is read only if there are any.
+
+        Resolved files that are stale in the base too remain an error if the head changes data, and else are a warning.
+        """
+        read: set[str] = set()
+
+        def check(documents: DocumentSet, files: Sequence[FileEntry]) -> list[Diagnostic]:
+            blobs = {file.path: file.id for file in files if stat.S_ISREG(file.mode)}
+
+            def read_blob(path: str) -> bytes:
+                read.add(path)
+                return self._store.blob(blobs[path])
+
+            return check_tree(documents, paths=blobs.keys(), read=read_blob)
+
+        diagnostics = check(*head)
+        known = {_get_key(diagnostic) for diagnostic in check(*base)} if diagnostics else set()
+        stale = [item for item in diagnostics if item.code is ErrorCode.NAC_RESOLVED_STALE and _get_key(item) in known]
+        changes_data = any(change.path in read for change in changed)
+        return [
+            *(item for item in diagnostics if _get_key(item) not in known),
+            *(item if changes_data else replace(item, severity="warning") for item in stale if item.is_error),
+        ]
+
+    def _check_control_files(self, changed: Iterable[PathChange], policy: TrustPolicy) -> Iterator[Diagnostic]:
+        """Validate changed trust policies and consents as documents. They are never put into effect."""
+        checker = DocumentChecker(SchemaCatalog())
+        for change in changed:
+            path, entry = change.path, change.new
+            is_policy = path == policy.path
+            if (
+                entry is None
+                or not (is_policy or path.startswith(f"{CONTROL_DIRECTORY}/"))
+                or not is_document_name(path)
+            ):
+                continue
+            if not entry.is_file:
+                yield Diagnostic(ErrorCode.PATH_REFUSED, "only regular files are read", path)
+                continue
+            loaded = self._load(TreeFile(path, entry.mode, entry.id))
+            yield from loaded.problems
+            for document in loaded.documents:
+                yield from checker.check(document)
+            if is_policy:
+                yield from self._check_policy(path, entry.id)
+
+    def _check_policy(self, path: str, blob: str) -> Iterator[Diagnostic]:
+        if self._store.size(blob) > POLICY_LIMIT_BYTES:
+            yield Diagnostic(
+                ErrorCode.POLICY_INVALID, f"the policy exceeds the limit of {POLICY_LIMIT_BYTES} bytes", path
+            )
+            return
+        try:
+            load_policy(self._store.blob(blob), path=path)
+        except Refused as error:
+            yield Diagnostic(error.code, error.message, path, hint=error.hint)
+
+    def _build_range_request(self, merged: _MergePreview) -> RangeRequest:
+        """Build the request for a synthetic merge commit that brings in the head."""
+        request = self._check_request
+        parents = [pygit2.Oid(hex=request.base), pygit2.Oid(hex=request.head)]
+        tree = pygit2.Oid(hex=merged.tree)
+        tip = self._store.repository.create_commit(None, _SIGNATURE, _SIGNATURE, "merged for a check", tree, parents)
+        return RangeRequest(
+            url=request.url,
+            ref=request.ref,
+            root=Root(request.root, request.root_digest),
+            accepted=request.base,
+            tip=str(tip),
+            first_seen=FirstSeen(tuple(SeenTip(commit, at) for commit, at in request.first_seen)),
+            now=request.now,
+            policy_path=request.policy_path,
+            reviews={evidence.merge: evidence for evidence in request.reviews},
+        )
+
+
+def _list_conflict_paths(conflicts: Iterable[Sequence[pygit2.IndexEntry | None]]) -> Iterator[str]:
+    for sides in conflicts:
+        yield from (str(side.path) for side in sides if side is not None)
+
+
+def _get_key(diagnostic: Diagnostic) -> _Key:
+    """Identify a diagnostic without its line, so that adding a comment above does not make it new."""
+    return diagnostic.code.label, diagnostic.file, diagnostic.message, diagnostic.pointer, diagnostic.object
+
+
+def _check_references(documents: DocumentSet) -> list[Diagnostic]:
+    nodes = [ReferenceNode(document.id, collect_references(document.tree)) for document in documents.documents]
+    between = check_cross_references(
+        nodes, declared=documents.declared | documents.hidden_ids, documents=documents.by_id
+    )
+    return [*between, *validate_set(documents.documents)]
+
+
+def _list_touched(base: DocumentSet, head: DocumentSet) -> Iterator[tuple[str, ObjectId]]:
+    """Yield the objects that the merge adds, changes or removes."""
+    before, after = base.by_id, head.by_id
+    old_twins, new_twins = (
+        Counter((duplicate.id, duplicate.digest) for duplicate in documents.duplicates) for documents in (base, head)
+    )
+    in_twins = {name for name, _ in (old_twins - new_twins) + (new_twins - old_twins)}
+    for name in sorted(before.keys() | after.keys()):
+        old, new = before.get(name), after.get(name)
+        if old is None:
+            yield "added", name
+        elif new is None:
+            # A broken document removes nothing, because its object is held.
+            if name not in head.declared:
+                yield "removed", name
+        elif name in in_twins or (old.tree is not new.tree and old.digest != new.digest):
+            yield "changed", name
+
+
+def _find_devices(touched: Iterable[tuple[str, ObjectId]], base: DocumentSet, head: DocumentSet) -> set[ObjectId]:
+    """Return the touched devices, those that touched objects reference, and machines of touched clusters."""
+    names = {name for _, name in touched}
+    declared: Mapping[ObjectId, Document] = {**base.by_id, **head.by_id}
+    devices = {name for name in names if name.group_kind in DEVICES}
+    for name in names & declared.keys():
+        devices.update(
+            item.target for item in collect_references(declared[name].tree) if item.target.group_kind in DEVICES
+        )
+    clusters = {(name.namespace, name.name) for name in names if name.group_kind == _TALOS_CLUSTER}
+    if clusters:
+        devices.update(
+            name
+            for name, document in declared.items()
+            if name.group_kind == TALOS_MACHINE
+            and (name.namespace, get_str(document.tree, "spec", "clusterRef", "name")) in clusters
+        )
+    return devices

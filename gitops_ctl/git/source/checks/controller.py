@@ -1,0 +1,136 @@
+"""The controller that posts commit statuses and pull request comments to the forge.
+
+A GitSource is enqueued when its commit status would change, when it accepts a new revision, and periodically to poll
+its open pull requests.
+
+The controller shares the GitSource and Sync informers but has its own queue and workers, so a slow or unreachable forge
+never delays fetching or verification.
+"""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+
+from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.http import HttpClient
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.repository.clones.cache import CloneCache
+from gitops_ctl.core.repository.remote.transport import GitTransport
+from gitops_ctl.git.forge.github_app import GithubAppTokens
+from gitops_ctl.git.forge.registry import AdapterFactory, build_adapter_factory
+from gitops_ctl.git.source.checks.publisher import ChecksDependencies, ChecksIntervals, PullChecker
+from gitops_ctl.git.source.checks.reconciler import ChecksReconciler
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
+from gitops_ctl.kube.runtime.cache import CacheChange
+from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.kube.runtime.informer import Informer
+from gitops_ctl.trust.provenance import AcceptedRevisions
+
+
+@dataclass(frozen=True, slots=True)
+class ChecksOptions:
+    """Settings for the checks controller.
+
+    Attributes:
+        workers: the number of concurrent reconciles, and so of concurrent checks.
+        allow_file: accept `file://` URLs.
+        require_leader: raises LeadershipLost if the manager may no longer write.
+        adapter: the adapter factory; by default it uses `http`.
+    """
+
+    workers: int = 2
+    allow_file: bool = False
+    require_leader: Callable[[], None] = lambda: None
+    adapter: AdapterFactory | None = None
+    intervals: ChecksIntervals | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class SharedCaches:
+    """The caches shared with the GitSource and Sync controllers, so nothing is watched twice.
+
+    Attributes:
+        sources, syncs: informers that their own controllers run.
+    """
+
+    sources: Informer[JsonObject]
+    syncs: Informer[JsonObject]
+    git: GitTransport
+    clones: CloneCache
+    revisions: AcceptedRevisions
+
+
+class ChecksController(ManagedController):
+    """Posts statuses and comments until `stop` is called."""
+
+    def __init__(
+        self,
+        client: KubeClient,
+        shared: SharedCaches,
+        *,
+        events: EventRecorder,
+        check: PullChecker,
+        http: HttpClient,
+        options: ChecksOptions | None = None,
+    ) -> None:
+        """`check` checks a head, and `http` reaches the forges."""
+        self._options = options or ChecksOptions()
+        self._sources, self._syncs = shared.sources, shared.syncs
+        builder = ControllerBuilder("telling", client, workers=self._options.workers)
+        self.queue = builder.queue
+        deps = ChecksDependencies(
+            client=client,
+            git=shared.git,
+            clones=shared.clones,
+            revisions=shared.revisions,
+            events=events,
+            clock=client.clock,
+            require_leader=self._options.require_leader,
+            adapter=self._options.adapter or build_adapter_factory(http, client.clock),
+            apps=GithubAppTokens(http, client.clock),
+            checker=check,
+            intervals=self._options.intervals or ChecksIntervals(),
+            allow_file=self._options.allow_file,
+        )
+        self.reconciler = ChecksReconciler(deps, lookup=self._sources.cache.get, syncs=self._list_syncs)
+        builder.shares(self._sources, self._on_source_change, on_error=self.queue.add)
+        builder.shares(self._syncs, self._on_sync_change, on_error=self._enqueue_all)
+        super().__init__(builder.build(self.reconciler.reconcile))
+        shared.revisions.subscribe(self._enqueue)
+
+    def _list_syncs(self, source: NamespacedName) -> Iterable[JsonObject]:
+        if not self._syncs.usable:
+            raise Unavailable("the Sync cache is not synced", subject=f"GitSource/{source}")
+        return [obj for _, obj in self._syncs.cache.items() if _get_source_key(obj) == source]
+
+    def _on_source_change(self, change: CacheChange[JsonObject]) -> None:
+        old, new = (value or EMPTY for value in change.values)
+        if _get_triggers(old) != _get_triggers(new):
+            self.queue.add(change.key)
+
+    def _on_sync_change(self, change: CacheChange[JsonObject]) -> None:
+        for side in (change.old, change.new):
+            if side is not None:
+                # A reconcile looks at every Sync, and one commit changes the status of each: coalesce the changes.
+                self._enqueue(_get_source_key(side.value), delay_s=len(self._syncs.cache) // 10 * 0.03)
+
+    def _enqueue(self, source: NamespacedName, *, delay_s: float = 0.0) -> None:
+        if self._sources.cache.get(source) is None:
+            return
+        if delay_s:
+            self.queue.add_after(source, delay_s)
+        else:
+            self.queue.add(source)
+
+    def _enqueue_all(self, _sync: NamespacedName) -> None:
+        for source, _ in self._sources.cache.items():
+            self.queue.add(source)
+
+
+def _get_source_key(sync: JsonObject) -> NamespacedName:
+    return NamespacedName(get_str(sync, "metadata", "namespace"), get_str(sync, "spec", "sourceRef", "name"))
+
+
+def _get_triggers(source: JsonObject) -> tuple[object, ...]:
+    return source.get("spec"), source.get("status"), get_str(source, "metadata", "deletionTimestamp")

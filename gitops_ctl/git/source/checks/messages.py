@@ -1,0 +1,301 @@
+"""Format the check comment and commit status for a pull request.
+
+Text from files and commits is untrusted. It is truncated, redacted and placed in code spans, so that it cannot add
+formatting, mentions or links, or close an issue. The output has no timestamps, so the same report always gives the same
+text.
+"""
+
+import re
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from gitops_ctl.git.forge.messages import format_code, format_plain
+from gitops_ctl.git.forge.model import StatusState
+from gitops_ctl.git.source.checks.model import (
+    ApprovalRequirement,
+    PullDiagnostic,
+    PullReport,
+    RejectedCommit,
+    ReviewForecast,
+)
+from gitops_ctl.git.source.checks.previews import DeviceChanges
+from gitops_ctl.trust.recovery.declaration import TRAILER
+
+MARKER: Final = "<!-- gitops-ctl:check -->"
+MAX_COMMENT_LENGTH: Final = 60_000
+CONTEXT: Final = "gitops-ctl/check"
+
+_MAX_MESSAGE: Final = 500
+_SHOWN_PERSONS: Final = 20
+_UNFOLDED_LINES: Final = 15
+
+
+def build_check_status(report: PullReport) -> tuple[StatusState, str]:
+    """Return the state and description of the commit status. Warnings alone do not fail it."""
+    parts = [pluralize(report.errors, "error"), pluralize(report.warnings, "warning")]
+    if report.conflicts:
+        parts.append("conflicts with the base")
+    if report.refused_count:
+        parts.append(f"{pluralize(report.refused_count, 'commit')} would be rejected{_qualify(report)}")
+    if report.forecast and report.forecast.blockers:
+        parts.append(f"{_name_adoption(report.forecast)} would be rejected")
+    return ("failure" if report.errors else "success"), ", ".join(parts)
+
+
+def format_comment(report: PullReport, *, head: str, base_branch: str, recover_command: str = "") -> str:
+    """Return the comment body, without its marker. `recover_command` is set while the base has rejected commits."""
+    lines = [
+        (
+            f"**gitops-ctl check** of {format_code(head)} against the accepted revision of "
+            f"{format_code(base_branch)}: {pluralize(report.errors, 'error')}, "
+            f"{pluralize(report.warnings, 'warning')}."
+        ),
+        *_format_recovery(report, command=recover_command),
+        *_format_conflicts(report),
+        *_format_diagnostics(report),
+        *_format_requirements(report),
+        *_format_forecast(report.forecast),
+        *_format_commits(report),
+        *_format_touched(report),
+        "",
+        "This comment is informational. Acceptance is decided from the signed commits after the merge.",
+    ]
+    return _join_within_limit(lines)
+
+
+def pluralize(number: int, name: str) -> str:
+    """Return a count with its noun, such as `1 error` or `2 errors`."""
+    return f"{number} {name}" if number == 1 else f"{number} {name}s"
+
+
+def _format_recovery(report: PullReport, *, command: str) -> Iterator[str]:
+    if report.recovered_by:
+        yield ""
+        yield (
+            f"**This is a recovery.** {format_code(report.recovered_by)} takes on the whole change since the accepted "
+            "revision. That change is described below, and may be more than the forge shows. Merge it before anything "
+            f"else; a squash must keep the line {format_code(TRAILER)} in its message."
+        )
+    elif command:
+        yield ""
+        yield (
+            "**The base branch has rejected commits**, so nothing that is merged takes effect. To clear them without a "
+            f"force push, run {format_code(command)} (or `recover ratify`, to keep the change) and merge its commit."
+        )
+
+
+def _format_conflicts(report: PullReport) -> Iterator[str]:
+    if report.conflicts:
+        yield ""
+        yield (
+            f"It conflicts with the base in {_format_first_names(report.conflicts)}, so the head was checked without "
+            "merging."
+        )
+
+
+def _format_diagnostics(report: PullReport) -> Iterator[str]:
+    if not report.findings:
+        return
+    yield ""
+    yield "### Errors and held objects"
+    yield ""
+    yield from (_format_diagnostic(diagnostic) for diagnostic in report.findings)
+    more = report.errors + report.warnings - len(report.findings)
+    if more > 0:
+        yield f"- and {more} more; `gitops-ctl check` shows all of them"
+
+
+def _format_diagnostic(diagnostic: PullDiagnostic) -> str:
+    location = f" at {format_code(diagnostic.place, limit=_MAX_MESSAGE)}" if diagnostic.place else ""
+    held = (
+        f" {'Holds' if diagnostic.severity == 'error' else 'About'} {format_code(diagnostic.object)}."
+        if diagnostic.object
+        else ""
+    )
+    hint = f" Hint: {format_code(diagnostic.hint, limit=_MAX_MESSAGE)}" if diagnostic.hint else ""
+    name = "error" if diagnostic.severity == "error" else "warning"
+    return f"- **{name}** {format_code(diagnostic.code)}{location}: {format_code(diagnostic.message, limit=_MAX_MESSAGE)}.{held}{hint}"
+
+
+def _format_requirements(report: PullReport) -> Iterator[str]:
+    if not report.needs:
+        return
+    yield ""
+    yield "### Required approvals"
+    yield ""
+    yield from (_format_requirement(requirement) for requirement in report.needs)
+    if not report.by_forge:
+        yield ""
+        yield "The policy does not accept forge merges: merge on a workstation, with a signed merge commit."
+
+
+def _format_requirement(requirement: ApprovalRequirement) -> str:
+    location = f" on {_format_first_names(requirement.paths)}" if requirement.paths else ""
+    location += f" and {requirement.more} more" if requirement.more else ""
+    if not requirement.rule:
+        return f"- {format_code(requirement.verb)}{location}: **no policy rule grants this verb here**"
+    number = "one" if requirement.threshold == 1 else str(requirement.threshold)
+    who = (
+        f"{number} of {_format_first_names(requirement.persons, limit=_SHOWN_PERSONS)}"
+        if requirement.persons
+        else "no one has a role of this rule"
+    )
+    distinct = ", excluding the author of what it authorizes" if requirement.distinct else ""
+    signed = (
+        f"; already signed by {_format_first_names(requirement.judged, limit=_SHOWN_PERSONS)}"
+        if requirement.judged
+        else ""
+    )
+    return f"- {format_code(requirement.verb)}{location}: {who}{distinct}{signed} ({format_code(requirement.rule)})"
+
+
+def _format_forecast(forecast: ReviewForecast | None) -> Iterator[str]:
+    if forecast is None:
+        return
+    name = _name_adoption(forecast).capitalize()
+    yield ""
+    if forecast.blockers:
+        yield f"### {name} would be rejected, whoever approves"
+        yield ""
+        yield from (f"- {format_code(blocker, limit=_MAX_MESSAGE)}" for blocker in forecast.blockers)
+        return
+    roles = f" by people in {_format_first_names(forecast.roles)}" if forecast.roles else ""
+    authors = _format_first_names(forecast.authors, limit=_SHOWN_PERSONS)
+    yield (
+        f"{name} needs {pluralize(forecast.reviews, 'approval')} of exactly this head{roles}. The reviewers must have "
+        "every verb above except `merge`; neither a signature nor the approval of whoever opened this counts."
+        + (f" Where a rule excludes the author, that includes {authors}." if authors else "")
+    )
+
+
+def _name_adoption(forecast: ReviewForecast) -> str:
+    return "a squash" if forecast.is_squash else "a merge"
+
+
+def _qualify(report: PullReport) -> str:
+    """A squash replaces the commits, so their own verdicts do not matter to it."""
+    return " in a merge commit" if report.forecast and report.forecast.is_squash else ""
+
+
+def _format_commits(report: PullReport) -> Iterator[str]:
+    if report.adopted:
+        yield ""
+        yield (
+            f"{pluralize(report.adopted, 'commit')} by the forge's key: the reviewers must be authorized for them, so "
+            "merge at the forge."
+        )
+    if report.proposed and not _qualify(report):
+        yield ""
+        yield (
+            f"{pluralize(report.proposed, 'commit')} by a proposer's key: the person who merges must be "
+            "authorized for them, so merge, don't fast-forward."
+        )
+    if not report.refused_count:
+        return
+    yield ""
+    yield f"### {pluralize(report.refused_count, 'commit')} would be rejected{_qualify(report)}"
+    yield ""
+    yield from (_format_rejected(item) for item in report.refused)
+    more = report.refused_count - len(report.refused)
+    if more > 0:
+        yield f"- and {more} more"
+    yield ""
+    if _qualify(report):
+        yield "Squash the pull request at the forge, or sign them."
+    else:
+        yield "Sign them, or have an authorized person squash them into a signed commit."
+
+
+def _format_rejected(item: RejectedCommit) -> str:
+    hint = f" Hint: {format_code(item.hint, limit=_MAX_MESSAGE)}" if item.hint else ""
+    return f"- {format_code(item.commit)} **{item.reason}**: {format_code(item.message, limit=_MAX_MESSAGE)}.{hint}"
+
+
+def _format_touched(report: PullReport) -> Iterator[str]:
+    if not report.trusted:
+        yield ""
+        yield (
+            "No preview is shown: the head is from a fork, or not all of its commits are signed by people in "
+            "the policy."
+        )
+        return
+    if not report.touched:
+        return
+    yield ""
+    yield "### Affected objects"
+    yield ""
+    if report.devices:
+        yield f"- {pluralize(report.device_count, 'device')}: {_format_names(report.devices, report.device_count)}"
+    for action in ("added", "changed", "removed", "run"):
+        names = [item.object for item in report.touched if item.action == action]
+        if names:
+            yield f"- {action}: {', '.join(format_code(name) for name in names)}"
+    more = report.touched_count - len(report.touched)
+    if more > 0:
+        yield f"- and {more} more objects"
+    yield from _format_device_changes(report)
+    yield from _format_plans(report)
+
+
+def _format_device_changes(report: PullReport) -> Iterator[str]:
+    if not report.device_changes:
+        return
+    yield ""
+    yield "### Device configuration"
+    for group in report.device_changes:
+        yield ""
+        yield f"**{pluralize(group.device_count, 'device')}:** {_format_names(group.devices, group.device_count)}"
+        yield ""
+        yield _format_change_block(group)
+    more = report.device_change_count - len(report.device_changes)
+    if more > 0:
+        yield ""
+        yield f"Left out: {pluralize(more, 'more group')} of changes; `gitops-ctl nac diff` shows everything."
+
+
+def _format_change_block(group: DeviceChanges) -> str:
+    """Return the block as one string, so that the comment's size limit never splits it."""
+    lines = [format_plain(line) for line in group.lines]
+    if group.line_count > len(lines):
+        lines.append(f"# and {group.line_count - len(lines)} more; gitops-ctl nac diff shows everything")
+    text = "\n".join(lines)
+    fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", text))])
+    block = f"{fence}diff\n{text}\n{fence}"
+    # Lines with `!` change what may be written to a device, and must be seen without a click.
+    if len(lines) <= _UNFOLDED_LINES or any(line.startswith("!") for line in lines):
+        return block
+    return f"<details><summary>{pluralize(group.line_count, 'change')}</summary>\n\n{block}\n\n</details>"
+
+
+def _format_plans(report: PullReport) -> Iterator[str]:
+    """Yield the plan previews."""
+    for plan in report.plans:
+        yield ""
+        yield f"### The plan of {format_code(plan.object)}"
+        yield ""
+        yield from (f"- {format_code(line, limit=_MAX_MESSAGE)}" for line in plan.lines)
+    more = report.plan_count - len(report.plans)
+    if more > 0:
+        yield ""
+        yield f"The plans of {pluralize(more, 'more object')} are left out."
+
+
+def _format_names(names: Sequence[str], total: int) -> str:
+    more = total - len(names)
+    return ", ".join(format_code(name) for name in names) + (f" and {more} more" if more > 0 else "")
+
+
+def _format_first_names(names: Sequence[str], *, limit: int = 5) -> str:
+    return _format_names(names[:limit], len(names))
+
+
+def _join_within_limit(lines: Sequence[str]) -> str:
+    """Join whole lines up to the size limit. A split code span would expose its content as markup."""
+    remaining = MAX_COMMENT_LENGTH - len(MARKER) - 200
+    kept: list[str] = []
+    for line in lines:
+        remaining -= len(line) + 1
+        if remaining < 0:
+            return "\n".join([*kept, "", "The rest is omitted because the comment would be too long."])
+        kept.append(line)
+    return "\n".join(kept)

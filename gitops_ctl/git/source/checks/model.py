@@ -1,0 +1,242 @@
+"""The request and report of a pull request check, which cross a process boundary as JSON.
+
+The child has processed untrusted input, so its report is treated as size-limited data only.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any, Final
+
+import msgspec
+
+from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.errors import GitopsError, InternalError
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.git.source.checks.previews import DeviceChanges, LiveConfigs, PullPlan
+from gitops_ctl.trust.verify.reviews import ReviewEvidence
+
+MAX_DIAGNOSTICS: Final = 50
+MAX_TOUCHED: Final = 50
+MAX_REJECTED: Final = 20
+MAX_PATHS: Final = 5
+_MAX_MESSAGE: Final = 500
+_MAX_LOCATION: Final = 300
+
+
+@dataclass(frozen=True, slots=True)
+class CheckRequest:
+    """The inputs of a pull request check.
+
+    Attributes:
+        repository: a bare repository with both commits. The check also writes to it.
+        base: the accepted commit, which provides the policy, schemas and rules.
+        head: the pull request's head commit.
+        url, ref: the GitSource's URL and ref, for messages.
+        root, root_digest: the pinned root.
+        source: the GitSource's namespace and name.
+        first_seen: (tip, time) pairs of the accepted history, oldest first.
+        is_fork: the head is in another repository.
+        opened_by: the account that opened the pull request, as `login#id`.
+        reviews: the stored evidence, which tells who introduced a value of the base.
+        programs, remotes: the manager's renderers by name, and its directory of remote inputs.
+        live_configs: the namespace, name and cluster's object for each of `PullReport.enforced` of an earlier run.
+    """
+
+    repository: str
+    base: str
+    head: str
+    url: str
+    ref: str
+    root: str
+    root_digest: str
+    policy_path: str
+    source: tuple[str, str]
+    first_seen: tuple[tuple[str, datetime], ...]
+    now: datetime
+    entries: int
+    depth: int
+    is_fork: bool
+    opened_by: str = ""
+    reviews: tuple[ReviewEvidence, ...] = ()
+    programs: Mapping[str, str] = field(default_factory=dict)
+    remotes: str = ""
+    live_configs: tuple[tuple[str, str, dict[str, Any] | None], ...] = ()
+
+    @property
+    def live(self) -> LiveConfigs:
+        return {(namespace, name): obj for namespace, name, obj in self.live_configs}
+
+
+@dataclass(frozen=True, slots=True)
+class PullDiagnostic:
+    """An error or warning that the head has and the base does not. `object` is the affected object."""
+
+    severity: str
+    code: str
+    message: str
+    place: str = ""
+    hint: str = ""
+    object: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ApprovalRequirement:
+    """A verb that the merge requires.
+
+    Attributes:
+        rule: the deciding rule in the accepted policy; empty if none grants the verb.
+        persons: the people who have a role of the rule.
+        threshold: how many of them are required.
+        distinct: the author of what the verb authorizes does not count.
+        paths: the first few paths; `more` counts the rest.
+        judged: the people whose signed commits in the head the rule already accepts.
+    """
+
+    verb: str
+    rule: str
+    persons: tuple[str, ...]
+    threshold: int
+    distinct: bool
+    paths: tuple[str, ...]
+    more: int = 0
+    judged: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class RejectedCommit:
+    """A commit in the head that would be rejected as it is."""
+
+    commit: str
+    reason: str
+    message: str
+    hint: str
+
+
+@dataclass(frozen=True, slots=True)
+class ReviewForecast:
+    """What the reviews must satisfy if the reviewers are to adopt the whole pull request.
+
+    Attributes:
+        is_squash: they adopt it through a squash, and not as the forge's commits in a merge.
+        reviews, roles: how many approvals are required, and by members of which roles if the policy names any.
+        authors: the people who wrote it.
+        blockers: why it would be rejected, whoever approves.
+    """
+
+    is_squash: bool
+    reviews: int
+    roles: tuple[str, ...]
+    authors: tuple[str, ...]
+    blockers: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class TouchedObject:
+    """An object that the change adds, changes or removes."""
+
+    action: str
+    object: str
+
+
+@dataclass(frozen=True, slots=True)
+class PullReport:
+    """The result of checking one head.
+
+    Attributes:
+        findings: the first diagnostics, errors first. `errors` and `warnings` count all of them.
+        conflicts: the paths that conflict. If there are any, the head itself was checked.
+        commits: the number of commits to merge, of which `proposed` are signed by a proposer.
+        refused: the first of `refused_count` rejected commits.
+        trusted: the head is in the same repository and is signed entirely by people in the policy.
+        by_forge: the policy accepts merges that a forge signs.
+        touched, devices, plans, device_changes: empty unless `trusted`. The counts are totals.
+        unready: why the check could not run, for a reason unrelated to the head.
+        recovered_by: the person who signed the recovery that the head starts with, if it does.
+        adopted: the number of commits that the forge signed and that the reviewers of a merge would adopt.
+        forecast: set if the policy lets reviewers adopt the whole pull request.
+        enforced: the namespace and name of the IOSXEConfigs that the merge starts to enforce.
+    """
+
+    findings: tuple[PullDiagnostic, ...] = ()
+    errors: int = 0
+    warnings: int = 0
+    conflicts: tuple[str, ...] = ()
+    needs: tuple[ApprovalRequirement, ...] = ()
+    commits: int = 0
+    proposed: int = 0
+    refused: tuple[RejectedCommit, ...] = ()
+    refused_count: int = 0
+    trusted: bool = False
+    by_forge: bool = False
+    touched: tuple[TouchedObject, ...] = ()
+    touched_count: int = 0
+    devices: tuple[str, ...] = ()
+    device_count: int = 0
+    plans: tuple[PullPlan, ...] = ()
+    plan_count: int = 0
+    unready: str = ""
+    device_changes: tuple[DeviceChanges, ...] = ()
+    device_change_count: int = 0
+    recovered_by: str = ""
+    adopted: int = 0
+    forecast: ReviewForecast | None = None
+    enforced: tuple[tuple[str, str], ...] = ()
+
+
+def summarize_diagnostics(diagnostics: Iterable[Diagnostic]) -> tuple[tuple[PullDiagnostic, ...], int, int]:
+    """Return the first diagnostics, the number of errors and the number of warnings."""
+    ordered = sorted(diagnostics, key=lambda diagnostic: not diagnostic.is_error)
+    errors = sum(diagnostic.is_error for diagnostic in ordered)
+    shown = tuple(_convert_diagnostic(diagnostic) for diagnostic in ordered[:MAX_DIAGNOSTICS])
+    return shown, errors, len(ordered) - errors
+
+
+def _convert_diagnostic(diagnostic: Diagnostic) -> PullDiagnostic:
+    return PullDiagnostic(
+        severity=diagnostic.severity,
+        code=f"{diagnostic.code.label} {diagnostic.code.slug}",
+        message=truncate(diagnostic.message, limit=_MAX_MESSAGE),
+        place=truncate(f"{diagnostic.place} {diagnostic.pointer}".strip(), limit=_MAX_LOCATION),
+        hint=truncate(diagnostic.advice, limit=_MAX_LOCATION),
+        object="" if diagnostic.object is None else truncate(str(diagnostic.object), limit=_MAX_LOCATION),
+    )
+
+
+def build_error_report(error: GitopsError) -> PullReport:
+    """Return the report for a head whose check could not finish."""
+    diagnostic = PullDiagnostic(
+        severity="error",
+        code=f"{error.code.label} {error.code.slug}",
+        message=truncate(error.message, limit=_MAX_MESSAGE),
+        place=truncate(error.subject, limit=_MAX_LOCATION),
+        hint=truncate(error.hint or error.code.fix, limit=_MAX_LOCATION),
+    )
+    return PullReport(findings=(diagnostic,), errors=1)
+
+
+def encode_request(request: CheckRequest) -> bytes:
+    """Encode a request for the child."""
+    return msgspec.json.encode(request)
+
+
+def decode_request(data: bytes) -> CheckRequest:
+    """Decode a request in the child."""
+    return msgspec.json.decode(data, type=CheckRequest)
+
+
+def encode_report(report: PullReport) -> bytes:
+    """Encode a report for the parent."""
+    return msgspec.json.encode(report)
+
+
+def decode_report(data: bytes) -> PullReport:
+    """Strictly decode a report.
+
+    Raises:
+        InternalError: the data is not a valid report.
+    """
+    try:
+        return msgspec.json.decode(data, type=PullReport)
+    except msgspec.DecodeError as error:
+        raise InternalError("the pull request check process returned an invalid report") from error

@@ -1,0 +1,159 @@
+"""The reconciler that posts a GitSource's commit statuses and pull request checks to its forge.
+
+It is disabled while the source is suspended or lacks `spec.forge`, a token or `spec.trust`. The tip's status is posted
+when it changes, at most every ten seconds. It reads the tenant's objects, forge token and fetch credentials, and
+changes nothing in the cluster.
+
+It has its own queue and workers, so a slow forge or check never delays a source.
+"""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from typing import Final
+
+from gitops_ctl.api.gitops.kinds import GitSource, parse_git_source
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.git.forge import credentials
+from gitops_ctl.git.forge.adapter import ForgeAdapter
+from gitops_ctl.git.forge.errors import RepositoryUnavailable, TokenRejected
+from gitops_ctl.git.forge.github_app import discard_if_rejected
+from gitops_ctl.git.forge.model import ForgeRepository
+from gitops_ctl.git.forge.project import get_active_project
+from gitops_ctl.git.source.checks.commit_status import CONTEXT, CommitStatus, build_commit_status
+from gitops_ctl.git.source.checks.publisher import ChecksDependencies, ForgeWriter, PublishedState, PullRequestPublisher
+from gitops_ctl.git.source.status import format_error
+
+_PROJECT: Final = "project"
+
+Lookup = Callable[[NamespacedName], JsonObject | None]
+SyncLookup = Callable[[NamespacedName], Iterable[JsonObject]]
+
+
+@dataclass(slots=True)
+class _ChecksState:
+    """The state of one source between reconciles.
+
+    Attributes:
+        verdict: the last posted status. After a restart, the forge is queried.
+        rejected_token: a token that the forge rejected, which is not tried again.
+    """
+
+    inputs: tuple[object, ...]
+    """The UID and spec fields that checks depend on. The state is discarded when they change."""
+    published: PublishedState = field(default_factory=PublishedState)
+    verdict: CommitStatus | None = None
+    verdict_due_s: float = 0.0
+    rejected_token: str = ""
+
+
+class ChecksReconciler:
+    """Keeps a forge's statuses and comments up to date for a GitSource."""
+
+    def __init__(self, deps: ChecksDependencies, *, lookup: Lookup, syncs: SyncLookup) -> None:
+        """`lookup` returns a GitSource and `syncs` its Syncs, both from the informer caches."""
+        self._deps = deps
+        self._lookup = lookup
+        self._syncs = syncs
+        self._states: dict[NamespacedName, _ChecksState] = {}
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Reconcile one source and return the seconds until the next reconcile, or None if disabled.
+
+        Raises:
+            GitopsError: the forge or API server is unreachable. Unsent updates are retried.
+        """
+        obj = self._lookup(key)
+        source = parse_git_source(obj) if obj is not None else None
+        if obj is None or source is None or not _is_enabled(source):
+            self._states.pop(key, None)
+            return None
+        spec = source.spec
+        inputs = (get_str(obj, "metadata", "uid"), spec.url, spec.ref, spec.trust, spec.forge, spec.limits)
+        state = self._states.get(key)
+        if state is None or state.inputs != inputs:
+            state = self._states[key] = _ChecksState(inputs)
+        verdict = build_commit_status(obj, self._syncs(key))
+        idle_s = self._compute_idle_s(state, verdict)
+        if idle_s > 0:
+            return idle_s
+        token = await credentials.read_forge_token(self._deps.client, source=source, apps=self._deps.apps)
+        if not token or token == state.rejected_token:
+            return self._deps.intervals.denied_s
+        ca = await credentials.read_ca_bundle(self._deps.client, source=source)
+        adapter = self._deps.adapter(source, token, ca)
+        if adapter is None:
+            return None
+        writer = ForgeWriter(self._deps, obj, state.published)
+        try:
+            with discard_if_rejected(self._deps.apps, token):
+                project = await get_active_project(adapter)
+            state.published.denied.discard(_PROJECT)
+            await self._post_verdict(writer, adapter, verdict, state=state)
+            await self._publish_checks(writer, adapter, source, project=project)
+        except (TokenRejected, RepositoryUnavailable) as error:
+            return self._handle_access_error(obj, error, token=token, state=state)
+        return self._compute_idle_s(state, verdict)
+
+    def forget(self, key: NamespacedName) -> None:
+        """Forget what was posted for a source, so that the next reconcile asks the forge."""
+        self._states.pop(key, None)
+
+    def _handle_access_error(
+        self, obj: JsonObject, error: TokenRejected | RepositoryUnavailable, *, token: str, state: _ChecksState
+    ) -> float:
+        """Emit one Event per outage, and return the seconds until the next attempt."""
+        is_known = isinstance(error, RepositoryUnavailable) and _PROJECT in state.published.denied
+        if not is_known:
+            self._deps.events.emit(obj, type="Warning", reason=error.reason, action="Tell", note=format_error(error))
+        if isinstance(error, TokenRejected):
+            state.rejected_token = token
+            return self._deps.intervals.denied_s
+        state.published.denied.add(_PROJECT)
+        return self._deps.intervals.poll_s
+
+    def _compute_idle_s(self, state: _ChecksState, verdict: CommitStatus | None) -> float:
+        """Return the seconds until there is work to do."""
+        due_s = state.published.due_s
+        if verdict is not None and verdict != state.verdict:
+            due_s = min(due_s, state.verdict_due_s)
+        return max(0.0, due_s - self._deps.clock.boot_s())
+
+    async def _post_verdict(
+        self, writer: ForgeWriter, adapter: ForgeAdapter, verdict: CommitStatus | None, *, state: _ChecksState
+    ) -> None:
+        """Post the tip's status if it changed and the minimum interval has passed."""
+        intervals, now_s = self._deps.intervals, self._deps.clock.boot_s()
+        if verdict is None or verdict == state.verdict or now_s < state.verdict_due_s:
+            return
+
+        async def send() -> None:
+            await adapter.set_status(verdict.commit, context=CONTEXT, state=verdict.state, text=verdict.text)
+
+        posted = await writer.send("statuses", send)
+        if posted:
+            state.verdict = verdict
+        state.verdict_due_s = now_s + (intervals.status_s if posted else intervals.denied_s)
+
+    async def _publish_checks(
+        self, writer: ForgeWriter, adapter: ForgeAdapter, source: GitSource, *, project: ForgeRepository
+    ) -> float:
+        """Check the pull requests if a poll is due and there is an accepted base to compare with."""
+        published, now_s = writer.published, self._deps.clock.boot_s()
+        key = NamespacedName(source.metadata.namespace, source.metadata.name)
+        revision = self._deps.revisions.get(key)
+        if not source.spec.ref.branch or revision is None or not revision.effects_allowed:
+            return self._deps.intervals.poll_s
+        if now_s < published.due_s:
+            return published.due_s - now_s
+        publisher = PullRequestPublisher(writer, source=source, adapter=adapter, project=project, revision=revision)
+        wait_s = await publisher.run()
+        published.due_s = self._deps.clock.boot_s() + wait_s
+        return wait_s
+
+
+def _is_enabled(source: GitSource) -> bool:
+    forge, trust = source.spec.forge, source.spec.trust
+    if forge is None or forge.provider == "plain" or forge.credentials_secret_ref is None:
+        return False
+    return trust is not None and not source.spec.suspend and not source.metadata.deletion_timestamp

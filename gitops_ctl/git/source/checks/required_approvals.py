@@ -1,0 +1,159 @@
+"""Evaluate a pull request against the trust policy before it is merged.
+
+This determines which verbs the merge needs and who has them, and whether its commits would be accepted as they are.
+Only the accepted base's policy is used, never one from the head.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Final
+
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.git.source.checks.model import MAX_PATHS, MAX_REJECTED, ApprovalRequirement, RejectedCommit
+from gitops_ctl.trust.chain import RangeRequest, VerdictCache, build_verifier
+from gitops_ctl.trust.changes.classify import ClassifiedChange
+from gitops_ctl.trust.policy.keys import OwnerKind
+from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
+from gitops_ctl.trust.recovery.declaration import find_branch_recovery
+from gitops_ctl.trust.recovery.history import add_recovery, follow_recoveries
+from gitops_ctl.trust.verdict import CommitRefused
+from gitops_ctl.trust.verify.adoption import is_adoptable
+from gitops_ctl.trust.verify.commit import CommitVerifier
+from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
+from gitops_ctl.trust.verify.signers import VerificationTimes, verify_signer
+
+MAX_VERIFIED: Final = 500
+"""The maximum number of commits verified per head."""
+
+
+@dataclass(slots=True)
+class IncomingCommits:
+    """The commits that a merge would bring in.
+
+    Attributes:
+        allowed: the people whose commits a rule accepts, by (rule, verb).
+        signed: every commit is signed by a person in the policy.
+        recovered_by: the person who signed the recovery that they start with, if they do.
+    """
+
+    commits: int = 0
+    proposed: int = 0
+    adopted: int = 0
+    signed: bool = True
+    recovered_by: str = ""
+    refused_count: int = 0
+    refused: list[RejectedCommit] = field(default_factory=list)
+    allowed: dict[tuple[str, str], dict[str, None]] = field(default_factory=dict)
+
+
+def verify_incoming(store: ObjectStore, *, request: RangeRequest, policy: TrustPolicy) -> IncomingCommits:
+    """Verify the commits that the merge at `request.tip` adds to its accepted first parent.
+
+    Raises:
+        NotFound: history is missing.
+    """
+    assert request.accepted is not None
+    cache = VerdictCache()
+    store = follow_recoveries(store, root=request.root.commit, accepted=request.accepted, cache=cache.recoveries)
+    recovery, person = find_branch_recovery(store, store.links(request.tip).parents[-1], base=request.accepted), ""
+    if recovery is not None and (person := _find_person(store, recovery.commit, request=request, policy=policy)):
+        store = add_recovery(store, recovery)
+    graph = MergeGraph(store, root=request.root.commit, tip=request.tip)
+    verifier = build_verifier(store, request=request, cache=cache, graph=graph, policy=policy)
+    step = graph.get_step(request.tip, first_parent=request.accepted)
+    incoming = IncomingCommits(commits=len(step.merged), recovered_by=person)
+    for commit in step.merged[:MAX_VERIFIED]:
+        _verify_commit(store, commit, verifier=verifier, step=step, policy=policy, incoming=incoming)
+    incoming.signed = incoming.signed and len(step.merged) <= MAX_VERIFIED
+    return incoming
+
+
+def _find_person(store: ObjectStore, commit: str, *, request: RangeRequest, policy: TrustPolicy) -> str:
+    """Return the person who signed a commit, or an empty string."""
+    times = VerificationTimes(request.now, request.now)
+    try:
+        owner = verify_signer(store, store.commit(commit), policy=policy, revoked=(), times=times).key.owner
+    except CommitRefused:
+        return ""
+    return owner.name if owner.kind is OwnerKind.PERSON else ""
+
+
+def _verify_commit(
+    store: ObjectStore,
+    commit: str,
+    *,
+    verifier: CommitVerifier,
+    step: MainlineStep,
+    policy: TrustPolicy,
+    incoming: IncomingCommits,
+) -> None:
+    owner = _find_owner_kind(store, commit, verifier=verifier, policy=policy)
+    incoming.signed = incoming.signed and owner is OwnerKind.PERSON
+    if owner is OwnerKind.PROPOSER:
+        # The merger becomes the principal, and there is no merger yet.
+        incoming.proposed += 1
+        return
+    is_merge = len(store.links(commit).parents) > 1
+    if owner is OwnerKind.FORGE and not is_merge and is_adoptable(commit, step=step, policy=policy):
+        incoming.adopted += 1
+        return
+    try:
+        accepted = verifier.verify(commit, step=step)
+    except CommitRefused as error:
+        if error.details.needs_inspection:
+            return  # it depends on the reviews of an old squash, which only the GitSource can read
+        incoming.refused_count += 1
+        if len(incoming.refused) < MAX_REJECTED:
+            incoming.refused.append(RejectedCommit(commit, error.reason, error.message, error.hint))
+        return
+    for decision in accepted.decisions:
+        known = incoming.allowed.setdefault((decision.rule, decision.change.verb), {})
+        known.update(dict.fromkeys(decision.persons))
+
+
+def _find_owner_kind(
+    store: ObjectStore, commit: str, *, verifier: CommitVerifier, policy: TrustPolicy
+) -> OwnerKind | None:
+    try:
+        return verifier.get_signer(store.commit(commit), policy=policy).key.owner.kind
+    except CommitRefused:
+        return None
+
+
+def list_requirements(
+    changes: Iterable[ClassifiedChange], *, policy: TrustPolicy, allowed: Mapping[tuple[str, str], Iterable[str]]
+) -> tuple[ApprovalRequirement, ...]:
+    """Return the verbs that the changes require, grouped by rule, with `merge` first."""
+    paths: dict[tuple[int, str], dict[str, None]] = {}
+    rules: dict[int, PolicyRule | None] = {}
+    for change in changes:
+        rule = change.find_rule(policy)
+        number = rule.number if rule is not None else 0
+        rules[number] = rule
+        paths.setdefault((number, change.verb), {})[change.path] = None
+    merge = _build_requirement("merge", policy.find_merge_rule(), (), policy=policy, allowed=allowed)
+    return (
+        merge,
+        *(
+            _build_requirement(verb, rules[number], tuple(rule_paths), policy=policy, allowed=allowed)
+            for (number, verb), rule_paths in sorted(paths.items(), key=lambda item: item[0])
+        ),
+    )
+
+
+def _build_requirement(
+    verb: str,
+    rule: PolicyRule | None,
+    paths: tuple[str, ...],
+    *,
+    policy: TrustPolicy,
+    allowed: Mapping[tuple[str, str], Iterable[str]],
+) -> ApprovalRequirement:
+    shown, more = paths[:MAX_PATHS], max(0, len(paths) - MAX_PATHS)
+    if rule is None:
+        return ApprovalRequirement(verb, "", (), 1, False, shown, more)
+    members = sorted({person for role in rule.roles for person in policy.roles.get(role, ())})
+    signers = tuple(allowed.get((str(rule), verb), ()))
+    return ApprovalRequirement(
+        verb, str(rule), tuple(members), rule.threshold, rule.is_distinct(verb), shown, more, signers
+    )

@@ -1,0 +1,125 @@
+"""Check an untrusted pull request head in a child process, so that it cannot harm the manager.
+
+The child has a clean environment, its own session, and limits on memory, CPU time and files. It dies with its parent,
+receives no secrets and contacts nothing. The request on stdin and the report on stdout are size-limited JSON.
+
+Reaching a limit is a result, not a failure: it is reported as a diagnostic on the head.
+"""
+
+import asyncio
+import os
+import re
+import signal
+import sys
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Final
+
+import pygit2
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import InternalError, Refused
+from gitops_ctl.core.repository.remote.errors import wrap_local_errors
+from gitops_ctl.core.sandbox.child import start_child
+from gitops_ctl.core.sandbox.limits import LIMIT_SIGNALS, apply_limits, die_with_parent
+from gitops_ctl.core.system.gc_pause import pause_gc
+from gitops_ctl.git.source.checks.check import check_pull
+from gitops_ctl.git.source.checks.model import (
+    CheckRequest,
+    PullReport,
+    build_error_report,
+    decode_report,
+    decode_request,
+    encode_report,
+    encode_request,
+)
+from gitops_ctl.git.source.verify import has_commits
+
+_OBJECT: Final = re.compile("[0-9a-f]{40}")
+MAX_REPORT_BYTES: Final = 2**20
+MEMORY_BYTES: Final = 1536 * 2**20
+WRITTEN_BYTES: Final = 64 * 2**20
+MAPPED_BYTES: Final = 256 * 2**20
+NICENESS: Final = 10
+"""Gives the manager's own work priority."""
+
+_LIMIT_SIGNALS: Final = LIMIT_SIGNALS | {signal.SIGBUS}
+
+
+@dataclass(frozen=True, slots=True)
+class CheckSandbox:
+    """Runs each check in a child process.
+
+    Attributes:
+        module: the child's main module, which registers all rules and calls `serve`.
+        settings: settings for those rules. Must not contain secrets.
+        deadline_s: the wall and CPU time limit of one check.
+        memory_bytes: the child's address space limit.
+        list_programs, remotes: see `CheckRequest`.
+    """
+
+    module: str
+    settings: str = ""
+    deadline_s: float = 120.0
+    memory_bytes: int = MEMORY_BYTES
+    list_programs: Callable[[], Mapping[str, str]] = dict
+    remotes: str = ""
+
+    async def check(self, request: CheckRequest) -> PullReport:
+        """Check a head and return the report.
+
+        Raises:
+            InternalError: the child crashed because of a bug.
+            TransientError: FETCH_FAILED if the process or its directory cannot be created.
+        """
+        arguments = (str(int(self.deadline_s)), str(self.memory_bytes), self.settings)
+        with wrap_local_errors():
+            child = await start_child(self.module, *arguments, name="check", capture_stderr=False)
+            try:
+                message = encode_request(replace(request, programs=self.list_programs(), remotes=self.remotes))
+                output = await child.run(message, timeout_s=self.deadline_s, max_bytes=MAX_REPORT_BYTES + 1)
+            except TimeoutError:
+                return build_error_report(_limit_error(f"after {self.deadline_s:g} s", request))
+            finally:
+                await child.close()
+        if -output.returncode in _LIMIT_SIGNALS or len(output.stdout) > MAX_REPORT_BYTES:
+            return build_error_report(_limit_error("at its memory, time or size limit", request))
+        if output.returncode or not output.stdout:
+            raise InternalError(f"the pull request check process exited with code {output.returncode}")
+        return await asyncio.to_thread(_detect_memory_limit, decode_report(output.stdout), request)
+
+
+def _detect_memory_limit(report: PullReport, request: CheckRequest) -> PullReport:
+    """Correct a report in which libgit2, unable to map a pack for lack of memory, called an object missing."""
+    absent = [item.place for item in report.findings if item.code.startswith(ErrorCode.HISTORY_UNAVAILABLE.label)]
+    if any(_OBJECT.fullmatch(location) and has_commits(Path(request.repository), location) for location in absent):
+        return build_error_report(_limit_error("at its memory limit", request))
+    return report
+
+
+def serve(arguments: list[str], *, prepare: Callable[[str], None]) -> None:
+    """Serve one check request in the child.
+
+    Args:
+        arguments: the time limit, the memory limit and the settings.
+        prepare: registers all rules from the settings, before anything in the head is read.
+    """
+    die_with_parent()
+    seconds, memory_bytes, settings = arguments
+    prepare(settings)
+    request = decode_request(sys.stdin.buffer.read())
+    os.nice(NICENESS)
+    pygit2.settings.mwindow_mapped_limit = MAPPED_BYTES
+    apply_limits(memory_bytes=int(memory_bytes), cpu_s=int(seconds) + 1, file_bytes=WRITTEN_BYTES)
+    try:
+        with pause_gc():
+            report = check_pull(request)
+    except (MemoryError, RecursionError):
+        report = build_error_report(_limit_error("at its memory limit", request))
+    sys.stdout.buffer.write(encode_report(report))
+    sys.stdout.buffer.flush()
+
+
+def _limit_error(where: str, request: CheckRequest) -> Refused:
+    return Refused(f"the check of {request.head} was stopped {where}", code=ErrorCode.CHECK_ENDED)

@@ -1,0 +1,68 @@
+"""The dependencies of the GitSource reconciler, and the per-source objects built from them."""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from typing import Protocol
+
+from gitops_ctl.api.gitops.kinds import GitSource
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.http import HttpClient
+from gitops_ctl.core.repository.clones.cache import CloneCache, GarbageCollector
+from gitops_ctl.core.repository.remote.transport import FetchLimits, FetchRequest, GitTransport
+from gitops_ctl.git.forge import credentials
+from gitops_ctl.git.forge.github_app import GithubAppTokens
+from gitops_ctl.git.source.forge_reviews import ReviewReaderFactory, ReviewReading, connect_forge
+from gitops_ctl.git.source.pull_evidence import PullEvidenceReader
+from gitops_ctl.git.source.resolved_files import ResolvedFilesChecker
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import Resource
+from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.trust.chain import RangeRequest
+from gitops_ctl.trust.provenance import AcceptedRevisions
+
+
+class SourceGit(GitTransport, GarbageCollector, Protocol):
+    """The Git operations that a GitSource needs: resolve, fetch and garbage collection."""
+
+
+@dataclass(frozen=True, slots=True)
+class GitSourceDependencies:
+    """The injected clients and callbacks of the GitSource reconciler."""
+
+    client: KubeClient
+    resource: Resource
+    git: SourceGit
+    clones: CloneCache
+    revisions: AcceptedRevisions
+    events: EventRecorder
+    clock: Clock
+    random: Callable[[], float]
+    require_leader: Callable[[], None]
+    reviews: ReviewReaderFactory
+    http: HttpClient
+    apps: GithubAppTokens
+    resolved_files: ResolvedFilesChecker | None = None
+
+
+async def add_remote_settings(deps: GitSourceDependencies, source: GitSource, local: FetchRequest) -> FetchRequest:
+    """Return the request with the source's credentials, trust anchors and limits."""
+    spec, client = source.spec, deps.client
+    return replace(
+        local,
+        known=spec.trust.root.commit if spec.trust else None,
+        credentials=await credentials.read_credentials(client, source=source, apps=deps.apps),
+        ca=await credentials.read_ca_bundle(client, source=source),
+        known_hosts=await credentials.read_known_hosts(client, source=source),
+        limits=FetchLimits(objects=spec.limits.objects, bytes=spec.limits.bytes, timeout_s=to_seconds(spec.timeout)),
+        shallow_only=spec.trust is None,
+    )
+
+
+async def read_pull_evidence(
+    deps: GitSourceDependencies, source: GitSource, local: FetchRequest, merge: str, request: RangeRequest
+) -> ReviewReading:
+    """Read the reviews of a merge in the clone of `local`, and inspect its pull request."""
+    async with connect_forge(deps.client, source, http=deps.http, clock=deps.clock, apps=deps.apps) as adapter:
+        remote = await add_remote_settings(deps, source, local)
+        return await PullEvidenceReader(adapter, deps.git, deps.clones, remote).read(merge, request=request)

@@ -1,0 +1,287 @@
+"""Read the accepted revision of a GitSource that another replica holds.
+
+The follower takes the commit from the source's status, fetches it if necessary, verifies it as a restarted manager
+would, and publishes it in this process. It never accepts a commit and writes nothing to the cluster.
+"""
+
+import asyncio
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Final
+
+import structlog
+
+from gitops_ctl.api.gitops.kinds import GitSource, parse_git_source
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.errors import BlockedError, GitopsError, TransientError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.repository.remote.transport import FetchRequest, RemoteTip
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.git.forge.github_app import discard_if_rejected
+from gitops_ctl.git.source.dependencies import GitSourceDependencies, add_remote_settings
+from gitops_ctl.git.source.model import SourceSnapshot
+from gitops_ctl.git.source.plan import compute_retry_s
+from gitops_ctl.git.source.restore import parse_snapshot
+from gitops_ctl.git.source.revision import build_local_request, collect_garbage, publish_revision, verify_tip
+from gitops_ctl.git.source.state import GitSourceContext, GitSourceState, PollResult, SourceOutdated
+from gitops_ctl.git.source.status import NOTHING_IN_FORCE, format_error
+from gitops_ctl.git.source.verify import SourceCaches, has_commits
+from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
+from gitops_ctl.kube.runtime.cache import CacheChange
+from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.kube.runtime.informer import Informer
+from gitops_ctl.trust.chain import VerdictCache
+
+WORKERS: Final = 6
+REVIEW_S: Final = 300.0
+"""How often a followed source is checked for still being needed and for still being in the cache."""
+
+RETRY_S: Final = 60.0
+PATIENT_ATTEMPTS: Final = 3
+"""Readers stop waiting after this many transient failures, so that one tenant's server does not block the others."""
+
+_NOT_FOLLOWED: Final = ErrorCode.SOURCE_NOT_FOLLOWED
+
+log = structlog.get_logger(__name__)
+
+Record = tuple[object, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class FollowerHooks:
+    """The follower's connection to the rest of the replica.
+
+    Attributes:
+        holds: returns True for a source of this replica, which is never followed.
+        is_needed: returns True while a Sync needs a source.
+        on_read: called when the current revision was published, or cannot be.
+        on_dropped: called when a published revision was withdrawn without a successor.
+    """
+
+    holds: Callable[[NamespacedName], bool]
+    is_needed: Callable[[NamespacedName], bool]
+    on_read: Callable[[NamespacedName], None]
+    on_dropped: Callable[[NamespacedName], None]
+
+
+@dataclass(slots=True)
+class _Followed:
+    """The records that were last published and last given up on, and the caches in between."""
+
+    state: GitSourceState | None = None
+    published: Record | None = None
+    abandoned: Record | None = None
+    failures: int = 0
+
+
+class SourceFollower(ManagedController):
+    """Follows sources on request until `stop` is called."""
+
+    def __init__(
+        self,
+        deps: GitSourceDependencies,
+        informer: Informer[JsonObject],
+        hooks: FollowerHooks,
+        *,
+        documents: DocumentCache,
+        allow_file: bool,
+    ) -> None:
+        self._deps, self._informer, self._hooks = deps, informer, hooks
+        self._documents, self._allow_file = documents, allow_file
+        self._followed: dict[NamespacedName, _Followed] = {}
+        self._pinned: set[NamespacedName] = set()
+        builder = ControllerBuilder("follower", deps.client, workers=WORKERS)
+        self.queue = builder.queue
+        builder.shares(informer, self._on_change)
+        super().__init__(builder.build(self._reconcile))
+
+    def follow(self, key: NamespacedName) -> None:
+        """Publish a source's revision, and keep it up to date for as long as it is needed."""
+        if key not in self._followed and not self._hooks.holds(key):
+            self._followed[key] = _Followed()
+            self.queue.add(key)
+
+    def pin(self, key: NamespacedName) -> bool:
+        """Follow a source whenever another replica holds it. Return True if what is published here is current."""
+        self._pinned.add(key)
+        self.follow(key)
+        return self._hooks.holds(key) or self._followed[key].published == self._get_record(key)
+
+    def is_read(self, key: NamespacedName) -> bool:
+        """Return True if the current revision is published, or if there is no point in waiting for it."""
+        followed = self._followed.get(key)
+        return followed is not None and self._get_record(key) in (followed.published, followed.abandoned)
+
+    def list_followed(self) -> list[NamespacedName]:
+        return list(self._followed)
+
+    def resume_pinned(self) -> None:
+        """Follow the pinned sources that this replica has released."""
+        for key in self._pinned:
+            self.follow(key)
+
+    def drop(self, key: NamespacedName) -> None:
+        """Stop following a source and withdraw its revision."""
+        if (followed := self._followed.pop(key, None)) is not None:
+            self._withdraw(key, followed)
+
+    def _withdraw(
+        self, key: NamespacedName, followed: _Followed, *, reason: str = "", record: Record | None = None
+    ) -> None:
+        """Withdraw the revision. `record` is that of a source which is known to have none, for `reason`."""
+        state, followed.state, followed.published = followed.state, None, record
+        self._deps.revisions.withdraw(key, reason=reason)
+        self._hooks.on_dropped(key)
+        if state is not None:
+            state.mark_outdated()
+            if state.lease is not None:
+                state.lease.close()
+
+    def _get_object(self, key: NamespacedName) -> JsonObject:
+        obj = self._informer.cache.get(key) or EMPTY
+        return EMPTY if get_str(obj, "metadata", "deletionTimestamp") else obj
+
+    def _get_record(self, key: NamespacedName) -> Record:
+        return _build_record(self._get_object(key))
+
+    def _on_change(self, change: CacheChange[JsonObject]) -> None:
+        old, new = (_build_record(value or EMPTY) for value in change.values)
+        if change.key in self._followed and old != new:
+            self._followed[change.key].failures = 0
+            self.queue.add(change.key)
+            if change.key in self._pinned:
+                self._deps.revisions.notify(change.key)  # what was authorized by the old revision must be read again
+
+    async def _reconcile(self, key: NamespacedName) -> float | None:
+        published = self._deps.revisions.get(key)
+        # The cache directory may be deleted at any time.
+        is_intact = published is None or await asyncio.to_thread(has_commits, published.store_path, published.commit)
+        followed, record = self._followed.get(key), self._get_record(key)
+        if followed is None:
+            return None
+        if self.is_read(key) and key not in self._pinned and not self._hooks.is_needed(key):
+            self.drop(key)
+            return None
+        delay_s = REVIEW_S
+        if followed.published != record or not is_intact:
+            try:
+                await self._read(key, followed, record)
+                followed.failures = 0
+            except SourceOutdated:
+                return None
+            except GitopsError as error:
+                if self._followed.get(key) is not followed:
+                    return None
+                delay_s = self._record_failure(key, followed, record, error)
+        if self.is_read(key):
+            self._hooks.on_read(key)
+        return delay_s
+
+    def _record_failure(self, key: NamespacedName, followed: _Followed, record: Record, error: GitopsError) -> float:
+        """Return the seconds until the next attempt."""
+        followed.failures += 1
+        log.warning("source not followed", source=str(key), code=error.code.label, error=format_error(error))
+        is_final = not isinstance(error, TransientError) or followed.failures >= PATIENT_ATTEMPTS
+        if is_final and (followed.abandoned != record or followed.published is not None):
+            followed.abandoned = record
+            self._withdraw(key, followed)
+            if obj := self._get_object(key):
+                _emit_failure(self._deps.events, obj, error)
+        return compute_retry_s(error, failures=followed.failures, interval_s=RETRY_S, rand=self._deps.random())
+
+    async def _read(self, key: NamespacedName, followed: _Followed, record: Record) -> None:
+        """Publish the revision in the status, or the reason why there is none.
+
+        Raises:
+            SourceOutdated: the source is no longer followed.
+            GitopsError: the revision cannot be fetched or verified.
+        """
+        obj = self._get_object(key)
+        if not obj:
+            self._withdraw(key, followed, reason=ErrorCode.SOURCE_NOT_FOUND.reason, record=record)
+            return
+        source = parse_git_source(obj)
+        snapshot = parse_snapshot(source.status, trusted=source.spec.trust is not None)
+        state = self._get_state(key, followed, obj, source=source, snapshot=snapshot)
+        context = GitSourceContext(key, obj, source, state)
+        with context.leases:
+            result = await self._load(context, snapshot)
+            if self._followed.get(key) is not followed:
+                raise SourceOutdated
+            if result is not None:
+                followed.published = record  # first, so that the subscribers find it current
+                publish_revision(self._deps, obj, result, state=state)
+            else:
+                code = ErrorCode.SOURCE_NOT_ACCEPTED if snapshot.trusted else ErrorCode.SOURCE_NOT_TRUSTED
+                self._withdraw(key, followed, reason=code.reason, record=record)
+
+    def _get_state(
+        self, key: NamespacedName, followed: _Followed, obj: JsonObject, *, source: GitSource, snapshot: SourceSnapshot
+    ) -> GitSourceState:
+        uid, trust = get_str(obj, "metadata", "uid"), get_object(obj, "spec", "trust")
+        if followed.state is not None and (followed.state.uid, followed.state.trust) != (uid, trust):
+            self._withdraw(key, followed)
+        if followed.state is None:
+            followed.state = GitSourceState(uid, trust, SourceCaches(VerdictCache(), self._documents), snapshot)
+        followed.state.follow_spec(source.spec)
+        return followed.state
+
+    async def _load(self, context: GitSourceContext, snapshot: SourceSnapshot) -> PollResult | None:
+        """Return the verified revision, or None if the source has no accepted one."""
+        accepted = snapshot.accepted
+        if not snapshot.trusted and snapshot.observed is not None and context.key in self._pinned:
+            await self._fetch(context, snapshot.observed.revision)  # a Proposal can edit a repository without trust
+        if not snapshot.trusted or accepted is None:
+            return None
+        request, tip = await self._fetch(context, accepted.revision), RemoteTip(accepted.revision, accepted.tag or None)
+        result = await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=False)
+        verified = result.snapshot
+        if verified.pending:
+            raise TransientError(f"{accepted.revision} is not verified yet: {verified.message}", code=_NOT_FOLLOWED)
+        if verified.accepted is None or verified.accepted.revision != accepted.revision:
+            return None
+        is_allowed = verified.effects_allowed and snapshot.effects_allowed
+        return replace(result, snapshot=replace(verified, effects_allowed=is_allowed))
+
+    async def _fetch(self, context: GitSourceContext, commit: str) -> FetchRequest:
+        """Return the request for a clone that has `commit`."""
+        deps = self._deps
+        request = build_local_request(deps, context, allow_file=self._allow_file)
+        if await asyncio.to_thread(has_commits, request.repository, commit):
+            return request
+        if context.source.spec.suspend:
+            raise BlockedError(f"the source is suspended, and {commit} is not in the local clone", code=_NOT_FOLLOWED)
+        request = await add_remote_settings(deps, context.source, request)
+        try:
+            with discard_if_rejected(deps.apps, request.credentials.password if request.credentials else ""):
+                await context.state.call_remote(partial(deps.git.fetch, request))
+        except GitopsError as error:
+            if error.code is ErrorCode.REPOSITORY_DAMAGED:
+                deps.clones.discard(request.repository)
+            raise
+        sources = [obj for _, obj in self._informer.cache.items()]
+        request = await collect_garbage(deps, context, request, sources=sources)
+        if not await asyncio.to_thread(has_commits, request.repository, commit):
+            raise BlockedError(f"{request.ref.full} no longer contains {commit}", code=_NOT_FOLLOWED)
+        return request
+
+
+def _build_record(obj: JsonObject) -> Record:
+    """Return everything in a GitSource that decides which revision is in force."""
+    verified = get_condition(get_object(obj, "status"), "Verified") or EMPTY
+    return (
+        get_str(obj, "metadata", "uid"),
+        get_int(obj, "metadata", "generation"),
+        get_str(obj, "metadata", "deletionTimestamp"),
+        get_object(obj, "status", "accepted"),
+        get_str(verified, "message").endswith(NOTHING_IN_FORCE),
+        "" if get_object(obj, "spec", "trust") else get_str(obj, "status", "observed", "revision"),
+    )
+
+
+def _emit_failure(events: EventRecorder, obj: JsonObject, error: GitopsError) -> None:
+    note = f"a manager of another shard cannot read the accepted revision: {format_error(error)}"
+    events.emit(obj, type="Warning", reason=_NOT_FOLLOWED.reason, action="Follow", note=note)

@@ -1,0 +1,430 @@
+"""The GitSource reconciler: poll, fetch, verify, write the status and publish the revision.
+
+The accepted revision is always written to the status before it is published to the Syncs. No effect can therefore come
+from a revision that a restarted manager would not know.
+"""
+
+import asyncio
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Final
+
+import structlog
+
+from gitops_ctl.api.gitops.kinds import GitSource, parse_git_source
+from gitops_ctl.api.names import FIELD_MANAGER_STATUS
+from gitops_ctl.api.predicates import get_reconcile_request
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.errors import BlockedError, GitopsError, InternalError, NotFound
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.repository.remote.transport import FetchRequest, RemoteTip
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.git.forge import credentials
+from gitops_ctl.git.forge.github_app import discard_if_rejected
+from gitops_ctl.git.source.acceptance import (
+    apply_offline_verdict,
+    clear_verdict,
+    observe_tip,
+)
+from gitops_ctl.git.source.dependencies import GitSourceDependencies, add_remote_settings
+from gitops_ctl.git.source.events import emit_events
+from gitops_ctl.git.source.model import SourceSnapshot
+from gitops_ctl.git.source.plan import (
+    PENDING_RETRY_S,
+    compute_poll_delay_s,
+    compute_retry_s,
+    compute_review_retry_s,
+    get_exceeded_tip_age,
+    get_stale_threshold_s,
+)
+from gitops_ctl.git.source.restore import (
+    parse_acceptance,
+    parse_first_seen,
+    parse_observed,
+    parse_silence_s,
+    parse_snapshot,
+)
+from gitops_ctl.git.source.revision import build_local_request, collect_garbage, publish_revision, verify_tip
+from gitops_ctl.git.source.state import SLOW_S, GitSourceContext, GitSourceState, PollResult, SourceOutdated, has_slot
+from gitops_ctl.git.source.status import IN_PROGRESS, build_status, format_error
+from gitops_ctl.git.source.verify import SourceCaches, has_commits, is_intact
+from gitops_ctl.kube.runtime.expectations import has_reached
+from gitops_ctl.kube.runtime.status import swap_status
+from gitops_ctl.trust.chain import VERIFIER_VERSION, VerdictCache
+
+PROGRESS_EVERY_S: Final = 10.0
+"""The minimum interval between progress updates while a long range is verified."""
+
+SLOT_WAIT_S: Final = 1.0
+
+_NOT_ACCEPTED: Final = ErrorCode.SOURCE_NOT_ACCEPTED.reason
+_NOT_TRUSTED: Final = ErrorCode.SOURCE_NOT_TRUSTED.reason
+_NOT_FOUND: Final = ErrorCode.SOURCE_NOT_FOUND.reason
+
+log = structlog.get_logger(__name__)
+
+Lookup = Callable[[NamespacedName], JsonObject | None]
+
+
+class GitSourceReconciler:
+    """Reconciles GitSources. Webhooks call `request_poll`."""
+
+    def __init__(
+        self,
+        deps: GitSourceDependencies,
+        *,
+        lookup: Lookup,
+        sources: Callable[[], Iterable[JsonObject]],
+        documents: DocumentCache,
+        allow_file: bool = False,
+    ) -> None:
+        """`lookup` and `sources` read the informer cache. `documents` is shared with the Syncs."""
+        self._deps = deps
+        self._lookup = lookup
+        self._sources = sources
+        self._documents = documents
+        self._allow_file = allow_file
+        self._states: dict[NamespacedName, GitSourceState] = {}
+        self._slow_namespaces: list[str] = []
+        """The namespace of each running reconcile whose previous attempt failed slowly."""
+
+    def handle_change(self, key: NamespacedName) -> None:
+        """React to a change of the object immediately, without a worker or any I/O.
+
+        A reconcile of an older spec stops waiting for the server. A revision that was accepted for another UID or
+        another `spec.trust` has no more effects.
+        """
+        obj, state, revisions = self._get_live(key), self._states.get(key), self._deps.revisions
+        if state is None:
+            return
+        is_same = obj is not None and get_str(obj, "metadata", "uid") == state.uid
+        if obj is not None and is_same and get_object(obj, "spec", "trust") == state.trust:
+            if get_int(obj, "metadata", "generation") > state.generation:
+                state.mark_outdated()
+            return
+        del self._states[key]
+        state.mark_outdated()
+        if obj is None:
+            revisions.withdraw(key, reason=_NOT_FOUND)
+        elif not get_object(obj, "spec", "trust"):
+            revisions.withdraw(key, reason=_NOT_TRUSTED)
+        elif is_same and revisions.get(key) is not None:
+            revisions.halt(key)
+        else:
+            revisions.withdraw(key, reason=_NOT_ACCEPTED)
+        if state.lease is not None:
+            state.lease.close()
+
+    def interrupt(self, key: NamespacedName) -> None:
+        """Make a running reconcile stop waiting for the server."""
+        if (state := self._states.get(key)) is not None:
+            state.mark_outdated()
+
+    def forget(self, key: NamespacedName) -> None:
+        """Return to the state before the source was first reconciled. No reconcile of it may be running."""
+        state = self._states.pop(key, None)
+        self._deps.revisions.withdraw(key)
+        if state is not None and state.lease is not None:
+            state.lease.close()
+
+    def request_poll(self, key: NamespacedName) -> None:
+        """Make the next reconcile of this source poll, regardless of its interval."""
+        if (state := self._states.get(key)) is not None:
+            state.poll_requested = True
+
+    async def get_webhook_secret(self, key: NamespacedName) -> bytes | None:
+        """Return the secret that signs this source's webhook deliveries, or None if it has none."""
+        obj = self._lookup(key)
+        if obj is None:
+            return None
+        try:
+            return await credentials.read_webhook_secret(self._deps.client, source=parse_git_source(obj))
+        except GitopsError as error:
+            log.warning("webhook secret not read", source=str(key), code=error.code.label)
+            return None
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Reconcile one GitSource and return the seconds until the next reconcile.
+
+        Raises:
+            Refused: the object is invalid, so no status can be written.
+            TransientError, Conflict: the status write failed. Nothing was published, and the next
+                reconcile polls.
+        """
+        self.handle_change(key)
+        obj = self._get_live(key)
+        if obj is None:
+            self._deps.revisions.withdraw(key, reason=_NOT_FOUND)
+            return None
+        obj = self._select_newest(key, obj)
+        source = parse_git_source(obj)
+        generation = get_int(obj, "metadata", "generation")
+        state = self._get_state(key, obj, source=source)
+        if not self._is_due(state, generation=generation, requested=get_reconcile_request(obj)):
+            return max(0.0, state.poll_due_s - self._deps.clock.boot_s())
+        # A spec change may be the fix, so it never waits for a slot.
+        is_slow = state.is_slow and state.generation == generation
+        if is_slow and not has_slot(key.namespace, taken=self._slow_namespaces):
+            return SLOT_WAIT_S
+        state.push_announced, state.poll_requested = state.poll_requested, False
+        state.generation, state.is_outdated = generation, False
+        context = GitSourceContext(key, obj, source, state)
+        with context.leases:
+            if is_slow:
+                self._slow_namespaces.append(key.namespace)
+                context.leases.callback(self._slow_namespaces.remove, key.namespace)
+            try:
+                return await self._run(context)
+            except SourceOutdated:
+                return 0.0
+            except GitopsError:
+                state.poll_requested = True
+                raise
+
+    async def _run(self, context: GitSourceContext) -> float:
+        state = context.state
+        state.follow_spec(context.source.spec)
+        snapshot = self._restore_snapshot(context.source, state=state, requested=get_reconcile_request(context.obj))
+        result, delay_s = await self._attempt(context, snapshot)
+        result = self._add_resolved_files(context, result)
+        await self._write_status(context.obj, source=context.source, snapshot=result.snapshot, state=state)
+        # An unchanged status is not written, so no conflict would have revealed a newer object.
+        self.handle_change(context.key)
+        if self._states.get(context.key) is not state:
+            raise SourceOutdated
+        state.snapshot = result.snapshot
+        self._update_revisions(context, result)
+        state.poll_due_s = self._deps.clock.boot_s() + delay_s
+        return delay_s
+
+    def _add_resolved_files(self, context: GitSourceContext, result: PollResult) -> PollResult:
+        """Return the result with what is known so far about the resolved files. Nothing waits for their check."""
+        checker, check, snapshot = self._deps.resolved_files, context.state.resolved_files, result.snapshot
+        if checker is None:
+            return result
+        if result.verified and result.verified.has_resolved_files and result.request and snapshot.accepted:
+            check.repository, stored = result.request.repository, get_object(context.obj, "status")
+            checker.request(context.key, check, commit=snapshot.accepted.revision, stored=stored)
+        elif result.verified is not None:
+            check.commit, check.condition = "", None
+        if snapshot.requested_at != context.state.snapshot.requested_at:
+            checker.retry(context.key, check)
+        return replace(result, snapshot=replace(snapshot, resolved_files=check.condition))
+
+    def _update_revisions(self, context: GitSourceContext, result: PollResult) -> None:
+        """Publish or withdraw the revision. Call this only after the status is stored."""
+        key, state, snapshot, revisions = context.key, context.state, result.snapshot, self._deps.revisions
+        published = revisions.get(key)
+        if not snapshot.trusted:
+            if revisions.get_absence_reason(key) != _NOT_TRUSTED:
+                revisions.withdraw(key, reason=_NOT_TRUSTED)
+        elif result.verified is not None and result.request is not None:
+            state.verdict_key = ()
+            publish_revision(self._deps, context.obj, result, state=state)
+            if result.is_final and snapshot.observed is not None:
+                tip = RemoteTip(snapshot.observed.revision, result.verified.tag)
+                state.verdict_key = _get_verdict_key(state, tip, clone=result.request.repository)
+                accepted = (snapshot.accepted.revision,) if snapshot.accepted and result.verified.tree else ()
+                state.verdict_commits = (snapshot.observed.revision, *accepted)
+        elif published is None:
+            if revisions.get_absence_reason(key) != _NOT_ACCEPTED:
+                revisions.withdraw(key, reason=_NOT_ACCEPTED)
+        elif published.effects_allowed and not snapshot.effects_allowed:
+            revisions.withdraw(key, reason=_NOT_ACCEPTED)
+
+    def _get_live(self, key: NamespacedName) -> JsonObject | None:
+        obj = self._lookup(key)
+        return None if obj is None or get_str(obj, "metadata", "deletionTimestamp") else obj
+
+    def _get_state(self, key: NamespacedName, obj: JsonObject, *, source: GitSource) -> GitSourceState:
+        if key not in self._states:
+            interval_s, now = to_seconds(source.spec.interval), self._deps.clock.wall()
+            self._states[key] = GitSourceState(
+                get_str(obj, "metadata", "uid"),
+                get_object(obj, "spec", "trust"),
+                SourceCaches(VerdictCache(), self._documents),
+                parse_snapshot(source.status, trusted=source.spec.trust is not None),
+                last_success_s=self._deps.clock.boot_s()
+                - parse_silence_s(source.status, interval_s=interval_s, now=now),
+            )
+        return self._states[key]
+
+    def _select_newest(self, key: NamespacedName, obj: JsonObject) -> JsonObject:
+        """Return the cached object, or the result of the last write if the cache is behind."""
+        state = self._states.get(key)
+        if state is None or get_str(state.stored, "metadata", "uid") != get_str(obj, "metadata", "uid"):
+            return obj
+        cached, written = (get_str(object, "metadata", "resourceVersion") for object in (obj, state.stored))
+        return obj if has_reached(cached, target=written) else state.stored
+
+    def _restore_snapshot(self, source: GitSource, *, state: GitSourceState, requested: str) -> SourceSnapshot:
+        """Return the last snapshot with the stored durable fields, which another manager may have changed."""
+        status = source.status
+        snapshot = replace(
+            state.snapshot,
+            suspended=source.spec.suspend,
+            first_seen=parse_first_seen(status),
+            observed=parse_observed(status),
+            accepted=parse_acceptance(status),
+            restored=status.restored,
+            requested_at=requested or state.snapshot.requested_at,
+            error=None,
+        )
+        if snapshot.accepted != state.snapshot.accepted:
+            state.verdict_key = ()
+        return snapshot
+
+    def _is_due(self, state: GitSourceState, *, generation: int, requested: str) -> bool:
+        return (
+            state.poll_requested
+            or state.generation != generation
+            or requested not in ("", state.snapshot.requested_at)
+            or self._deps.clock.boot_s() >= state.poll_due_s
+        )
+
+    async def _attempt(self, context: GitSourceContext, snapshot: SourceSnapshot) -> tuple[PollResult, float]:
+        """Poll and return the result with the requeue delay. External errors are returned, not raised."""
+        source, state = context.source, context.state
+        interval_s, began_s = to_seconds(source.spec.interval), self._deps.clock.boot_s()
+        try:
+            result = await (
+                self._verify_offline(context, snapshot) if source.spec.suspend else self._poll(context, snapshot)
+            )
+            state.failures = 0
+            delay_s = self._compute_delay_s(result.snapshot, state=state, interval_s=interval_s)
+        except InternalError:
+            raise
+        except GitopsError as error:
+            state.failures += 1
+            if error.code is ErrorCode.REPOSITORY_DAMAGED and context.clone is not None:
+                self._deps.clones.discard(context.clone)
+            result = await self._fall_back_to_clone(context, snapshot)
+            result = replace(result, snapshot=replace(result.snapshot, error=error))
+            delay_s = compute_retry_s(error, failures=state.failures, interval_s=interval_s, rand=self._deps.random())
+            log.info("source not polled", source=str(context.key), code=error.code.label, error=format_error(error))
+        state.is_slow = bool(state.failures or state.review_failures) and self._deps.clock.boot_s() - began_s >= SLOW_S
+        silent_s = self._deps.clock.boot_s() - state.last_success_s
+        stale = not snapshot.suspended and silent_s > get_stale_threshold_s(interval_s)
+        observed, now = result.snapshot.observed, self._deps.clock.wall()
+        old = (
+            ""
+            if snapshot.suspended
+            else get_exceeded_tip_age(source.spec.max_tip_age, first_seen=observed.at if observed else None, now=now)
+        )
+        updated = replace(result.snapshot, stale_since_s=silent_s if stale else None, old_tip=old)
+        return replace(result, snapshot=updated), delay_s
+
+    def _compute_delay_s(self, snapshot: SourceSnapshot, *, state: GitSourceState, interval_s: float) -> float:
+        delay_s = compute_poll_delay_s(interval_s, rand=self._deps.random())
+        if snapshot.verdict == IN_PROGRESS or (snapshot.pending and state.has_unread_reviews):
+            return 0.0
+        if state.review_failures:
+            requested_s = getattr(state.review_error, "retry_after_s", None)
+            return compute_review_retry_s(state.review_failures, rand=self._deps.random(), retry_after_s=requested_s)
+        return min(delay_s, PENDING_RETRY_S) if snapshot.pending else delay_s
+
+    async def _poll(self, context: GitSourceContext, snapshot: SourceSnapshot) -> PollResult:
+        request = await add_remote_settings(
+            self._deps, context.source, build_local_request(self._deps, context, allow_file=self._allow_file)
+        )
+        with discard_if_rejected(self._deps.apps, request.credentials.password if request.credentials else ""):
+            return await self._poll_remote(context, snapshot, request)
+
+    async def _poll_remote(
+        self, context: GitSourceContext, snapshot: SourceSnapshot, request: FetchRequest
+    ) -> PollResult:
+        state, git = context.state, self._deps.git
+        # The cache directory, or part of it, may be deleted at any time.
+        if state.verdict_key and not await asyncio.to_thread(is_intact, request.repository, *state.verdict_commits):
+            state.verdict_key = ()
+        # After a webhook, skip the ref lookup: the fetch does it too, which saves a child process.
+        if not state.push_announced:
+            tip = await state.call_remote(partial(git.resolve, request))
+            if tip.commit is None:
+                ref = request.ref.full
+                raise NotFound(f"the server has no {ref}", code=ErrorCode.REF_NOT_FOUND, subject=request.url.display)
+            snapshot = observe_tip(snapshot, commit=tip.commit, now=self._deps.clock.wall())
+            if state.verdict_key == _get_verdict_key(state, tip, clone=request.repository):
+                state.last_success_s = self._deps.clock.boot_s()
+                return PollResult(snapshot)
+        fetched = await state.call_remote(partial(git.fetch, request))
+        state.last_success_s = self._deps.clock.boot_s()
+        request = await collect_garbage(self._deps, context, request, sources=self._sources())
+        tip = RemoteTip(fetched.tip, fetched.tag)
+        snapshot = observe_tip(snapshot, commit=fetched.tip, now=self._deps.clock.wall())
+        # Without trust, keep the record, so that a rewind is still detected if the same root returns.
+        if not snapshot.trusted or state.verdict_key == _get_verdict_key(state, tip, clone=request.repository):
+            return PollResult(snapshot)
+        return await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=True)
+
+    async def _fall_back_to_clone(self, context: GitSourceContext, snapshot: SourceSnapshot) -> PollResult:
+        """Verify offline after a failed poll. Errors here are suppressed in favor of the original one."""
+        try:
+            return await self._verify_offline(context, snapshot)
+        except GitopsError as error:
+            log.info("local clone not usable", code=error.code.label)
+            context.state.verdict_key = ()
+            return PollResult(replace(snapshot, effects_allowed=False))
+
+    async def _verify_offline(self, context: GitSourceContext, snapshot: SourceSnapshot) -> PollResult:
+        """Verify the accepted revision in the local clone, unless it is already published.
+
+        This runs when the source is suspended or the server is unreachable. Drift repair needs no server, and a new
+        root needs none to stop the effects of a revision that it excludes.
+
+        Raises:
+            BlockedError: the clone does not have the accepted revision.
+        """
+        accepted, published = snapshot.accepted, self._deps.revisions.get(context.key)
+        if accepted is None or not snapshot.trusted:
+            return PollResult(snapshot)
+        is_published = published is not None and published.effects_allowed and published.commit == accepted.revision
+        if (
+            published is not None
+            and is_published
+            and await asyncio.to_thread(has_commits, published.store_path, published.commit)
+        ):
+            # A pending verdict waits for the next poll, which a suspended source never has.
+            return PollResult(clear_verdict(snapshot) if snapshot.suspended and snapshot.pending else snapshot)
+        request = build_local_request(self._deps, context, allow_file=self._allow_file)
+        if not await asyncio.to_thread(has_commits, request.repository, accepted.revision):
+            text = f"{accepted.revision} is not in the local clone, so its Syncs cannot repair drift"
+            raise BlockedError(text, code=ErrorCode.SUSPENDED, hint="resume the source; it can be suspended again")
+        tip = RemoteTip(accepted.revision, accepted.tag or None)
+        result = await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=False)
+        return replace(result, snapshot=apply_offline_verdict(snapshot, verified=result.snapshot))
+
+    async def _write_status(
+        self, obj: JsonObject, *, source: GitSource, snapshot: SourceSnapshot, state: GitSourceState
+    ) -> None:
+        """Write the status and emit Events for changes. Progress on a long range is rate limited."""
+        now_s = self._deps.clock.boot_s()
+        before = state.snapshot
+        moved = (snapshot.accepted, snapshot.observed) != (before.accepted, before.observed)
+        if snapshot.verdict == IN_PROGRESS and not moved and now_s - state.progress_s < PROGRESS_EVERY_S:
+            return
+        state.progress_s = now_s
+        self._deps.require_leader()
+        status = build_status(
+            snapshot,
+            previous=get_object(obj, "status"),
+            generation=state.generation,
+            interval_s=to_seconds(source.spec.interval),
+            now=self._deps.clock.wall(),
+        )
+        deps = self._deps
+        stored = await swap_status(deps.client, deps.resource, obj, status, manager=FIELD_MANAGER_STATUS)
+        state.stored = stored or state.stored
+        emit_events(deps.events, obj, snapshot=snapshot, before=before)
+
+
+def _get_verdict_key(state: GitSourceState, tip: RemoteTip, *, clone: Path) -> tuple[object, ...]:
+    """Return every input of a verdict that can change while the process runs.
+
+    It includes the clone's generation, so that the Syncs move to a new one and the old one can be deleted.
+    """
+    return (state.generation, tip.commit, tip.tag, VERIFIER_VERSION, clone)

@@ -1,0 +1,156 @@
+"""Checks in the background that the resolved files of an accepted revision match its Network as Code data.
+
+The result is only reported. Templates are programs, so each check runs in a child process with the limits of a pull
+request check, and one runs at a time.
+"""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final, TypeAlias
+
+import msgspec
+import structlog
+
+from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE, RESOLVED_FILES_UNCHECKED
+from gitops_ctl.core.conditions import Condition, get_condition
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.repository.clones.cache import CloneCache
+from gitops_ctl.core.sandbox.child import start_child
+from gitops_ctl.git.source.checks.sandbox import MEMORY_BYTES
+
+MAX_CACHE_BYTES: Final = 4 * 2**20
+_MAX_REPORT_BYTES: Final = 3 * MAX_CACHE_BYTES
+
+log = structlog.get_logger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class StaleRequest:
+    """A commit in a clone. `cache` is that of the source's last report, so that only changed devices are resolved."""
+
+    repository: str
+    commit: str
+    cache: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class StaleReport:
+    """One message for each stale directory. The manager does not look into `cache`."""
+
+    messages: tuple[str, ...]
+    cache: str = ""
+
+
+FindStaleFiles: TypeAlias = Callable[[StaleRequest], Awaitable[StaleReport | None]]
+"""Returns None if the check did not finish."""
+
+
+@dataclass(frozen=True, slots=True)
+class StaleSandbox:
+    """Runs each check in a child process, whose main module is `module`."""
+
+    module: str
+    deadline_s: float = 300.0
+    memory_bytes: int = MEMORY_BYTES
+
+    async def find_stale_files(self, request: StaleRequest) -> StaleReport | None:
+        """Return the report, or None if the child failed or reached a limit."""
+        limits = (str(int(self.deadline_s)), str(self.memory_bytes))
+        try:
+            child = await start_child(self.module, *limits, name="resolve", capture_stderr=False)
+            try:
+                message = msgspec.json.encode(request)
+                output = await child.run(message, timeout_s=self.deadline_s, max_bytes=_MAX_REPORT_BYTES)
+            finally:
+                await child.close()
+            return msgspec.json.decode(output.stdout, type=StaleReport)
+        except (OSError, msgspec.DecodeError) as error:  # TimeoutError is an OSError
+            log.info("resolved files not checked", commit=request.commit, error=type(error).__name__)
+            return None
+
+
+@dataclass(slots=True)
+class ResolvedFilesState:
+    """The check of one source. `condition` is about `commit`, and None if that has no resolved files."""
+
+    commit: str = ""
+    repository: Path = Path()
+    condition: Condition | None = None
+    cache: str = ""
+
+
+class ResolvedFilesChecker:
+    """Checks the newest accepted commit of each source, in the order of the requests."""
+
+    def __init__(self, find: FindStaleFiles, clones: CloneCache, *, notify: Callable[[NamespacedName], None]) -> None:
+        """`notify` is called when a source has a new condition."""
+        self._find = find
+        self._clones = clones
+        self._notify = notify
+        self._waiting: dict[NamespacedName, ResolvedFilesState] = {}
+        self._has_work = asyncio.Event()
+
+    def request(self, key: NamespacedName, state: ResolvedFilesState, *, commit: str, stored: JsonObject) -> None:
+        """Start to check a commit, unless that was done. `stored` is the status, whose result outlasts a restart."""
+        if state.commit == commit:
+            return
+        state.commit, state.condition = commit, _restore_condition(stored, commit)
+        if state.condition is None:
+            self._enqueue(key, state)
+
+    def retry(self, key: NamespacedName, state: ResolvedFilesState) -> None:
+        """Repeat a check that did not finish."""
+        if state.condition is not None and state.condition.reason == RESOLVED_FILES_UNCHECKED:
+            self._enqueue(key, state)
+
+    def _enqueue(self, key: NamespacedName, state: ResolvedFilesState) -> None:
+        message = f"in {state.commit[:12]}, the resolved files are being compared with the data"
+        state.condition = Condition(RESOLVED_FILES_STALE, "Unknown", CHECKING_RESOLVED_FILES, message)
+        self._waiting[key] = state
+        self._has_work.set()
+
+    async def run(self) -> None:
+        """Serve requests until cancelled."""
+        while await self._has_work.wait():
+            key = next(iter(self._waiting))
+            state = self._waiting.pop(key)
+            if not self._waiting:
+                self._has_work.clear()
+            if commit := state.commit:
+                report = await self._check(state)
+                state.cache = report.cache if report else ""
+                if state.commit == commit:
+                    state.condition = _build_condition(commit, report)
+                    self._notify(key)
+
+    async def _check(self, state: ResolvedFilesState) -> StaleReport | None:
+        try:
+            with self._clones.lease_path(state.repository):
+                return await self._find(StaleRequest(str(state.repository), state.commit, state.cache))
+        except GitopsError:  # the clone is gone
+            return None
+
+
+def _build_condition(commit: str, report: StaleReport | None) -> Condition:
+    start = f"in {commit[:12]}, "
+    if report is None:
+        message = (
+            "the comparison of the resolved files with the data stopped at a limit or failed; run "
+            "`gitops-ctl verify` in a checkout, or `gitops-ctl reconcile` to try again"
+        )
+        return Condition(RESOLVED_FILES_STALE, "Unknown", RESOLVED_FILES_UNCHECKED, start + message)
+    if report.messages:
+        return Condition(RESOLVED_FILES_STALE, "True", RESOLVED_FILES_STALE, start + "; ".join(report.messages))
+    return Condition(RESOLVED_FILES_STALE, "False", "UpToDate", f"{start}the resolved files match the data")
+
+
+def _restore_condition(status: JsonObject, commit: str) -> Condition | None:
+    stored = get_condition(status, RESOLVED_FILES_STALE) or EMPTY
+    result, message = get_str(stored, "status"), get_str(stored, "message")
+    if result not in ("True", "False") or not message.startswith(f"in {commit[:12]}, "):
+        return None
+    return Condition(RESOLVED_FILES_STALE, "True" if result == "True" else "False", get_str(stored, "reason"), message)

@@ -1,0 +1,175 @@
+"""Restore a GitSource's state from its status, which is all that survives a restart."""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from itertools import accumulate
+from typing import Final
+
+from gitops_ctl.api.gitops.kinds import GitSourceStatus
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_str
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.git.source.forge_reviews import ReviewReading
+from gitops_ctl.git.source.model import Acceptance, ObservedTip, Rejection, SourceSnapshot
+from gitops_ctl.git.source.plan import compute_initial_silence_s
+from gitops_ctl.git.source.status import NOTHING_IN_FORCE, format_in_force
+from gitops_ctl.trust.ranges import RecoveryRecord
+from gitops_ctl.trust.verify.first_seen import FirstSeen, SeenTip
+from gitops_ctl.trust.verify.reviews import PullInspection, Review, ReviewEvidence
+
+MAX_REVIEWERS: Final = 32
+MAX_EVIDENCE: Final = 100
+"""Evidence is stored for this many merges. Older ones are read from the forge on re-verification."""
+MAX_NEEDED_EVIDENCE: Final = 400
+MAX_NEEDED_BYTES: Final = 200 * 1024
+"""Within these limits, the evidence of older merges is stored too, while their reviewers introduce a value."""
+
+
+def parse_acceptance(status: GitSourceStatus) -> Acceptance | None:
+    """Return the acceptance record, or None if nothing has been accepted."""
+    accepted = status.accepted
+    if accepted is None:
+        return None
+    return Acceptance(
+        revision=accepted.revision,
+        tag=accepted.tag or "",
+        policy_digest=accepted.policy_digest,
+        key_set_digest=accepted.key_set_digest,
+        root=accepted.root,
+        verifier_version=accepted.verifier_version,
+        at=from_rfc3339(accepted.at),
+        reviews=tuple(
+            entry.model_dump(mode="json", by_alias=True, exclude_none=True) for entry in accepted.review_evidence
+        ),
+        used_pin=accepted.used_pin or "",
+        policy_path=accepted.policy_path or POLICY_PATH,
+        recoveries=tuple(RecoveryRecord(**entry.model_dump(by_alias=False)) for entry in accepted.recoveries),
+        authority_since=accepted.authority_since or "",
+    )
+
+
+def parse_snapshot(status: GitSourceStatus, *, trusted: bool) -> SourceSnapshot:
+    """Return the initial snapshot. A stored rejection holds until the tip is verified again."""
+    snapshot = SourceSnapshot(
+        trusted=trusted,
+        first_seen=parse_first_seen(status),
+        observed=parse_observed(status),
+        accepted=parse_acceptance(status),
+        requested_at=status.last_handled_reconcile_at or "",
+        restored=status.restored,
+    )
+    rejected = status.rejected
+    if not trusted or rejected is None:
+        return snapshot
+    stored_message = next((item.message for item in status.conditions if item.type == "Verified"), "")
+    message = stored_message.removesuffix(f"; {NOTHING_IN_FORCE}")
+    effects_allowed = message == stored_message
+    if snapshot.accepted is not None:
+        message = message.removesuffix(f"; {format_in_force(snapshot.accepted.revision)}")
+    refusal = Rejection(
+        commit=rejected.commit,
+        reason=rejected.reason,
+        message=message,
+        path=rejected.path,
+        verb=rejected.verb,
+        rule=rejected.rule,
+        hint=rejected.hint,
+        person=rejected.person,
+        key=rejected.key,
+        recover_command=rejected.recover_command,
+    )
+    return replace(
+        snapshot, verdict=rejected.reason, message=message, rejection=refusal, effects_allowed=effects_allowed
+    )
+
+
+def parse_silence_s(status: GitSourceStatus, *, interval_s: float, now: datetime) -> float:
+    """Return the seconds without a successful poll. See `plan.compute_initial_silence_s`."""
+    conditions = [(item.type, item.status, item.reason, item.last_transition_time) for item in status.conditions]
+    return compute_initial_silence_s(conditions, interval_s=interval_s, now=now)
+
+
+def parse_observed(status: GitSourceStatus) -> ObservedTip | None:
+    """Return the last recorded tip, or None."""
+    return ObservedTip(status.observed.revision, from_rfc3339(status.observed.at)) if status.observed else None
+
+
+def parse_first_seen(status: GitSourceStatus) -> FirstSeen:
+    """Return the recorded tips, oldest first."""
+    return FirstSeen(tuple(SeenTip(entry.tip, from_rfc3339(entry.first_seen_at)) for entry in status.first_seen))
+
+
+def parse_evidence(stored: tuple[JsonObject, ...]) -> Mapping[str, ReviewEvidence]:
+    """Return the stored review evidence by merge. It counts again without querying the forge."""
+    return {get_str(entry, "merge"): _parse_evidence_entry(entry) for entry in stored}
+
+
+def parse_inspected_evidence(status: GitSourceStatus) -> Mapping[str, ReviewEvidence]:
+    """Return the stored evidence of the merges whose reviewers adopted a squash or the commits of a bot."""
+    accepted = parse_acceptance(status)
+    return parse_evidence(tuple(entry for entry in accepted.reviews if "inspection" in entry)) if accepted else {}
+
+
+def _parse_evidence_entry(entry: JsonObject) -> ReviewEvidence:
+    head = get_str(entry, "head")
+    reviews = tuple(
+        _parse_review(item, head=head) for item in get_list(entry, "reviewers") if isinstance(item, Mapping)
+    )
+    inspection = _parse_inspection(get_object(entry, "inspection")) if "inspection" in entry else None
+    return ReviewEvidence(get_str(entry, "merge"), head, reviews, get_int(entry, "number"), inspection)
+
+
+def _parse_inspection(entry: JsonObject) -> PullInspection:
+    authors, differences = (tuple(map(str, get_list(entry, name))) for name in ("authors", "differences"))
+    return PullInspection(
+        get_str(entry, "openedBy"), authors, differences, get_str(entry, "recovers"), get_str(entry, "recoveredBy")
+    )
+
+
+def _parse_review(entry: JsonObject, *, head: str) -> Review:
+    login, _, number = get_str(entry, "account").partition("#")
+    return Review(login, int(number or 0), head, True, from_rfc3339(get_str(entry, "at")))
+
+
+def evidence_to_json(reading: ReviewReading, *, counted: Iterable[tuple[str, Review]]) -> JsonObject:
+    """Return an entry for `accepted.reviewEvidence`.
+
+    Args:
+        reading: the reviews from the forge.
+        counted: the (person, review) pairs that counted, earliest first.
+    """
+    evidence = reading.evidence
+    reviewers: list[JsonValue] = [
+        {"person": person, "account": review.account, "at": to_rfc3339(review.at)} for person, review in counted
+    ]
+    entry: dict[str, JsonValue] = {
+        "merge": evidence.merge,
+        "head": evidence.head,
+        "forge": reading.forge,
+        "number": evidence.number,
+        "readAt": to_rfc3339(reading.read_at),
+        "reviewers": reviewers[:MAX_REVIEWERS],
+    }
+    if (inspection := evidence.inspection) is not None:
+        entry["inspection"] = {
+            "openedBy": inspection.opened_by,
+            "authors": list(inspection.authors),
+            "differences": list(inspection.differences),
+            "recovers": inspection.recovers,
+            "recoveredBy": inspection.recovered_by,
+        }
+    return entry
+
+
+def trim_evidence(entries: Sequence[JsonObject], *, needed: Collection[str] | None) -> tuple[JsonObject, ...]:
+    """Return the entries to store: the newest, and older inspected ones that are `needed`, or may be if that is None."""
+    older = [
+        entry
+        for entry in entries[:-MAX_EVIDENCE]
+        if "inspection" in entry and (needed is None or get_str(entry, "merge") in needed)
+    ]
+    sizes = accumulate(len(canonical_json(entry)) for entry in reversed(older[-MAX_NEEDED_EVIDENCE:]))
+    fitting = sum(size <= MAX_NEEDED_BYTES for size in sizes)
+    return (*older[len(older) - fitting :], *entries[-MAX_EVIDENCE:])

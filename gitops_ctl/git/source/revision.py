@@ -1,0 +1,111 @@
+"""The steps from a source's clone to its published revision, shared by its holder and by replicas that follow it."""
+
+import asyncio
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import partial
+
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_int, get_str
+from gitops_ctl.core.repository.remote.transport import FetchRequest, RemoteTip
+from gitops_ctl.core.repository.tree import TreeLimits
+from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.git.source.acceptance import apply_verdict, build_range_request
+from gitops_ctl.git.source.clones import get_ref, get_tenant, list_needed_objects
+from gitops_ctl.git.source.dependencies import GitSourceDependencies, read_pull_evidence
+from gitops_ctl.git.source.model import SourceSnapshot
+from gitops_ctl.git.source.state import GitSourceContext, GitSourceState, PollResult
+from gitops_ctl.git.source.verify import VerificationResult, verify_source
+from gitops_ctl.git.source.verify_with_reviews import verify_with_reviews
+from gitops_ctl.trust.chain import RangeRequest
+from gitops_ctl.trust.provenance import AcceptedRevision
+
+
+def build_local_request(deps: GitSourceDependencies, context: GitSourceContext, *, allow_file: bool) -> FetchRequest:
+    """Return a request with the URL, ref and clone. The clone is leased until the reconcile ends."""
+    url = parse_url(context.source.spec.url, allow_file=allow_file)
+    context.clone = context.leases.enter_context(deps.clones.lease(url, tenant=get_tenant(context.obj))).path
+    return FetchRequest(url=url, repository=context.clone, ref=get_ref(context.obj))
+
+
+async def collect_garbage(
+    deps: GitSourceDependencies, context: GitSourceContext, request: FetchRequest, *, sources: Iterable[JsonObject]
+) -> FetchRequest:
+    """Garbage-collect the clone if it is due, and return the request for the resulting clone."""
+    clones = deps.clones
+    keep = list_needed_objects((context.obj, *sources), tenant=get_tenant(context.obj))
+    path = await context.state.call_remote(partial(clones.collect, request, keep=keep, collector=deps.git))
+    context.clone = context.leases.enter_context(clones.lease_path(path)).path
+    return replace(request, repository=path)
+
+
+async def verify_tip(
+    deps: GitSourceDependencies,
+    context: GitSourceContext,
+    request: FetchRequest,
+    *,
+    tip: RemoteTip,
+    snapshot: SourceSnapshot,
+    is_polled: bool,
+) -> PollResult:
+    """Verify from the accepted revision to `tip`, reading reviews from the forge as needed."""
+    source, state = context.source, context.state
+    initial = build_range_request(source, snapshot=snapshot, tip=tip, url=request.url.display, now=deps.clock.wall())
+    limits = TreeLimits(entries=source.spec.limits.entries, depth=source.spec.limits.depth)
+    read, inspect = deps.reviews(source), partial(read_pull_evidence, deps, source, request)
+
+    async def verify_once(attempt: RangeRequest) -> VerificationResult:
+        return await asyncio.to_thread(
+            verify_source, request.repository, request=attempt, caches=state.caches, limits=limits
+        )
+
+    result = await verify_with_reviews(
+        state.add_retained(replace(initial, is_polled=is_polled)),
+        verify=verify_once,
+        read=lambda merge: state.call_remote(partial(read, merge)),
+        inspect=lambda merge, attempt: state.call_remote(partial(inspect, merge, attempt)),
+        known=state.readings,
+    )
+    may_change = state.record_reviews(result)
+    snapshot = apply_verdict(snapshot, verified=result.verified, request=result.request, readings=result.readings)
+    may_be_reviewed = snapshot.rejection is not None and may_change
+    return PollResult(
+        snapshot, result.verified, request, is_final=is_polled and not snapshot.pending and not may_be_reviewed
+    )
+
+
+def publish_revision(
+    deps: GitSourceDependencies, obj: JsonObject, result: PollResult, *, state: GitSourceState
+) -> None:
+    """Publish the accepted revision to the Syncs. Call this only after the status is stored."""
+    verified, request, accepted = result.verified, result.request, result.snapshot.accepted
+    assert verified is not None
+    assert request is not None
+    source = NamespacedName.from_object(obj)
+    if accepted is None or not verified.tree:
+        deps.revisions.withdraw(source, reason=ErrorCode.SOURCE_NOT_ACCEPTED.reason)
+        return
+    restored = result.snapshot.restored
+    before, state.lease = state.lease, deps.clones.lease_path(request.repository)
+    deps.revisions.publish(
+        AcceptedRevision(
+            source=source,
+            uid=get_str(obj, "metadata", "uid"),
+            url=request.url.display,
+            ref=request.ref.full,
+            commit=accepted.revision,
+            tree=verified.tree,
+            store_path=request.repository,
+            provenance=verified.provenance,
+            generation=get_int(obj, "metadata", "generation"),
+            trusted=True,
+            effects_allowed=result.snapshot.effects_allowed,
+            signer=result.snapshot.signer,
+            policy_path=get_str(obj, "spec", "trust", "policyPath", default=POLICY_PATH),
+            restored_tip=(restored.tip or accepted.revision) if restored else "",
+        )
+    )
+    if before is not None:
+        before.close()

@@ -1,0 +1,198 @@
+"""Build a GitSource's status from its snapshot.
+
+Ready is the summary, Verified is the verdict on the tip, Stalled means that a user must act, and SourceStale and
+ResolvedFilesStale are alarms. No message contains a changing counter, so an unchanged source has an unchanged
+status.
+"""
+
+from collections.abc import Iterator
+from dataclasses import asdict
+from datetime import datetime
+
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
+from gitops_ctl.core.duration import format_duration
+from gitops_ctl.core.errors import GitopsError, TransientError
+from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.core.redact import redact_text
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.git.source.model import Acceptance, Rejection, SourceSnapshot
+from gitops_ctl.git.source.plan import NO_FETCH, get_stale_threshold_s
+
+ACCEPTED = "Accepted"
+IN_PROGRESS = "VerificationInProgress"
+NOTHING_IN_FORCE = "no accepted revision is in force: nothing is applied, and nothing is rolled back"
+_HINT_LIMIT = 1000
+_PATH_LIMIT = 4096
+_SHORT_LIMIT = 256
+
+
+def build_status(
+    snapshot: SourceSnapshot, *, previous: JsonObject, generation: int, interval_s: float, now: datetime
+) -> JsonObject:
+    """Return the complete status to store.
+
+    Args:
+        snapshot: the result of this reconcile.
+        previous: the stored status, whose transition times are kept for unchanged conditions.
+        generation: the reconciled generation.
+        interval_s: the poll interval, for the alarm's message.
+        now: the wall time.
+    """
+    status: dict[str, JsonValue] = {
+        "observedGeneration": generation,
+        "conditions": merge_conditions(
+            previous, desired=build_conditions(snapshot, interval_s=interval_s), generation=generation, now=now
+        ),
+        "firstSeen": [{"tip": seen.tip, "firstSeenAt": to_rfc3339(seen.at)} for seen in snapshot.first_seen.tips],
+    }
+    if snapshot.requested_at:
+        status["lastHandledReconcileAt"] = snapshot.requested_at
+    if snapshot.observed is not None:
+        status["observed"] = {"revision": snapshot.observed.revision, "at": to_rfc3339(snapshot.observed.at)}
+    if snapshot.accepted is not None:
+        status["accepted"] = _acceptance_to_json(snapshot.accepted)
+    if snapshot.restored is not None:
+        status["restored"] = snapshot.restored.to_dict()
+    if snapshot.rejection is not None and not snapshot.pending:
+        status["rejected"] = _rejection_to_json(snapshot.rejection)
+    return status
+
+
+def _acceptance_to_json(accepted: Acceptance) -> dict[str, JsonValue]:
+    entry: dict[str, JsonValue] = {
+        "revision": accepted.revision,
+        "policyDigest": accepted.policy_digest,
+        "keySetDigest": accepted.key_set_digest,
+        "root": accepted.root,
+        "verifierVersion": accepted.verifier_version,
+        "at": to_rfc3339(accepted.at),
+    }
+    if accepted.tag:
+        entry["tag"] = accepted.tag
+    if accepted.used_pin:
+        entry["usedPin"] = accepted.used_pin
+    if accepted.policy_path != POLICY_PATH:
+        entry["policyPath"] = accepted.policy_path
+    if accepted.authority_since:
+        entry["authoritySince"] = accepted.authority_since
+    if accepted.reviews:
+        entry["reviewEvidence"] = list(accepted.reviews)
+    if accepted.recoveries:
+        entry["recoveries"] = [asdict(record) for record in accepted.recoveries]
+    return entry
+
+
+def _rejection_to_json(rejection: Rejection) -> dict[str, JsonValue]:
+    signer = {"person": rejection.person, "key": rejection.key}
+    return {
+        "commit": rejection.commit,
+        "reason": rejection.reason,
+        **{name: truncate(text, limit=_SHORT_LIMIT) for name, text in signer.items() if text},
+        "path": truncate(rejection.path, limit=_PATH_LIMIT),
+        "verb": rejection.verb,
+        "rule": truncate(rejection.rule, limit=_SHORT_LIMIT),
+        "hint": truncate(redact_text(rejection.hint), limit=_HINT_LIMIT),
+        **({"recoverCommand": rejection.recover_command} if rejection.recover_command else {}),
+    }
+
+
+def build_conditions(snapshot: SourceSnapshot, *, interval_s: float) -> tuple[Condition, ...]:
+    """Return all conditions for a snapshot."""
+    alarms = (*_build_stale(snapshot, interval_s=interval_s), *filter(None, [snapshot.resolved_files]))
+    return (*_build_ready(snapshot), *_build_verified(snapshot), *alarms)
+
+
+def _build_ready(snapshot: SourceSnapshot) -> Iterator[Condition]:
+    """Yield Ready and at most one of Reconciling and Stalled."""
+    if snapshot.suspended and snapshot.error is not None:
+        yield from _build_failure(snapshot.error, in_force="")
+    elif snapshot.suspended:
+        yield Condition(
+            "Ready",
+            "True" if snapshot.trusted and snapshot.accepted else "False",
+            "Suspended",
+            _format_suspended(snapshot),
+        )
+    elif snapshot.error is not None:
+        yield from _build_failure(snapshot.error, in_force=_describe_in_force(snapshot))
+    elif not snapshot.trusted:
+        yield Condition(
+            "Ready",
+            "True",
+            "Succeeded",
+            "fetched; without spec.trust nothing is verified, and no Sync can use this source",
+        )
+    elif snapshot.verdict == ACCEPTED:
+        yield Condition("Ready", "True", "Succeeded", snapshot.message)
+    elif snapshot.verdict == IN_PROGRESS:
+        yield Condition("Ready", "Unknown", IN_PROGRESS, "the new commits are being verified")
+        yield Condition("Reconciling", "True", "Progressing", snapshot.message)
+    elif snapshot.pending:
+        yield Condition("Ready", "False", snapshot.verdict, _format_rejection(snapshot))
+        yield Condition("Reconciling", "True", "ProgressingWithRetry", "retrying automatically")
+    else:
+        yield Condition("Ready", "False", snapshot.verdict, _format_rejection(snapshot))
+        yield Condition("Stalled", "True", snapshot.verdict, "manual action is required; see the Ready condition")
+
+
+def _build_failure(error: GitopsError, *, in_force: str) -> Iterator[Condition]:
+    text = format_error(error)
+    yield Condition("Ready", "False", error.reason, f"{text}; {in_force}" if in_force else text)
+    if isinstance(error, TransientError):
+        yield Condition("Reconciling", "True", "ProgressingWithRetry", "retrying automatically")
+    else:
+        yield Condition("Stalled", "True", error.reason, "manual action is required; see the Ready condition")
+
+
+def format_error(error: GitopsError) -> str:
+    """Return an error's subject, message and hint as one redacted sentence."""
+    prefix = f"{error.subject}: " if error.subject else ""
+    hint = f" ({error.hint})" if error.hint else ""
+    return redact_text(f"{prefix}{error.message}{hint}")
+
+
+def _build_verified(snapshot: SourceSnapshot) -> Iterator[Condition]:
+    if not snapshot.trusted or not snapshot.verdict:
+        return
+    if snapshot.verdict == ACCEPTED:
+        yield Condition("Verified", "True", ACCEPTED, snapshot.message)
+    elif snapshot.pending:
+        yield Condition("Verified", "Unknown", snapshot.verdict, "the tip is not verified yet")
+    else:
+        yield Condition("Verified", "False", snapshot.verdict, _format_rejection(snapshot))
+
+
+def _build_stale(snapshot: SourceSnapshot, *, interval_s: float) -> Iterator[Condition]:
+    if snapshot.stale_since_s is not None:
+        limit = format_duration(get_stale_threshold_s(interval_s))
+        yield Condition("SourceStale", "True", NO_FETCH, f"no fetch has succeeded for more than {limit}")
+    elif snapshot.old_tip:
+        text = (
+            f"no newer tip was seen for more than {snapshot.old_tip}: there were no pushes, or the server is out "
+            "of date"
+        )
+        yield Condition("SourceStale", "True", "TipTooOld", text)
+
+
+def _format_rejection(snapshot: SourceSnapshot) -> str:
+    message = redact_text(snapshot.rejection.message if snapshot.rejection else snapshot.message)
+    if not snapshot.effects_allowed:
+        return f"{message}; {NOTHING_IN_FORCE}"
+    in_force = _describe_in_force(snapshot)
+    return f"{message}; {in_force}" if in_force else message
+
+
+def format_in_force(revision: str) -> str:
+    """Return the message suffix for the revision in effect. `restore` parses it from stored statuses."""
+    return f"{revision} stays in force"
+
+
+def _describe_in_force(snapshot: SourceSnapshot) -> str:
+    has_effects = snapshot.trusted and snapshot.effects_allowed
+    return format_in_force(snapshot.accepted.revision) if snapshot.accepted and has_effects else ""
+
+
+def _format_suspended(snapshot: SourceSnapshot) -> str:
+    in_force = _describe_in_force(snapshot)
+    return "suspended: nothing is fetched" + (f"; {in_force}" if in_force else "")

@@ -1,0 +1,159 @@
+"""Verify a range and compute the provenance that Syncs need. This runs in a worker thread.
+
+The store is opened and closed here, and only values are returned. `ObjectStore` and `VerdictCache` are not thread-safe;
+the caller runs one reconcile per source at a time.
+"""
+
+from collections import UserDict
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from functools import partial
+from pathlib import Path
+
+from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.repository.clones.layout import has_missing_pack
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import TreeLimits
+from gitops_ctl.documents.revision_cache import DocumentCache, load_set
+from gitops_ctl.trust.attribution.build import build_provenance
+from gitops_ctl.trust.attribution.input_history import InputHistoryCache
+from gitops_ctl.trust.authority.revision import open_audit
+from gitops_ctl.trust.chain import RangeRequest, RangeVerdict, RefusedCommit, VerdictCache, judge_range
+from gitops_ctl.trust.provenance import Provenance
+from gitops_ctl.trust.verdict import CommitRefused
+from gitops_ctl.trust.verify.review_evidence import collect_used_evidence
+from gitops_ctl.trust.verify.reviews import Review, ReviewEvidence
+
+
+@dataclass(frozen=True, slots=True)
+class VerificationResult:
+    """The verdict on a tip, with details of the accepted revision. `tree` is empty if there is none."""
+
+    verdict: RangeVerdict
+    tag: str | None = None
+    tree: str = ""
+    provenance: Provenance = field(default_factory=Provenance)
+    counted: Mapping[str, tuple[tuple[str, Review], ...]] = field(default_factory=dict)
+    """The (person, review) pairs that counted, for each accepted forge merge that needed evidence."""
+    needed: frozenset[str] | None = None
+    """The merges whose evidence the provenance rests on; None if there is no provenance."""
+    has_resolved_files: bool = False
+    """The accepted revision has a document that `nac resolve` wrote; False if there is no provenance."""
+
+
+@dataclass(slots=True)
+class SourceCaches:
+    """The disposable caches that a source keeps between reconciles."""
+
+    verdicts: VerdictCache
+    documents: DocumentCache
+    provenance: tuple[str, str, Provenance] | None = None
+    """The last computed provenance, with its pinned root and commit."""
+    needed: frozenset[str] = frozenset()
+    """The merges whose evidence it rests on."""
+    has_resolved_files: bool = False
+    history: InputHistoryCache = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.history = InputHistoryCache(self.verdicts)
+
+
+class _RecordingEvidence(UserDict[str, ReviewEvidence]):
+    """Evidence by merge that records which entries are read."""
+
+    def __init__(self, evidence: Mapping[str, ReviewEvidence]) -> None:
+        super().__init__()
+        self.data = dict(evidence)
+        self.used: set[str] = set()
+
+    def __getitem__(self, merge: str) -> ReviewEvidence:
+        evidence = self.data[merge]
+        self.used.add(merge)
+        return evidence
+
+
+def has_commits(path: Path, *commits: str) -> bool:
+    """Return True if the bare repository exists and has the commits."""
+    if not (path / "HEAD").exists():
+        return False
+    with ObjectStore.open(path) as store:
+        return all(store.contains(commit) for commit in commits)
+
+
+def is_intact(path: Path, *commits: str) -> bool:
+    """Return True if the repository has the commits and has lost no pack."""
+    return not has_missing_pack(path) and has_commits(path, *commits)
+
+
+def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, limits: TreeLimits) -> VerificationResult:
+    """Verify up to the commit limit, and prepare the accepted revision for its readers.
+
+    Args:
+        path: the bare repository.
+        request: the range to verify.
+        caches: the source's caches.
+        limits: the limits for tree walks, from `spec.limits`.
+
+    Raises:
+        Refused: the clone is damaged, or the tree exceeds the limits.
+    """
+    with ObjectStore.open(path) as store:
+        verdict = judge_range(store, request=request, cache=caches.verdicts)
+        if verdict.accepted is None or not store.contains(verdict.accepted):
+            return VerificationResult(verdict, request.tag)
+        tree = store.links(verdict.accepted).tree
+        if not verdict.effects_allowed:
+            # Provenance is not needed now, and under a new root there may be no history to trace it along.
+            return VerificationResult(verdict, request.tag, tree)
+        counted = collect_used_evidence(store, verdict.accepted, request=request, caches=caches.verdicts)
+        try:
+            provenance = _get_provenance(
+                store, verdict.accepted, tree=tree, request=request, caches=caches, limits=limits
+            )
+        except CommitRefused as error:
+            if not error.details.needs_inspection:
+                raise
+            return VerificationResult(_wait_for_evidence(verdict, error), request.tag, tree, counted=counted)
+        return VerificationResult(
+            verdict, request.tag, tree, provenance, counted, caches.needed, caches.has_resolved_files
+        )
+
+
+def _wait_for_evidence(verdict: RangeVerdict, error: CommitRefused) -> RangeVerdict:
+    """Return a pending verdict without effects: provenance that lacks an introducer would withdraw its approvals."""
+    message = f"{error.message}; {error.hint}"
+    refused = RefusedCommit(error.commit, error.reason, "", "", "", error.hint, message, merge=error.details.merge)
+    return replace(verdict, verdict=error.reason, refused=refused, pending=True, effects_allowed=False, message=message)
+
+
+def _get_provenance(
+    store: ObjectStore,
+    commit: str,
+    *,
+    tree: str,
+    request: RangeRequest,
+    caches: SourceCaches,
+    limits: TreeLimits,
+) -> Provenance:
+    root = request.root.commit
+    if caches.provenance is None or caches.provenance[:2] != (root, commit):
+        document_set = load_set(store, tree=tree, cache=caches.documents, tree_limits=limits)
+        documents = (*document_set.documents, *document_set.duplicates, *document_set.unrendered)
+        evidence = _RecordingEvidence(request.reviews)
+        recording = replace(request, reviews=evidence)
+        provenance = build_provenance(
+            store, request=recording, commit=commit, documents=documents, cache=caches.verdicts
+        )
+        history = partial(caches.history.open, store, request=recording, commit=commit)
+        audit = open_audit(
+            store, document_set, cache=caches.documents, policy_path=request.policy_path, open_history=history
+        )
+        caches.provenance, caches.needed = (
+            (root, commit, replace(provenance, request=request, authority=audit.audit())),
+            frozenset(evidence.used),
+        )
+        caches.has_resolved_files = any(
+            get_str(document.tree, "metadata", "annotations", ANNOTATION_NAC_SOURCE) for document in documents
+        )
+    return caches.provenance[2]

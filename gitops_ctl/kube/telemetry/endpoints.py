@@ -1,0 +1,124 @@
+"""The HTTP endpoints of a process: health, readiness, metrics and webhooks."""
+
+import asyncio
+from collections.abc import Callable, Mapping
+from types import TracebackType
+from typing import Protocol, Self
+
+from aiohttp import web
+from aiohttp.typedefs import Handler
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.kube.telemetry.server import ConnectionLimits, listen
+
+
+def build_health_app(*, is_ready: Callable[[], bool]) -> web.Application:
+    """Build `/healthz` (the event loop runs) and `/readyz` (the process leads or can lead)."""
+
+    async def healthz(_request: web.Request) -> web.Response:
+        return web.Response(text="ok\n")
+
+    async def readyz(_request: web.Request) -> web.Response:
+        ready = is_ready()
+        return web.Response(status=200 if ready else 503, text="ok\n" if ready else "not ready\n")
+
+    app = web.Application()
+    app.router.add_get("/healthz", healthz)
+    app.router.add_get("/readyz", readyz)
+    return app
+
+
+class MetricsSource(Protocol):
+    """A registry that renders the Prometheus text format."""
+
+    def render(self) -> bytes: ...
+
+
+def build_metrics_app(metrics: MetricsSource, *, refresh: Callable[[], None]) -> web.Application:
+    """Build `/metrics`. `refresh` updates the gauges before each scrape, so that none is stale."""
+
+    async def scrape(_request: web.Request) -> web.Response:
+        refresh()
+        return web.Response(body=metrics.render(), content_type="text/plain", charset="utf-8")
+
+    app = web.Application()
+    app.router.add_get("/metrics", scrape)
+    return app
+
+
+def add_availability_guard(app: web.Application, *, is_available: Callable[[], bool]) -> None:
+    """Make `app` respond with 503 while this replica cannot serve it."""
+
+    @web.middleware
+    async def guard(request: web.Request, handler: Handler) -> web.StreamResponse:
+        if is_available():
+            return await handler(request)
+        response = web.Response(
+            status=503, text="this replica is not the leader; try again\n", headers={"Retry-After": "1"}
+        )
+        response.force_close()  # the next connection may reach another replica
+        return response
+
+    app.middlewares.append(guard)
+
+
+def parse_address(text: str) -> tuple[str, int]:
+    """Parse `host:port`. An empty host means all IPv4 and IPv6 addresses.
+
+    Raises:
+        TerminalError: the address is malformed.
+    """
+    host, colon, port = text.rpartition(":")
+    if not colon or not port.isdecimal() or int(port) > 65535:
+        raise TerminalError(
+            f"{text!r} is not <host>:<port>", code=ErrorCode.USAGE, hint="write 127.0.0.1:8081, or :8081"
+        )
+    return host.strip("[]"), int(port)
+
+
+class Endpoints:
+    """An async context manager that serves applications. `addresses` holds the bound addresses."""
+
+    def __init__(
+        self, apps: Mapping[str, tuple[web.Application, str]], *, limits: ConnectionLimits = ConnectionLimits()
+    ) -> None:
+        """`apps` maps a name to (application, `host:port`); port 0 picks a free one. `limits` apply to each."""
+        self._limits = limits
+        self._apps = apps
+        self._runners: list[web.AppRunner] = []
+        self._servers: list[asyncio.Server] = []
+        self.addresses: dict[str, str] = {}
+
+    async def __aenter__(self) -> Self:
+        """Start listening.
+
+        Raises:
+            TerminalError: an address is invalid or in use.
+        """
+        for name, (app, address) in self._apps.items():
+            host, port = parse_address(address)
+            runner = web.AppRunner(app, access_log=None)
+            await runner.setup()
+            self._runners.append(runner)
+            assert runner.server is not None
+            try:
+                server, bound = await listen(runner.server, host=host, port=port, limits=self._limits)
+            except OSError as error:
+                await self.__aexit__(None, None, None)
+                raise TerminalError(
+                    f"cannot listen on {address}: {error.strerror}", code=ErrorCode.LOCAL_SYSTEM, subject=name
+                ) from error
+            self._servers.append(server)
+            self.addresses[name] = f"[{bound[0]}]:{bound[1]}" if ":" in bound[0] else f"{bound[0]}:{bound[1]}"
+        return self
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
+        for server in self._servers:
+            server.close()
+        for runner in self._runners:
+            await runner.cleanup()
+        self._servers.clear()
+        self._runners.clear()

@@ -1,0 +1,168 @@
+"""`gitops-ctl lab` and its subcommands."""
+
+import secrets
+import shlex
+from pathlib import Path
+
+import click
+
+from gitops_ctl.cli.connection import run_async
+from gitops_ctl.cli.default_group import DefaultGroup
+from gitops_ctl.cli.onboard.repository import open_draft, read_contents
+from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.devices.access.lab_clients import LAB_ADDRESS, LAB_USERNAME
+from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.documents.files.worktree import find_repository_root
+from gitops_ctl.lab.cli.rehearsal import format_keep_command, plan_rehearsal, require_nothing_to_keep, start_rehearsal
+from gitops_ctl.lab.cli.show import print_configuration
+from gitops_ctl.lab.devices.control import start_switches, stop_lab
+from gitops_ctl.lab.devices.example import EXAMPLE_PASSWORD, build_example_switches
+from gitops_ctl.lab.devices.state import LAB_KINDS, LabDirectory, LabPlan, LabSwitch
+
+
+class _LabGroup(DefaultGroup):
+    default = "start"
+
+
+@click.group(cls=_LabGroup)
+def lab() -> None:
+    """Start simulated switches on this machine, to try things without hardware. `lab` alone is `lab start`."""
+
+
+@lab.command()
+@click.option("--example", is_flag=True, help="Start the example switches, also inside a repository with devices.")
+@click.option("--discard", is_flag=True, help="Drop the commits and edits of the last rehearsal.")
+@output_option
+def start(example: bool, discard: bool, output: OutputFormat) -> int:
+    """Start five configured example switches to onboard, or, in a repository with devices, a rehearsal.
+
+    A rehearsal has a clone of the repository, a simulated switch for each device, and a controller of its own. Use
+    `commit` and `follow` in that clone; no real device can be reached from it. Pull the commits that you want to keep.
+    """
+    root, directory = find_repository_root(Path()), LabDirectory("rehearsal")
+    if example or not (root / ".git").exists() or not read_contents(root).devices:
+        _start_example(output)
+        return 0
+    if root == directory.checkout.resolve():
+        hint = "run the command in your own checkout, to start a new one"
+        raise Refused("this is the checkout of a rehearsal", code=ErrorCode.USAGE, subject=str(root), hint=hint)
+    with open_draft(root) as repository:
+        if repository.adopted:
+            raise Refused("no device is committed yet", code=ErrorCode.USAGE, hint="commit the CiscoDevices first")
+        if not discard:
+            require_nothing_to_keep(directory)
+        rehearsal = plan_rehearsal(repository, directory)
+    if run_git("status", "--porcelain", directory=root):
+        echo("note: the rehearsal starts from the last commit, without your uncommitted changes", err=True)
+    devices = run_async(start_rehearsal(rehearsal, directory))
+    _report(directory, {"checkout": str(directory.checkout)}, output)
+    problems: dict[str, list[str]] = {}
+    for device in devices:
+        if device.comparison and device.comparison.problem:
+            problems.setdefault(device.comparison.problem, []).append(device.name)
+    echo(*(f"warning: {format_list(names)}: {problem}" for problem, names in problems.items()), err=True)
+    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+        echo(
+            "",
+            "rehearse in this clone, which reaches only the switches above:",
+            f"  cd {shlex.quote(str(directory.checkout))}",
+            "  gitops-ctl commit --enforce -m MESSAGE  # after an edit of the data",
+            "  gitops-ctl follow",
+            "",
+            "to keep the commits, which then go to the real switches like any other:",
+            f"  {format_keep_command(directory)}",
+            "  gitops-ctl lab stop rehearsal",
+        )
+    return 1 if problems else 0
+
+
+def _start_example(output: OutputFormat) -> None:
+    directory = LabDirectory("example")
+    if not directory.find_server():
+        # With the host key and the ports of the last start, a repository that has onboarded the switches goes on.
+        earlier = directory.read_plan()
+        seed = earlier.host_key_seed if earlier else secrets.token_hex(32)
+        plan = LabPlan(build_example_switches(), EXAMPLE_PASSWORD, seed)
+        run_async(start_switches(directory, plan, clock=SystemClock()))
+    device_list, password_file = directory.path / "switches.csv", directory.path / "password"
+    rows = (f"{name},{LAB_ADDRESS},{port},{LAB_USERNAME}\n" for name, port in directory.read_ports().items())
+    device_list.write_text("".join(("name,host,port,username\n", *rows)))
+    password_file.write_text(f"{EXAMPLE_PASSWORD}\n")
+    files = {
+        "deviceList": str(device_list),
+        "passwordFile": str(password_file),
+        "knownHosts": str(directory.known_hosts),
+    }
+    _report(directory, files, output)
+    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+        echo(
+            "",
+            f"Login: {LAB_USERNAME}, password {EXAMPLE_PASSWORD}",
+            "",
+            "next, in an empty directory:",
+            f"  gitops-ctl onboard --csv {shlex.quote(str(device_list))}",
+            "  gitops-ctl lab show access-1  # its running configuration",
+            "  gitops-ctl lab stop",
+        )
+
+
+def _describe_rollback(switch: LabSwitch) -> str:
+    return "yes" if TransactionMode(switch.mode).has_rollback_timer else "no"
+
+
+def _report(directory: LabDirectory, more: JsonObject, output: OutputFormat) -> None:
+    plan, ports = directory.read_plan(), directory.read_ports()
+    assert plan is not None
+    switches: list[JsonObject] = [
+        {
+            "name": switch.name,
+            "host": LAB_ADDRESS,
+            "port": ports[switch.name],
+            "release": switch.release,
+            "serial": switch.serial,
+            "hasCandidate": TransactionMode(switch.mode).has_candidate,
+        }
+        for switch in plan.switches
+    ]
+    rows = tuple(
+        (item.name, f"{LAB_ADDRESS}:{ports[item.name]}", item.release, item.serial, _describe_rollback(item))
+        for item in plan.switches
+    )
+    table = Table(("SWITCH", "NETCONF", "RELEASE", "SERIAL", "ROLLBACK"), rows)
+    data: JsonObject = {"lab": directory.kind, "switches": switches, **more}
+    write_result(CommandResult("Lab", data, table, tuple(ports)), form=output)
+
+
+@lab.command()
+@click.argument("name")
+@click.option(
+    "-o",
+    "--output",
+    type=click.Choice(["data", "cli", "xml"]),
+    default="data",
+    show_default=True,
+    help="Network as Code data, a rendering as commands, or all of the XML. Secrets are hidden.",
+)
+def show(name: str, output: str) -> None:
+    """Print the running configuration of the simulated switch NAME.
+
+    If both labs have a switch of that name, the rehearsal is meant inside its checkout, and the example elsewhere.
+    """
+    print_configuration(name, form=output)
+
+
+@lab.command()
+@click.argument("kind", type=click.Choice(LAB_KINDS), required=False)
+def stop(kind: str | None) -> None:
+    """Stop the example, the rehearsal, or by default both. The switches forget their configuration.
+
+    The checkout of a rehearsal is kept, with its commits.
+    """
+    stopped = [name for name in LAB_KINDS if kind in (None, name) and run_async(stop_lab(LabDirectory(name)))]
+    echo(f"stopped the {' and the '.join(stopped)}" if stopped else "no such lab was running", err=True)

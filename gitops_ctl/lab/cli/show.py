@@ -1,0 +1,61 @@
+"""Reads and prints the running configuration of a simulated switch."""
+
+import sys
+from pathlib import Path
+
+from lxml import etree
+
+from gitops_ctl.cli.connection import run_async
+from gitops_ctl.cli.nac.device_access import read_native
+from gitops_ctl.cli.output import echo
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.devices.access.credentials import parse_ssh_endpoint
+from gitops_ctl.devices.access.lab_clients import LAB_ADDRESS, LAB_USERNAME
+from gitops_ctl.devices.config.explain.commands import RENDERING_NOTE, format_configuration
+from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_resolvable
+from gitops_ctl.devices.config.mapping.native_xml import build_native, parse_native
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.lab.devices.state import LAB_KINDS, LabDirectory, LabPlan, LabSwitch
+
+
+def build_login(directory: LabDirectory, plan: LabPlan) -> dict[str, bytes]:
+    """Return the data of a credential Secret for a running lab. Its host key is pinned for any address."""
+    key = directory.known_hosts.read_bytes().partition(b" ")[2]
+    return {"username": LAB_USERNAME.encode(), "password": plan.password.encode(), "known_hosts": b"* " + key}
+
+
+def print_configuration(name: str, *, form: str) -> None:
+    """Print what a NETCONF client reads from the switch."""
+    directory, plan, switch = _find_switch(build_object_name(name))
+    port = directory.read_ports()[switch.name]
+    endpoint = parse_ssh_endpoint(build_login(directory, plan), name=switch.name, address=LAB_ADDRESS, port=port)
+    profile = Profile(switch.release, switch.platform)
+    tree = parse_native(run_async(read_native(endpoint))[0], None, profile)
+    echo(f"{switch.name} of the {directory.kind} lab:", err=True)
+    if form == "xml":
+        sys.stdout.write(etree.tostring(build_native(tree), pretty_print=True, encoding="unicode"))
+        return
+    imported = import_resolvable(tree, profile)
+    if form == "data":
+        sys.stdout.write(format_raw_data(switch.name, imported, profile))
+    else:
+        echo(RENDERING_NOTE, err=True)
+        echo(*format_configuration(read_device_spec({"spec": {"source": {"inline": imported.configuration}}})))
+
+
+def _find_switch(name: str) -> tuple[LabDirectory, LabPlan, LabSwitch]:
+    is_rehearsing = Path.cwd().is_relative_to(LabDirectory("rehearsal").checkout.resolve())
+    names = []
+    for directory in map(LabDirectory, LAB_KINDS[:1] if is_rehearsing else LAB_KINDS[::-1]):
+        if directory.find_server() and directory.known_hosts.exists() and (plan := directory.read_plan()):
+            for switch in plan.switches:
+                if switch.name == name:
+                    return directory, plan, switch
+                names.append(switch.name)
+    if not names:
+        raise Refused("no lab is running", code=ErrorCode.USAGE, hint="start one with `gitops-ctl lab`")
+    raise Refused(f"the lab has no switch {name}", code=ErrorCode.USAGE, hint=f"name one of {format_list(names)}")

@@ -1,0 +1,211 @@
+"""The steps of `gitops-ctl demo`. Each checks its result on the switches, not only in the status."""
+
+from collections.abc import Iterator, Mapping
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.core.conditions import is_true
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.lab.demo.campus.environment import CampusDriver
+from gitops_ctl.lab.demo.driver import require
+from gitops_ctl.lab.demo.repository import DEVICE_NAMESPACE, NETWORK, PLATFORM
+from gitops_ctl.lab.demo.runner import Step
+from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+
+_DATA: Final = "network"
+_ACCESS_FILE: Final = f"{_DATA}/data/access.nac.yaml"
+_GLOBAL_FILE: Final = f"{_DATA}/data/global.nac.yaml"
+_RESOLVED: Final = "clusters/campus/configs"
+_VOICE_VLAN: Final = "            - {id: 20, name: voice}\n"
+_FIRST_VLANS: Final = {"10": "users", "20": "voice"}
+_ALL_VLANS: Final = {**_FIRST_VLANS, "30": "printers"}
+_EDITED_SWITCH: Final = "access-b1"
+_VLAN_NAMESPACE: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-vlan"
+_ALLOWED_VLANS: Final = {"17.12": "vlan/vlans = 10-99", "17.15": "vlan-v2/vlan-choices/vlans = 10-99"}
+"""Where each release has the VLANs of the uplink."""
+
+
+class CampusScenario:
+    """Yields the steps in order."""
+
+    def __init__(self, demo: CampusDriver) -> None:
+        self._demo = demo
+
+    def __iter__(self) -> Iterator[Step]:
+        yield "A network author resolves Network as Code data and pushes a signed commit", self.configure
+        yield "One new line in the device group puts a VLAN on all three switches", self.add_vlan
+        yield "A manual change is reported and reverted", self.repair_drift
+        yield "A commit that cuts management access rolls back, and the other switches stay untouched", self.roll_back
+        yield "The author reverts that commit", self.revert
+        yield "A commit by a person without the network role is rejected", self.reject_commit
+
+    async def configure(self) -> None:
+        self._demo.repository.copy(_DATA)
+        self._resolve("--namespace", DEVICE_NAMESPACE, "--drift-policy", "revert")
+        await self._demo.commit("Configure the access switches", author=NETWORK)
+        await self._wait_until_in_sync()
+        self._show_configs()
+        self._require_vlans(_FIRST_VLANS)
+        await self._require_trunks()
+
+    async def add_vlan(self) -> None:
+        self._edit(_ACCESS_FILE, _VOICE_VLAN, _VOICE_VLAN + "            - {id: 30, name: printers}\n")
+        await self._demo.commit("Add VLAN 30 for printers", author=NETWORK)
+        await self._wait_until_in_sync()
+        self._require_vlans(_ALL_VLANS)
+
+    async def repair_drift(self) -> None:
+        demo = self._demo
+        entry = f'<vlan-list xmlns="{_VLAN_NAMESPACE}"><id>30</id><name>temporary</name></vlan-list>'
+        demo.switches[_EDITED_SWITCH].edit(f"<vlan>{entry}</vlan>")
+        demo.show(f"{_EDITED_SWITCH}(config)# vlan 30\n{_EDITED_SWITCH}(config-vlan)# name temporary")
+        demo.show("The worker checks each switch every five minutes; this triggers a check now.")
+        demo.run_cli("reconcile", f"iosxeconfig/{_EDITED_SWITCH}", "-n", DEVICE_NAMESPACE)
+
+        async def is_repaired() -> bool:
+            history = get_objects((await demo.list_configs())[_EDITED_SWITCH], "status", "history")
+            return (get_str(history[0], "trigger"), get_str(history[0], "result")) == ("Drift", "Applied")
+
+        await demo.wait_until(f"{_EDITED_SWITCH} is repaired", is_repaired)
+        await self._show_events("DriftDetected", "DriftRepaired")
+        self._require_vlans(_ALL_VLANS)
+
+    async def roll_back(self) -> None:
+        demo, before = self._demo, self._read_running()
+        for switch in demo.switches.values():
+            switch.requests.clear()
+        self._edit(_GLOBAL_FILE, "management_network: 203.0.113.0", "management_network: 198.51.100.0")
+        await demo.commit("Allow logins from the new management network only", author=NETWORK)
+
+        async def is_halted() -> bool:
+            return sorted(map(_summarize, (await demo.list_configs()).values())) == ["Halted", "Halted", "RolledBack"]
+
+        await demo.wait_until("the first switch has rolled back, and the commit is halted for the others", is_halted)
+        self._show_configs()
+        await self._show_events("RolledBack")
+        edited = [name for name, switch in demo.switches.items() if "edit-config" in list(switch.requests)]
+        require(len(edited) == 1, f"edit-config reached {len(edited)} switches, not one")
+        require(self._read_running() == before, "a switch does not have its previous configuration")
+        demo.show(f"only {edited[0]} received an edit; all three run their previous configuration")
+
+    async def revert(self) -> None:
+        self._demo.show("$ git revert -S HEAD && git push")
+        self._demo.git.run_signed("revert", "--no-edit", "HEAD", author=NETWORK)
+        await self._demo.push()
+        await self._wait_until_in_sync()
+
+    async def reject_commit(self) -> None:
+        demo, accepted, before = self._demo, self._demo.head(), self._read_running()
+        self._edit(_ACCESS_FILE, "name: printers", "name: servers")
+        commit = await demo.commit("Use VLAN 30 for servers", author=PLATFORM)
+
+        async def is_rejected() -> bool:
+            status = get_object(await demo.get_source(), "status")
+            return (get_str(status, "rejected", "commit"), get_str(status, "accepted", "revision")) == (
+                commit,
+                accepted,
+            )
+
+        await demo.wait_until(f"{commit[:12]} is rejected and {accepted[:12]} stays in force", is_rejected)
+        demo.kubectl("get", "gitsources", "-n", DEVICE_NAMESPACE)
+        rejected = get_object(await demo.get_source(), "status", "rejected")
+        demo.show("\n".join(f"{field}: {get_str(rejected, field)}" for field in ("path", "rule", "hint")))
+        require(self._read_running() == before, "a rejected commit changed a switch")
+        self._require_vlans(_ALL_VLANS)
+
+    def _edit(self, file: str, old: str, new: str) -> None:
+        """Change the raw data, show the changed lines, and resolve again."""
+        demo = self._demo
+        demo.repository.replace(file, {old: new})
+        demo.show(f"$ git diff {file}")
+        demo.show(demo.git.run("diff", "--unified=1", file).partition(f"+++ b/{file}\n")[2])
+        self._resolve()
+
+    def _resolve(self, *options: str) -> None:
+        self._demo.run_cli("nac", "resolve", _DATA, "--write", _RESOLVED, *options, with_cluster=False)
+
+    async def _wait_until_in_sync(self) -> None:
+        demo = self._demo
+
+        async def is_in_sync() -> bool:
+            configs = (await demo.list_configs()).values()
+            return len(configs) == len(demo.switches) and all(_summarize(config) == "InSync" for config in configs)
+
+        await demo.wait_until_applied(f"{demo.head()[:12]} is accepted")
+        await demo.wait_until("all three switches are in sync", is_in_sync)
+
+    def _show_configs(self) -> None:
+        self._demo.kubectl("get", "iosxeconfigs", "-n", DEVICE_NAMESPACE)
+
+    async def _show_events(self, *reasons: str) -> None:
+        """Wait for an Event of each reason, and show it."""
+        demo = self._demo
+        events: dict[str, JsonObject] = {}
+
+        async def are_recorded() -> bool:
+            listed = await demo.client.list_all(f"/api/v1/namespaces/{DEVICE_NAMESPACE}/events")
+            events.update({get_str(event, "reason"): event for event in listed.items})
+            return all(reason in events for reason in reasons)
+
+        await demo.wait_until("the worker reports:", are_recorded)
+        for reason in reasons:
+            event = events[reason]
+            demo.show(f"  {reason} {get_str(event, 'involvedObject', 'name')}: {get_str(event, 'message')}")
+
+    def _require_vlans(self, expected: Mapping[str, str]) -> None:
+        for name, switch in self._demo.switches.items():
+            vlans = _read_vlans(switch)
+            self._demo.show(f"{name} has VLANs {', '.join(f'{number} ({label})' for number, label in vlans.items())}")
+            require(vlans == expected, f"{name} does not have the declared VLANs")
+
+    async def _require_trunks(self) -> None:
+        demo, configs = self._demo, await self._demo.list_configs()
+        demo.show("The VLANs of the uplink are declared once. Each switch has them in the YANG model of its release:")
+        for name, switch in demo.switches.items():
+            release, allowed = get_str(configs[name], "status", "deviceRelease"), _read_allowed_vlans(switch)
+            demo.show(f"{name} runs {release} and has trunk/allowed/{allowed}")
+            require(allowed == _ALLOWED_VLANS.get(release), f"{name} does not have the trunk of its release")
+
+    def _read_running(self) -> dict[str, bytes]:
+        return {name: etree.tostring(_read_native(switch)) for name, switch in self._demo.switches.items()}
+
+
+def _summarize(config: JsonObject) -> str:
+    """Return InSync, RolledBack or Halted for the current generation, or "" in any other state."""
+    status, generation = get_object(config, "status"), get_int(config, "metadata", "generation")
+    if get_int(status, "observedGeneration") != generation:
+        return ""
+    if is_true(status, "Ready"):
+        return "InSync"
+    if get_int(status, "outcome", "generation") == generation and get_str(status, "outcome", "result") == "RolledBack":
+        return "RolledBack"
+    reasons = {get_str(condition, "reason") for condition in get_objects(status, "conditions")}
+    return (
+        "Halted"
+        if get_str(status, "grant", "state") == "Halted" and get_str(status, "grant", "reason") in reasons
+        else ""
+    )
+
+
+def _read_native(switch: SimulatedSwitch) -> etree._Element:
+    native = switch.read()
+    assert native is not None
+    return native
+
+
+def _read_allowed_vlans(switch: SimulatedSwitch) -> str:
+    """Return the leaves below the uplink's `trunk/allowed`, as `path = value`."""
+    allowed = _read_native(switch).iterfind(".//{*}switchport-config//{*}trunk/{*}allowed")
+    return ", ".join(leaf for element in allowed for leaf in _list_leaves(element))
+
+
+def _list_leaves(parent: etree._Element) -> Iterator[str]:
+    for child in parent:
+        name = etree.QName(child).localname
+        yield from (f"{name}/{leaf}" for leaf in _list_leaves(child)) if len(child) else (f"{name} = {child.text}",)
+
+
+def _read_vlans(switch: SimulatedSwitch) -> dict[str, str]:
+    entries = _read_native(switch).iterfind("{*}vlan/{*}vlan-list")
+    return {entry.findtext("{*}id") or "": entry.findtext("{*}name") or "" for entry in entries}

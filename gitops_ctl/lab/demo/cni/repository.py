@@ -1,0 +1,51 @@
+"""The repository of `gitops-ctl demo cni`, with the example's Talos cluster."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.lab.demo.repository import DemoRepository, Team, build_apply_rule, load_example_documents
+from gitops_ctl.lab.simulators.talos_machines import Role
+
+NAMESPACE: Final = "network"
+CLUSTER: Final = "north"
+DIRECTORY: Final = "clusters/north"
+CLUSTER_FILE: Final = f"{DIRECTORY}/cluster.yaml"
+VALUES_FILE: Final = "values/north/cilium.yaml"
+TEAM: Final = Team(
+    NAMESPACE,
+    "network",
+    DIRECTORY,
+    rbac_rules={NAMESPACE: (build_apply_rule("ichor.maesh.dev", "talosclusters", "talosmachines"),)},
+    interval="60s",
+)
+_MACHINES_FILE: Final = f"{DIRECTORY}/machines.yaml"
+
+
+@dataclass(frozen=True, slots=True)
+class ExampleMachine:
+    """A machine of the example. The demo replaces `address` with that of a simulator."""
+
+    name: str
+    role: Role
+    address: str
+
+
+def list_example_machines() -> tuple[ExampleMachine, ...]:
+    """Return the machines that the example declares, in order."""
+    return tuple(map(_parse_machine, load_example_documents(_MACHINES_FILE)))
+
+
+def _parse_machine(obj: JsonObject) -> ExampleMachine:
+    role: Role = "controlplane" if get_str(obj, "spec", "role") == "controlplane" else "worker"
+    return ExampleMachine(get_str(obj, "metadata", "name"), role, get_str(obj, "spec", "address"))
+
+
+def write_cluster(repository: DemoRepository, addresses: Mapping[str, str]) -> None:
+    """Write the cluster, with the simulators' addresses, and its Cilium values."""
+    repository.copy(DIRECTORY, "values")
+    moved = {
+        f"address: {machine.address}\n": f"address: {addresses[machine.name]}\n" for machine in list_example_machines()
+    }
+    repository.replace(_MACHINES_FILE, moved)

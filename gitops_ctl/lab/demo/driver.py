@@ -1,0 +1,152 @@
+"""Actions shared by all demo steps: run and show a user's commands, and wait for their results."""
+
+import shlex
+from collections.abc import Awaitable, Callable
+from pathlib import Path
+from typing import ClassVar, Final
+
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.cli.commands.status import show_status
+from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import is_true
+from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.lab.demo.environment import DEMO_MANAGER, DemoCluster, DemoEnvironment
+from gitops_ctl.lab.demo.repository import DemoRepository
+from gitops_ctl.server.git.checkout import run_kubectl
+
+Predicate = Callable[[], Awaitable[bool]]
+_DEADLINE_S: Final = 180.0
+_FIRST_POLL_S: Final = 0.02
+_LAST_POLL_S: Final = 0.5
+
+
+def require(condition: object, message: str) -> None:
+    """Fail the demo with `message` unless `condition` is true.
+
+    Raises:
+        TerminalError: LOCAL_SYSTEM.
+    """
+    if not condition:
+        raise TerminalError(message, code=ErrorCode.LOCAL_SYSTEM)
+
+
+async def poll_until(condition: Predicate, *, clock: Clock) -> bool:
+    """Poll with increasing intervals, and return True if the condition holds before the deadline."""
+    start_s = clock.boot_s()
+    while not await condition():
+        waited_s = clock.boot_s() - start_s
+        if waited_s > _DEADLINE_S:
+            return False
+        await clock.sleep(min(_LAST_POLL_S, _FIRST_POLL_S + waited_s / 20))
+    return True
+
+
+class DemoDriver:
+    """Gives the steps of a demo access to the cluster and the repository."""
+
+    kinds: ClassVar[str] = "gsrc,gsync"
+    """Kinds to suggest for `kubectl get` after `--keep`."""
+    collections: ClassVar[tuple[str, ...]] = ()
+    """API paths of further objects whose status helps to explain a timeout."""
+
+    def __init__(self, env: DemoEnvironment, cluster: DemoCluster, repository: DemoRepository) -> None:
+        self.home, self.cluster, self.repository = env.home, cluster, repository
+        self.write_line, self.client, self.git = env.write_line, cluster.client, repository.git
+        team = repository.team
+        self._source, self._sync = (kind.path(team.namespace, team.name) for kind in (GIT_SOURCE, SYNC))
+
+    # User actions.
+
+    def show(self, text: str) -> None:
+        """Print lines below the title of the step."""
+        for line in text.splitlines():
+            self.write_line(f"   {line}".rstrip())
+
+    def kubectl(self, *arguments: str, on: DemoCluster | None = None) -> None:
+        """Run kubectl and show the command and its output. `on` selects another cluster."""
+        cluster = on or self.cluster
+        self.show(f"$ kubectl {shlex.join(arguments)}")
+        self.show(run_kubectl(Path(cluster.state.kubectl), *arguments, kubeconfig=cluster.kubeconfig))
+
+    def run_cli(self, *arguments: str, code: int = 0, with_cluster: bool = True) -> None:
+        """Run `gitops-ctl` in the checkout, show the command and its output, and require exit code `code`."""
+        self.show(f"$ gitops-ctl {shlex.join(arguments)}")
+        cluster = ("--kubeconfig", str(self.cluster.kubeconfig)) if with_cluster else ()
+        exit_code, text = self.git.run_cli(*arguments, *cluster)
+        self.show(text)
+        require(exit_code == code, f"the command exited with {exit_code}, expected {code}")
+
+    async def status(self, *, everywhere: bool = False) -> None:
+        """Show the status of the team's namespace, or of the whole cluster."""
+        namespace = "" if everywhere else self.repository.team.namespace
+        self.show(f"$ gitops-ctl status -n {namespace}" if namespace else "$ gitops-ctl status")
+        await show_status(self.client, namespace=namespace)
+
+    async def commit(self, message: str, *, author: str) -> str:
+        """Sign and push the changes in the checkout, and return the commit id."""
+        self.show("$ git commit -S && git push")
+        commit = self.git.commit(message, author=author)
+        await self.push()
+        return commit
+
+    async def push(self) -> None:
+        """Show and push the last commit, then trigger a fetch as a webhook would."""
+        self.show("$ git log -1 --format='%h %an: %s'")
+        self.show(self.git.run("log", "-1", "--format=%h %an: %s"))
+        self.git.push()
+        request: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: self.head()}}}
+        await self.client.patch_merge(self._source, request, manager=DEMO_MANAGER)
+
+    # Checks.
+
+    def head(self) -> str:
+        """Return the commit id of HEAD."""
+        return self.git.run("rev-parse", "HEAD").strip()
+
+    async def get_source(self) -> JsonObject:
+        return await self.client.find(self._source) or EMPTY
+
+    async def get_sync(self) -> JsonObject:
+        return await self.client.find(self._sync) or EMPTY
+
+    async def wait_until(self, description: str, condition: Predicate) -> float:
+        """Wait until the condition holds, print `description`, and return the seconds waited.
+
+        Raises:
+            TerminalError: on timeout. The message includes the status of the relevant objects.
+        """
+        clock = self.client.clock
+        start_s = clock.boot_s()
+        if not await poll_until(condition, clock=clock):
+            summary = "; ".join(map(_describe_status, await self.list_relevant_objects()))
+            raise TerminalError(
+                f"timed out after {_DEADLINE_S:g} s waiting until {description}; {summary}", code=ErrorCode.LOCAL_SYSTEM
+            )
+        self.show(description)
+        return clock.boot_s() - start_s
+
+    async def wait_until_applied(self, description: str = "the repository is accepted and applied") -> None:
+        """Wait until the GitSource and the Sync are Ready at HEAD."""
+        commit = self.head()
+
+        async def is_applied() -> bool:
+            source, sync = get_object(await self.get_source(), "status"), get_object(await self.get_sync(), "status")
+            accepted = get_str(source, "accepted", "revision") == commit and is_true(source, "Ready")
+            return accepted and get_str(sync, "lastAppliedRevision") == commit and is_true(sync, "Ready")
+
+        await self.wait_until(description, is_applied)
+
+    async def list_relevant_objects(self) -> list[JsonObject]:
+        """Return the objects whose status helps to explain a timeout."""
+        others = [item for path in self.collections for item in (await self.client.list_all(path)).items]
+        return [await self.get_source(), await self.get_sync(), *others]
+
+
+def _describe_status(obj: JsonObject) -> str:
+    conditions = get_objects(obj, "status", "conditions")
+    parts = (f"{get_str(condition, 'reason')} {get_str(condition, 'message')}".strip() for condition in conditions)
+    summary = ", ".join(filter(None, (get_str(obj, "status", "phase"), *dict.fromkeys(parts))))
+    return f"{get_str(obj, 'kind')}/{get_str(obj, 'metadata', 'name')}: {summary or 'nothing yet'}"

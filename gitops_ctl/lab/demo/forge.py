@@ -1,0 +1,138 @@
+"""Support for demos with pull requests, which run against a real Gitea."""
+
+import re
+from collections.abc import Iterator, Sequence
+from functools import partial
+from typing import Final
+
+from gitops_ctl.api.names import API_VERSION
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_str
+from gitops_ctl.lab.demo.driver import DemoDriver, poll_until, require
+from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_secret
+from gitops_ctl.lab.demo.repository import DemoRepository, Team
+from gitops_ctl.server.git.checkout import DemoCheckout, Person
+from gitops_ctl.server.git.gitea import BOT, DOMAIN, OWNER, GiteaDirectory
+from gitops_ctl.server.git.gitea_client import GiteaClient
+from gitops_ctl.server.git.server import GitLogin
+
+_PROPOSER: Final = "gitops-ctl"
+_COMMENT: Final = re.compile(r"<!--.*?-->\n?")
+"""HTML comments, which the forge does not display."""
+
+
+class ForgeRepository(DemoRepository):
+    """A repository on the local Gitea. Its GitSource has a forge and a proposer."""
+
+    def __init__(self, env: DemoEnvironment, cluster: DemoCluster, team: Team, api: GiteaClient) -> None:
+        self._api, self._forge_url, self._directory = api, cluster.state.forge, GiteaDirectory(cluster.directory.forge)
+        self._project = f"{OWNER}/{team.name}"
+        super().__init__(
+            team,
+            DemoCheckout(env.home, self._directory.ca_file, GitLogin(OWNER, self._directory.password(OWNER))),
+            url=f"{self._forge_url}/{self._project}.git",
+            reader=GitLogin(BOT, self._directory.token(BOT)),
+            proposer_key=Person(BOT, self._directory.bot_key).public_key,
+        )
+
+    async def get_pull_request(self, proposal: JsonObject) -> JsonObject:
+        """Return the pull request of a Proposal from the forge API."""
+        return await self._api.call("GET", f"/repos/{self._project}/pulls/{get_int(proposal, 'status', 'number')}")
+
+    async def publish(self, message: str, cluster: DemoCluster) -> None:
+        """Create the repository, then publish. The bot may push, and a pushed merge closes its pull request."""
+        api, path = self._api, f"/repos/{self._project}"
+        await api.call("POST", "/user/repos", {"name": self.team.name, "default_branch": "main"})
+        await api.call("PATCH", path, {"allow_manual_merge": True, "autodetect_manual_merge": True})
+        await api.call("PUT", f"{path}/collaborators/{BOT}", {"permission": "write"})
+        await super().publish(message, cluster)
+
+        async def takes_pull_requests() -> bool:
+            return not (await api.call("GET", path)).get("empty")
+
+        is_noticed = await poll_until(takes_pull_requests, clock=cluster.client.clock)
+        require(is_noticed, "Gitea did not register the first push")
+
+    def _build_objects(self) -> Iterator[JsonObject]:
+        """Add the API token, the proposer's signing key, and the manager's permission to read both."""
+        namespace, token, key = self.team.namespace, f"{self.team.name}-forge", f"{self.team.name}-proposer"
+        for obj in super()._build_objects():
+            if get_str(obj, "kind") == "Role":
+                yield build_secret(namespace, token, {"token": self._directory.token(BOT)})
+                yield build_secret(namespace, key, {"identity": self._directory.bot_key.read_text(encoding="ascii")})
+                rule = {"apiGroups": [""], "resources": ["secrets"], "resourceNames": [token, key], "verbs": ["get"]}
+                yield {**obj, "rules": [*get_list(obj, "rules"), rule]}
+            elif get_str(obj, "kind") == "GitSource":
+                forge = {"provider": "gitea", "baseURL": self._forge_url, "project": self._project}
+                more: JsonObject = {
+                    "forge": {**forge, "credentialsSecretRef": {"name": token}},
+                    "proposer": {"name": _PROPOSER, "email": f"{BOT}@{DOMAIN}", "signingKeySecretRef": {"name": key}},
+                }
+                yield {**obj, "spec": {**get_object(obj, "spec"), **more}}
+            else:
+                yield obj
+
+
+async def create_forge_repository(env: DemoEnvironment, cluster: DemoCluster, team: Team) -> ForgeRepository:
+    """Return the team's repository on the Gitea of `cluster`."""
+    directory = GiteaDirectory(cluster.directory.forge)
+    login = (OWNER, directory.password(OWNER))
+    api = GiteaClient(cluster.state.forge, login=login, ca=directory.ca_file.read_bytes(), clock=env.clock)
+    return ForgeRepository(env, cluster, team, await env.stack.enter_async_context(api))
+
+
+class ForgeDriver(DemoDriver):
+    """Drives a demo with pull requests."""
+
+    repository: ForgeRepository
+
+    async def list_proposals(self) -> Sequence[JsonObject]:
+        """Return all Proposals, including finished ones."""
+        path = f"/apis/{API_VERSION}/namespaces/{self.repository.team.namespace}/proposals"
+        return (await self.client.list_all(path)).items
+
+    async def find_proposal(self, purpose: str) -> JsonObject:
+        """Return the open Proposal with this purpose, or an empty object."""
+        matches = (item for item in await self.list_proposals() if get_str(item, "spec", "reason") == purpose)
+        return next((match for match in matches if get_str(match, "status", "phase") == "Open"), EMPTY)
+
+    async def wait_for_pull_request(self, purpose: str) -> JsonObject:
+        """Wait until the pull request with this purpose is open, and return its Proposal."""
+
+        async def is_open() -> bool:
+            return bool(get_str(await self.find_proposal(purpose), "status", "url"))
+
+        await self.wait_until(f"a pull request for {purpose} is open", is_open)
+        return await self.find_proposal(purpose)
+
+    async def review(self, proposal: JsonObject, *, expected: Sequence[str], with_text: bool = False) -> None:
+        """Show a pull request and its diff, and require that it changes exactly the `expected` lines."""
+        status, shown = get_object(proposal, "status"), await self.repository.get_pull_request(proposal)
+        self.show(f"{get_str(status, 'url')}\n{get_str(shown, 'title')}")
+        if with_text:
+            self.show(_COMMENT.sub("", get_str(shown, "body")))
+        self.git.run("fetch", "--quiet", "origin", "main", get_str(status, "branch"))
+        difference = self.git.run("diff", f"origin/main...{get_str(status, 'headCommit')}")
+        self.show(difference)
+        changed = [
+            line for line in difference.splitlines() if line[:1] in ("+", "-") and line[:3] not in ("+++", "---")
+        ]
+        require(sorted(changed) == sorted(expected), "the pull request changes unexpected lines")
+
+    async def merge(self, purpose: str, *, author: str) -> None:
+        """Merge a pull request with a signed merge commit from the checkout."""
+        proposal = await self.find_proposal(purpose)
+        branch, number = get_str(proposal, "status", "branch"), get_int(proposal, "status", "number")
+        self.show(f"$ git fetch origin {branch} && git merge --no-ff -S FETCH_HEAD && git push")
+        self.git.run("fetch", "--quiet", "origin", branch)
+        message = f"Merge pull request #{number}: {purpose}"
+        self.git.run_signed("merge", "--quiet", "--no-ff", "-m", message, "FETCH_HEAD", author=author)
+        await self.push()
+        await self.wait_until_applied(f"{self.head()[:12]} is accepted and applied")
+        await self.wait_until(f"pull request #{number} is closed", partial(self._is_closed, proposal))
+
+    async def _is_closed(self, proposal: JsonObject) -> bool:
+        return get_str(await self.repository.get_pull_request(proposal), "state") != "open"
+
+    async def list_relevant_objects(self) -> list[JsonObject]:
+        """Include the Proposals."""
+        return [*await super().list_relevant_objects(), *await self.list_proposals()]

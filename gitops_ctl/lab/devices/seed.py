@@ -1,0 +1,36 @@
+"""Turns Network as Code data into the first configuration of a simulated switch."""
+
+import hashlib
+from collections.abc import Mapping
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.config.mapping.engine import render_configuration
+from gitops_ctl.devices.config.mapping.native_xml import build_native
+from gitops_ctl.devices.config.mapping.profile import Profile
+
+_PREFIXES_BY_TYPE: Final = {"5": "$1$lab$", "7": "00", "8": "$8$lab$", "9": "$9$lab$"}
+_TO_LETTERS: Final = str.maketrans("0123456789", "GHIJKLMNOP")
+
+
+def invent_secrets(configuration: JsonObject, keys: Mapping[str, str], profile: Profile) -> dict[str, str]:
+    """Return a value for each pointer in `keys`, in the form of its encryption type. Equal keys get equal values."""
+    values = {pointer: hashlib.sha256(key.encode()).hexdigest()[:16] for pointer, key in keys.items()}
+    if not values:
+        return {}
+    desired = render_configuration(configuration, secrets=values, release=profile.release, platform=profile.platform)
+    result = dict(values)
+    for *_, parent, leaf in desired.secret_leaves:
+        for kind in (node.value for node in parent.children.values() if node.write_only and leaf.pointer in values):
+            plain = values[leaf.pointer]
+            if kind == "6" or kind in _PREFIXES_BY_TYPE:
+                result[leaf.pointer] = plain.translate(_TO_LETTERS) if kind == "6" else _PREFIXES_BY_TYPE[kind] + plain
+    return result
+
+
+def render_seed(configuration: JsonObject, profile: Profile, secrets: Mapping[str, str] | None = None) -> str:
+    """Return the XML of a device that has this configuration."""
+    tree = render_configuration(configuration, secrets=secrets, release=profile.release, platform=profile.platform)
+    return etree.tostring(build_native(tree, redact=False), encoding="unicode")

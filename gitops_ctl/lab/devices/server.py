@@ -1,0 +1,79 @@
+"""The background process of a lab. It runs as a module with the kind of the lab as its argument, until SIGTERM."""
+
+import json
+import os
+import resource
+import signal
+import sys
+from contextlib import suppress
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.devices.access.lab_clients import LAB_USERNAME
+from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.lab.devices.state import LAB_KINDS, LabDirectory, LabSwitch
+from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import (
+    CANDIDATE_WITHOUT_TIMER,
+    CONFIRMED_COMMIT,
+    SESSION_BOUND_COMMIT,
+    WRITABLE_RUNNING,
+    SimulatedSwitch,
+)
+from gitops_ctl.server.certificates import write_private
+from gitops_ctl.server.state import hold_lock
+
+_CAPABILITIES: Final = {
+    TransactionMode.CONFIRMED_COMMIT: CONFIRMED_COMMIT,
+    TransactionMode.SESSION_BOUND_COMMIT: SESSION_BOUND_COMMIT,
+    TransactionMode.CANDIDATE_WITHOUT_TIMER: CANDIDATE_WITHOUT_TIMER,
+    TransactionMode.WRITABLE_RUNNING: WRITABLE_RUNNING,
+    TransactionMode.READ_ONLY: (),
+}
+
+
+def build_switch(planned: LabSwitch) -> SimulatedSwitch:
+    """Return a switch whose first configuration is running and saved."""
+    switch = SimulatedSwitch(
+        planned.name,
+        serial=planned.serial,
+        capabilities=_CAPABILITIES[TransactionMode(planned.mode)],
+        management=ManagementPath("Vlan", *planned.management) if planned.management else None,
+        release=planned.release,
+        platform=planned.platform,
+    )
+    switch.edit(planned.native)
+    with switch.access() as datastores:
+        datastores.startup = datastores.running
+    return switch
+
+
+def serve(lab: LabDirectory) -> None:
+    """Serve the switches of the lab's plan."""
+    signals = {signal.SIGTERM, signal.SIGINT}
+    # Each switch has a socket.
+    with suppress(ValueError, OSError):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    with hold_lock(lab.lock, busy=BlockedError("the lab is already running", code=ErrorCode.LOCAL_BUSY)):
+        plan, earlier, ports = lab.read_plan(), lab.read_ports(), {}
+        assert plan is not None
+        switches = [build_switch(planned) for planned in plan.switches]
+        signal.pthread_sigmask(signal.SIG_BLOCK, signals)
+        seed = bytes.fromhex(plan.host_key_seed)
+        with SwitchServer(username=LAB_USERNAME, password=plan.password, host_key_seed=seed) as server:
+            for switch in switches:
+                try:
+                    ports[switch.name] = server.add(switch, port=earlier.get(switch.name, 0)).port
+                except OSError:
+                    ports[switch.name] = server.add(switch).port
+            write_private(lab.ports_file, json.dumps(ports).encode())
+            write_private(lab.known_hosts, server.build_credentials()["known_hosts"])
+            signal.sigwait(signals)
+
+
+if __name__ == "__main__":
+    if os.getpgrp() != os.getpid():
+        os.setsid()
+    serve(LabDirectory(next(kind for kind in LAB_KINDS if kind == sys.argv[1])))

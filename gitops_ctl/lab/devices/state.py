@@ -1,0 +1,87 @@
+"""The state directory of a lab. There are two: the example, and the rehearsal of a repository.
+
+lab.json     the switches with their first configuration, and the login
+ports.json   the port of each switch; kept for the next start
+known_hosts  the host key; written once all switches listen
+lock         held by the server process
+system/      rehearsal only: a local system of its own
+checkout/    rehearsal only: the clone that this system follows
+"""
+
+import json
+from contextlib import suppress
+from dataclasses import asdict, dataclass, field
+from typing import Final, Literal, TypeAlias
+
+from gitops_ctl.server.certificates import write_private
+from gitops_ctl.server.state import SystemDirectory, find_lock_holder, get_state_home
+
+LabKind: TypeAlias = Literal["example", "rehearsal"]
+LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example")
+
+
+@dataclass(frozen=True, slots=True)
+class LabSwitch:
+    """A switch to simulate.
+
+    Attributes:
+        mode: how it takes a change: a value of `TransactionMode`.
+        native: its first configuration, as XML.
+        management: the VLAN and the address whose loss locks clients out; empty if that is not simulated.
+    """
+
+    name: str
+    serial: str
+    release: str
+    platform: str
+    mode: str
+    native: str = field(repr=False)
+    management: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class LabPlan:
+    """The switches of a lab, with the password and the seed of the host key that they share.
+
+    Attributes:
+        source: the checkout that is rehearsed.
+    """
+
+    switches: tuple[LabSwitch, ...]
+    password: str = field(repr=False)
+    host_key_seed: str = field(repr=False)
+    source: str = ""
+
+
+class LabDirectory:
+    """Provides access to the files of one lab."""
+
+    def __init__(self, kind: LabKind) -> None:
+        self.kind = kind
+        self.path = get_state_home() / "lab" / kind
+        self.lock = self.path / "lock"
+        self.log = self.path / "switches.log"
+        self.ports_file = self.path / "ports.json"
+        self.known_hosts = self.path / "known_hosts"
+        self.checkout = self.path / "checkout"
+        self.system = SystemDirectory(self.path / "system")
+        self._plan = self.path / "lab.json"
+
+    def find_server(self) -> int | None:
+        """Return the id of the process that serves the switches, if it runs."""
+        return find_lock_holder(self.lock)
+
+    def read_plan(self) -> LabPlan | None:
+        with suppress(OSError, ValueError, TypeError, KeyError):
+            data = json.loads(self._plan.read_bytes())
+            return LabPlan(**data | {"switches": tuple(LabSwitch(**item) for item in data["switches"])})
+        return None
+
+    def write_plan(self, plan: LabPlan) -> None:
+        self.path.mkdir(parents=True, exist_ok=True, mode=0o700)
+        write_private(self._plan, json.dumps(asdict(plan)).encode())
+
+    def read_ports(self) -> dict[str, int]:
+        with suppress(OSError, ValueError):
+            return dict(json.loads(self.ports_file.read_bytes()))
+        return {}

@@ -1,0 +1,245 @@
+"""The Intent API of a simulated Catalyst Center."""
+
+import enum
+from base64 import b64decode
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+from typing import Final
+
+import msgspec
+from aiohttp import web
+
+from gitops_ctl.lab.simulators.controllers.catalyst_center.design import (
+    SETTING_MEMBERS,
+    NetworkDesign,
+    Record,
+    Rejection,
+    render_site,
+    validate_body,
+)
+from gitops_ctl.lab.simulators.controllers.server import ControllerSimulator
+
+VERSION: Final = "2.3.7.9"
+ERROR_CODE: Final = "NCGR10008"
+"""The code of every refused request and failed task."""
+_LOGIN: Final = "/dna/system/api/v1/auth/token"
+_V1: Final = "/dna/intent/api/v1"
+_COLLECTIONS: Final = {
+    "area": f"{_V1}/areas",
+    "building": "/dna/intent/api/v2/buildings",
+    "floor": "/dna/intent/api/v2/floors",
+    "pool": f"{_V1}/ipam/globalIpAddressPools",
+    "reservation": f"{_V1}/ipam/siteIpAddressPools",
+}
+_MAX_LIMIT: Final = 500
+_LOCATION_CODE: Final = "NCND10502"
+
+
+class Quirk(enum.Enum):
+    """A reported behavior of some releases.
+
+    The sources are in https://github.com/CiscoDevNet/terraform-provider-catalystcenter.
+    """
+
+    RESERVATION_PATH = enum.auto()
+    """2.3.7.9 and .10 take a new reservation only at the path without `/dna` (issue 300)."""
+    POOL_LIST_FAILS = enum.auto()
+    """The list of global pools answers 500, and the older `global-pool` works (CHANGELOG.md, 0.5.0 and 0.5.1)."""
+    TACACS_READS_AS_RADIUS = enum.auto()
+    """The protocol of the network reads RADIUS while clients have a server too (pull request 266)."""
+    BUILDING_NEEDS_LOCATION = enum.auto()
+    """A building without an address or both coordinates is refused (issue 327)."""
+
+
+class CatalystCenterSimulator(ControllerSimulator):
+    """Accepts a well-formed change with a task, which fails if the change breaks a rule.
+
+    Attributes:
+        design: the state, which a test may change directly.
+        tasks: every task by id.
+        holds_tasks: while True, a task keeps running and has no effect until `finish_tasks`.
+        release: what it reports as its version.
+        quirks: none by default.
+    """
+
+    login_paths = (_LOGIN,)
+
+    def __init__(self, directory: Path, *, username: str = "admin", password: str = "") -> None:
+        super().__init__(directory, username=username, password=password)
+        self.design = NetworkDesign()
+        self.tasks: dict[str, Record] = {}
+        self.holds_tasks = False
+        self.release = VERSION
+        self.quirks: set[Quirk] = set()
+        self._running: list[tuple[Record, Callable[[], object]]] = []
+
+    def add_routes(self, router: web.UrlDispatcher) -> None:
+        router.add_post(_LOGIN, self._log_in)
+        router.add_get(f"{_V1}/dnac-release", self._get_release)
+        router.add_get(f"{_V1}/network-device", self._list_devices)
+        router.add_get(f"{_V1}/task/{{id}}", self._get_task)
+        router.add_get(f"{_V1}/sites", self._list_sites)
+        router.add_get(f"{_V1}/sites/count", self._count_sites)
+        for name in SETTING_MEMBERS:
+            router.add_get(f"{_V1}/sites/{{id}}/{name}Settings", partial(self._get_settings, name))
+            router.add_put(f"{_V1}/sites/{{id}}/{name}Settings", partial(self._set_settings, name))
+        router.add_get(f"{_V1}/global-pool", self._list_older_pools)
+        router.add_post(_COLLECTIONS["reservation"].removeprefix("/dna"), partial(self._save, "reservation"))
+        for kind in ("pool", "reservation"):
+            router.add_get(_COLLECTIONS[kind], partial(self._list_pools, kind))
+        for kind, path in _COLLECTIONS.items():
+            router.add_post(path, partial(self._save, kind))
+            router.add_get(f"{path}/{{id}}", partial(self._get, kind))
+            router.add_put(f"{path}/{{id}}", partial(self._save, kind))
+            router.add_delete(f"{path}/{{id}}", partial(self._delete, kind))
+
+    def read_token(self, request: web.Request) -> str:
+        return request.headers.get("X-Auth-Token", "")
+
+    def finish_tasks(self) -> None:
+        """Perform the changes of the running tasks, in order."""
+        running, self._running = self._running, []
+        for task, change in running:
+            try:
+                task["data"] = change() or ""
+            except Rejection as error:
+                task |= {"isError": True, "errorCode": ERROR_CODE, "failureReason": f"{ERROR_CODE}: {error}"}
+            task["endTime"] = task["startTime"] + 1
+
+    def _start_task(self, change: Callable[[], object]) -> web.Response:
+        task_id = self.design.create_id()
+        task = self.tasks[task_id] = {"id": task_id, "isError": False, "startTime": len(self.tasks) + 1}
+        self._running.append((task, change))
+        if not self.holds_tasks:
+            self.finish_tasks()
+        return _reply({"taskId": task_id, "url": f"/api/v1/task/{task_id}"}, status=202)
+
+    async def _log_in(self, request: web.Request) -> web.Response:
+        scheme, _, encoded = request.headers.get("Authorization", "").partition(" ")
+        try:
+            username, _, password = b64decode(encoded).decode().partition(":")
+        except ValueError:
+            username = password = ""
+        if scheme == "Basic" and (token := self.start_session(username, password)):
+            return web.json_response({"Token": token})
+        return web.json_response({"error": "Authentication has failed"}, status=401)
+
+    async def _get_release(self, request: web.Request) -> web.Response:
+        return _reply({"installedVersion": self.release})
+
+    async def _list_devices(self, request: web.Request) -> web.Response:
+        return _reply(_select_page(request, self.design.devices))
+
+    async def _get_task(self, request: web.Request) -> web.Response:
+        return _reply(_find(request, self.tasks))
+
+    async def _list_sites(self, request: web.Request) -> web.Response:
+        sites = _filter(request, self.design.sites, "name", "nameHierarchy", "type")
+        unit = _read_unit(request)
+        return _reply([render_site(site, unit) for site in _select_page(request, sites)])
+
+    async def _count_sites(self, request: web.Request) -> web.Response:
+        return _reply({"count": len(_filter(request, self.design.sites, "name", "type"))})
+
+    async def _list_pools(self, kind: str, request: web.Request) -> web.Response:
+        if kind == "pool" and Quirk.POOL_LIST_FAILS in self.quirks:
+            raise web.HTTPInternalServerError
+        return _reply(_select_page(request, _filter(request, self.design.get_records(kind), "siteId")))
+
+    async def _list_older_pools(self, request: web.Request) -> web.Response:
+        return _reply(_select_page(request, [_render_older_pool(pool) for pool in self.design.pools.values()]))
+
+    async def _get(self, kind: str, request: web.Request) -> web.Response:
+        record = self._find_record(kind, request)
+        return _reply(render_site(record, _read_unit(request)) if "type" in record else record)
+
+    async def _save(self, kind: str, request: web.Request) -> web.Response:
+        identifier = self._find_record(kind, request)["id"] if request.method == "PUT" else ""
+        has_moved = kind == "reservation" and not identifier and Quirk.RESERVATION_PATH in self.quirks
+        if request.path.startswith("/dna/") == has_moved:
+            raise web.HTTPNotFound
+        if request.content_type != "application/json":
+            raise web.HTTPUnsupportedMediaType
+        try:
+            body = validate_body(kind, await request.read())
+        except msgspec.DecodeError as error:
+            raise _refuse(str(error)) from None
+        has_location = body.get("address") or {"latitude", "longitude"} <= body.keys()
+        if kind == "building" and not has_location and Quirk.BUILDING_NEEDS_LOCATION in self.quirks:
+            raise _refuse("an address or coordinates are needed", _LOCATION_CODE)
+        return self._start_task(partial(self.design.save, kind, body, identifier))
+
+    async def _delete(self, kind: str, request: web.Request) -> web.Response:
+        return self._start_task(partial(self.design.delete, kind, self._find_record(kind, request)["id"]))
+
+    async def _get_settings(self, name: str, request: web.Request) -> web.Response:
+        site_id, inherited = _find(request, self.design.sites)["id"], request.query.get("_inherited", "")
+        settings = self.design.read_settings(site_id, name, inherited=inherited.lower() == "true")
+        if name == "aaa" and all(settings.values()) and Quirk.TACACS_READS_AS_RADIUS in self.quirks:
+            settings["aaaNetwork"]["protocol"] = "RADIUS"
+        return _reply(settings)
+
+    async def _set_settings(self, name: str, request: web.Request) -> web.Response:
+        settings = self.design.settings.setdefault(_find(request, self.design.sites)["id"], {})
+        try:
+            body = msgspec.json.decode(await request.read(), type=dict[str, Record | None])
+        except msgspec.DecodeError as error:
+            raise _refuse(str(error)) from None
+        return self._start_task(partial(settings.update, {key: body.get(key) for key in SETTING_MEMBERS[name]}))
+
+    def _find_record(self, kind: str, request: web.Request) -> Record:
+        record = _find(request, self.design.get_records(kind))
+        if record.get("type", kind) != kind:
+            raise web.HTTPNotFound
+        return record
+
+
+def _reply(response: object, *, status: int = 200) -> web.Response:
+    text = msgspec.json.encode({"response": response, "version": "1.0"}).decode()
+    return web.Response(text=text, status=status, content_type="application/json")
+
+
+def _render_older_pool(pool: Record) -> Record:
+    space = pool["addressSpace"]
+    return {
+        "id": pool["id"],
+        "ipPoolName": pool["name"],
+        "ipPoolType": pool["poolType"].lower(),
+        "ipPoolCidr": f"{space['subnet']}/{space['prefixLength']}",
+        "gateways": [space["gatewayIpAddress"]] if "gatewayIpAddress" in space else [],
+        "dhcpServerIps": space["dhcpServers"],
+        "dnsServerIps": space["dnsServers"],
+    }
+
+
+def _refuse(detail: str, code: str = ERROR_CODE) -> web.HTTPException:
+    body = msgspec.json.encode({"response": {"errorCode": code, "message": "Bad request", "detail": detail}})
+    return web.HTTPBadRequest(text=body.decode(), content_type="application/json")
+
+
+def _find(request: web.Request, records: dict[str, Record]) -> Record:
+    if request.match_info["id"] not in records:
+        raise web.HTTPNotFound
+    return records[request.match_info["id"]]
+
+
+def _filter(request: web.Request, records: dict[str, Record], *members: str) -> list[Record]:
+    selected = list(records.values())
+    for member in set(members) & set(request.query):
+        selected = [record for record in selected if record.get(member) == request.query[member]]
+    return selected
+
+
+def _read_unit(request: web.Request) -> str:
+    unit = request.query.get("_unitsOfMeasure", "feet")
+    if unit not in ("feet", "meters"):
+        raise _refuse("_unitsOfMeasure must be feet or meters")
+    return unit
+
+
+def _select_page(request: web.Request, records: list[Record]) -> list[Record]:
+    offset, limit = request.query.get("offset", "1"), request.query.get("limit", str(_MAX_LIMIT))
+    if not (offset.isdecimal() and limit.isdecimal() and int(offset) >= 1 and 1 <= int(limit) <= _MAX_LIMIT):
+        raise _refuse(f"offset starts at 1, and limit is from 1 to {_MAX_LIMIT}")
+    return records[int(offset) - 1 :][: int(limit)]

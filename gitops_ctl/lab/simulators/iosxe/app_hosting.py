@@ -1,0 +1,99 @@
+"""App hosting of the simulated switch: Cisco-IOS-XE-app-hosting-cfg and the `app-hosting` RPC of Cisco-IOS-XE-rpc.
+
+The RPC returns the text of the exec command, also for a failure. An install fails only afterwards, which the latest
+notification shows. Settings are in `device["iox"]`; see `state.new_device`. Every request is appended to
+`device["appRequests"]` as [step, application].
+"""
+
+from typing import Any, Final
+
+from lxml import etree
+
+from gitops_ctl.lab.simulators.iosxe.errors import RpcFailure
+from gitops_ctl.lab.simulators.iosxe.models import CISCO, sum_reserved
+
+CONFIG: Final = f"{CISCO}app-hosting-cfg"
+RPC: Final = f"{CISCO}rpc"
+_OPERATION: Final = "{urn:ietf:params:xml:ns:netconf:base:1.0}operation"
+_TRANSITIONS: Final = {
+    "install": (("",), "DEPLOYED"),
+    "activate": (("DEPLOYED",), "ACTIVATED"),
+    "start": (("ACTIVATED", "STOPPED"), "RUNNING"),
+    "stop": (("RUNNING",), "STOPPED"),
+    "deactivate": (("ACTIVATED", "STOPPED"), "DEPLOYED"),
+    "uninstall": (("DEPLOYED",), ""),
+}
+_PROFILE: Final = {"cpu": "cpu-units", "memory": "memory-capacity-mb", "disk": "disk-size-mb"}
+_PROGRESS: Final = "Use 'show app-hosting list' for progress."
+
+
+def edit_apps(device: dict[str, Any], config: etree._Element) -> None:
+    """Apply the `config` of an edit-config, which may only create and remove applications. Raises RpcFailure."""
+    if any(tree.tag != f"{{{CONFIG}}}app-hosting-cfg-data" for tree in config):
+        raise RpcFailure("operation-not-supported", "only applications can be configured")
+    for entry in config.iterfind("*/{*}apps/{*}app"):
+        app = _find_or_add(device, entry.findtext("{*}application-name") or "")
+        operation = entry.attrib.pop(_OPERATION, "merge")
+        if operation == "create" and app["configured"]:
+            raise RpcFailure("data-exists", "the application is configured already")
+        app["configured"] = operation not in ("delete", "remove")
+        app["config"] = etree.tostring(entry, encoding="unicode") if app["configured"] else ""
+        device["appRequests"].append(["configure" if app["configured"] else "unconfigure", app["name"]])
+    device["unsavedApps"] = True
+    _drop_absent(device)
+
+
+def run_lifecycle(device: dict[str, Any], request: etree._Element, *, now: float) -> str:
+    """Execute an `app-hosting` RPC and return its result."""
+    step, name = etree.QName(request[0]).localname, request[0].findtext("{*}appid") or ""
+    device["appRequests"].append([step, name])
+    if not device["iox"]["enabled"]:
+        return "% The process for the command is not responding or is otherwise unavailable"
+    app = _find_or_add(device, name)
+    sources, target = _TRANSITIONS[step]
+    if app["state"] not in sources:
+        result = f"Invalid '{step}' request. {name} is in {app['state'] or 'UNINSTALLED'}"
+    elif step == "install":
+        result = _install(device, app, request[0].findtext("{*}package") or "", now=now)
+    elif step == "activate" and (lacking := _reserve(device, app)):
+        result = f"% Error: App activation error: not enough {lacking}"
+    else:
+        app["state"] = target
+        result = f"{name}: {step} succeeded\nCurrent state is: {target}" if target else f"Uninstalling. {_PROGRESS}"
+    if app["state"] in ("", "DEPLOYED"):
+        app.pop("reserved", None)
+    _drop_absent(device)
+    return result
+
+
+def _install(device: dict[str, Any], app: dict[str, Any], package: str, *, now: float) -> str:
+    iox = device["iox"]
+    if package in iox["missingPackages"]:
+        iox["failure"] = {"app": app["name"], "message": f"Install failed: {package} does not exist"}
+    elif iox["installSeconds"]:
+        app.update(state="INSTALLING", installedAt=now + iox["installSeconds"])
+    else:
+        app["state"] = "DEPLOYED"
+    return f"Installing package '{package}' for '{app['name']}'. {_PROGRESS}"
+
+
+def _reserve(device: dict[str, Any], app: dict[str, Any]) -> str:
+    """Reserve the application's profile, or return the resource that is lacking."""
+    config = etree.fromstring(app.get("config") or "<app/>")
+    needed = {name: int(config.findtext(f".//{{*}}{leaf}") or 0) for name, leaf in _PROFILE.items()}
+    for name, amount in needed.items():
+        if sum_reserved(device, name) + amount > device["iox"][name]:
+            return name
+    app["reserved"] = needed
+    return ""
+
+
+def _find_or_add(device: dict[str, Any], name: str) -> dict[str, Any]:
+    apps: list[dict[str, Any]] = device["apps"]
+    if all(app["name"] != name for app in apps):
+        apps.append({"name": name, "configured": False, "state": ""})
+    return next(app for app in apps if app["name"] == name)
+
+
+def _drop_absent(device: dict[str, Any]) -> None:
+    device["apps"] = [app for app in device["apps"] if app["configured"] or app["state"]]

@@ -1,0 +1,124 @@
+"""IOS behind the datastore: the commands that it refuses, what they do on the side, and how long they take.
+
+Numbers refer to https://github.com/CiscoDevNet/terraform-provider-iosxe.
+"""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any, Final
+
+from gitops_ctl.lab.simulators.iosxe.datastore import Keys, Tree, get_node
+from gitops_ctl.lab.simulators.iosxe.errors import build_refusal
+from gitops_ctl.lab.simulators.iosxe.rewrites import expand_vlans, rewrite_configuration, update_nodes
+
+_SPANNING_TREE_ENTRY_S: Final = 69.21 / 4093
+"""Issue 626."""
+_VRF: Final = ("vrf", "forwarding")
+_MULTIPOINT: Final = ("tunnel", "mode", "gre-config", "multipoint")
+_ACCESS_MODE: Final = ("switchport-config", "switchport", "mode", "access")
+_NEED_MULTIPOINT: Final = (("tunnel", "key"), ("mpls", "nhrp"))
+
+
+@dataclass(frozen=True, slots=True)
+class _Address:
+    """The addresses of one family on one interface, as the datastore has them."""
+
+    interface_type: str
+    name: Keys
+    family: str
+    value: Tree
+
+    def is_in(self, tree: Tree) -> bool:
+        path = ("native", "interface", self.interface_type, self.name, self.family, "address")
+        return bool(get_node(tree, *path) == self.value)
+
+    def remove_from(self, tree: Tree) -> Tree:
+        def update(entries: dict[Keys, Tree]) -> dict[Keys, Tree]:
+            entry = dict(entries[self.name])
+            rest = {name: value for name, value in entry.pop(self.family).items() if name != "address"}
+            return entries | {self.name: entry | ({self.family: rest} if rest else {})}
+
+        return update_nodes(tree, f"native/interface/{self.interface_type}", update)
+
+
+@dataclass(frozen=True, slots=True)
+class IosState:
+    """What IOS has done and the datastore does not show.
+
+    Attributes:
+        lost_addresses: removed by IOS; they leave the datastore with the next sync.
+        without_spanning_tree: the VLANs for which the protocol is off. No datastore ever shows them.
+    """
+
+    lost_addresses: tuple[_Address, ...] = ()
+    without_spanning_tree: frozenset[int] = frozenset()
+
+    def enter(self, old: Tree, new: Tree) -> "IosState":
+        """Return the state after the commands for the difference between two datastores."""
+        # Issue 183 and https://github.com/annetutil/annet/issues/229. A new address is entered after the VRF.
+        addresses = [
+            _Address(kind, name, family, value)
+            for kind, name, before, after in _list_changed_interfaces(old, new)
+            if get_node(before, *_VRF) != get_node(after, *_VRF)
+            for family in ("ip", "ipv6")
+            if (value := get_node(before, family, "address"))
+        ]
+        lost = addresses + [address for address in self.lost_addresses if address.is_in(old)]
+        # Pull requests 432 and 625: an entry without a setting stands for the protocol itself.
+        before, after = _get_spanning_tree(old), _get_spanning_tree(new)
+        turned_off, turned_on = _list_bare_vlans(before, after), _list_bare_vlans(after, before)
+        return IosState(
+            tuple(address for address in lost if address.is_in(new)),
+            (self.without_spanning_tree | turned_off) - turned_on,
+        )
+
+    def show(self, tree: Tree) -> Tree:
+        """Return the configuration that IOS has while the datastore has `tree`."""
+        for address in self.lost_addresses:
+            tree = address.remove_from(tree) if address.is_in(tree) else tree
+        return rewrite_configuration(tree)
+
+
+def check_commands(old: Tree, new: Tree) -> None:
+    """Raise RpcFailure for a change that IOS takes only in two steps."""
+    for _, _, before, after in _list_changed_interfaces(old, new):
+        # Pull requests 592 and 643
+        if _is_added(before, after, _MULTIPOINT):
+            for path in (path for path in _NEED_MULTIPOINT if _is_added(before, after, path)):
+                raise build_refusal(" ".join(path), "% Not supported in the current tunnel mode")
+        # https://github.com/netascode/terraform-iosxe-nac-iosxe/pull/245
+        if _is_added(before, after, _ACCESS_MODE) and _is_added(before, after, ("dot1x", "pae")):
+            raise build_refusal(f"dot1x pae {after['dot1x']['pae']}", "% Invalid input detected")
+
+
+def starts_sync(old: Tree, new: Tree) -> bool:
+    """Issue 201: after `source template`, the device reads its whole configuration again."""
+    return any(
+        get_node(after, "source", "template") not in (None, get_node(before, "source", "template"))
+        for _, _, before, after in _list_changed_interfaces(old, new)
+    )
+
+
+def estimate_seconds(old: Tree, new: Tree) -> float:
+    """Return how long a change takes."""
+    before, after = _get_spanning_tree(old), _get_spanning_tree(new)
+    return _SPANNING_TREE_ENTRY_S * len([key for key in {*before, *after} if before.get(key) != after.get(key)])
+
+
+def _is_added(before: Tree, after: Tree, path: tuple[str, ...]) -> bool:
+    return get_node(before, *path) is None and get_node(after, *path) is not None
+
+
+def _list_changed_interfaces(old: Tree, new: Tree) -> Iterator[tuple[str, Keys, Tree, Tree]]:
+    for kind, entries in (get_node(new, "native", "interface") or {}).items():
+        for name, after in entries.items() if kind != "Port-channel-subinterface" else ():
+            if (before := get_node(old, "native", "interface", kind, name)) != after:
+                yield kind, name, before or {}, after
+
+
+def _get_spanning_tree(tree: Tree) -> dict[Keys, Any]:
+    return get_node(tree, "native", "spanning-tree", "vlan") or {}
+
+
+def _list_bare_vlans(entries: dict[Keys, Tree], others: dict[Keys, Tree]) -> set[int]:
+    return {vlan for key in entries.keys() - others.keys() if len(entries[key]) == 1 for vlan in expand_vlans(key[0])}

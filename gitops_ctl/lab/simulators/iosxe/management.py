@@ -1,0 +1,73 @@
+"""Decide from the running configuration whether the simulated switch is reachable."""
+
+from dataclasses import dataclass
+from ipaddress import IPv4Address
+
+from gitops_ctl.lab.simulators.iosxe.datastore import Tree, get_node
+
+
+@dataclass(frozen=True, slots=True)
+class ManagementPath:
+    """The interface through which clients arrive. Only the configuration has these addresses, not the socket."""
+
+    interface_type: str = "GigabitEthernet"
+    interface_name: str = "0/0"
+    address: str = "192.0.2.10"
+    client_address: str = "192.0.2.1"
+
+    def to_xml(self) -> str:
+        """Return the `interface` element of a switch that can be reached."""
+        address = f"<primary><address>{self.address}</address><mask>255.255.255.0</mask></primary>"
+        entry = f"<name>{self.interface_name}</name><ip><address>{address}</address></ip>"
+        return f"<interface><{self.interface_type}>{entry}</{self.interface_type}></interface>"
+
+    def is_open(self, native: Tree) -> bool:
+        """Return True if the interface is up with its address, and no ACL or vty setting keeps SSH out."""
+        interface = get_node(native, "interface", self.interface_type, (self.interface_name,))
+        if get_node(interface, "ip", "address", "primary", "address") != self.address or "shutdown" in interface:
+            return False
+        if not self._permits(native, get_node(interface, "ip", "access-group", "in", "acl", "acl-name")):
+            return False
+        lines = get_node(native, "line", "vty")
+        return not lines or any(self._accepts_ssh(native, line) for line in lines.values())
+
+    def _accepts_ssh(self, native: Tree, line: Tree) -> bool:
+        transport = get_node(line, "transport", "input") or {}
+        if "none" in transport or ("ssh",) not in transport.get("input", [("ssh",)]):
+            return False
+        # The model spells the list with three c.
+        return self._permits(native, get_node(line, "access-class", "acccess-list", ("in",), "access-list"))
+
+    def _permits(self, native: Tree, name: str | None) -> bool:
+        """The first rule that matches decides. As in IOS, an ACL that is undefined or empty permits everything."""
+        acls = get_node(native, "ip", "access-list")
+        acl = get_node(acls, "standard", (name,)) or get_node(acls, "extended", (name,))
+        entries = sorted((get_node(acl, "access-list-seq-rule") or {}).values(), key=lambda rule: int(rule["sequence"]))
+        rules = [rule for entry in entries if (rule := _read_rule(entry))]
+        return next((rule.get("action") == "permit" for rule in rules if self._matches(rule)), not rules)
+
+    def _matches(self, rule: Tree) -> bool:
+        source = rule.get("ipv4-address-prefix") or rule.get("ipv4-prefix") or rule.get("ipv4-address")
+        source = source or rule.get("host-address") or rule.get("host")
+        target = rule.get("dest-ipv4-address") or rule.get("dst-host-address") or rule.get("dst-host")
+        return (
+            rule.get("protocol", "ip") in ("ip", "tcp", "6")
+            and rule.get("dst-eq", "830") == "830"
+            and ("any" in rule or _covers(source, rule.get("mask"), self.client_address))
+            and (target is None or _covers(target, rule.get("dest-mask"), self.address))
+        )
+
+
+def _read_rule(entry: Tree) -> Tree | None:
+    """Return a rule of either kind of ACL in the form of an extended one; None for a remark."""
+    for action in ("permit", "deny"):
+        if action in entry:
+            return {"action": action, **entry[action].get("std-ace", {})}
+    return entry.get("ace-rule")
+
+
+def _covers(network: str | None, wildcard: str | None, address: str) -> bool:
+    try:
+        return not (int(IPv4Address(network)) ^ int(IPv4Address(address))) & ~int(IPv4Address(wildcard or 0))
+    except ValueError:
+        return False

@@ -1,0 +1,161 @@
+"""Serve simulated switches over SSH, from this process.
+
+    with SwitchServer(password="...") as server:
+        endpoint = server.add(SimulatedSwitch("access-1"))
+
+One thread accepts for all switches, so an idle switch costs one socket. Each connection has two threads.
+"""
+
+import hmac
+import io
+import selectors
+import socket
+import threading
+import weakref
+from contextlib import suppress
+from secrets import token_bytes, token_urlsafe
+from typing import BinaryIO, Final, Self, cast
+
+import paramiko
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from paramiko.common import AUTH_FAILED, AUTH_SUCCESSFUL, OPEN_FAILED_UNKNOWN_CHANNEL_TYPE, OPEN_SUCCEEDED
+from paramiko.server import InteractiveQuery
+
+from gitops_ctl.devices.access.netconf.client import SshEndpoint, UnusableResponse, parse_ssh_endpoint
+from gitops_ctl.devices.access.netconf.session import silence_library_logs
+from gitops_ctl.lab.simulators.iosxe.framing import Wire
+from gitops_ctl.lab.simulators.iosxe.session import SwitchSession
+from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
+
+ADDRESS: Final = "127.0.0.1"
+_LOGIN_TIMEOUT_S: Final = 60.0
+_CLOSE_TIMEOUT_S: Final = 5.0
+
+
+class SwitchServer:
+    """An SSH server whose switches share one account and one host key. Both are random unless given."""
+
+    def __init__(
+        self, *, username: str = "automation", password: str = "", host_key_seed: bytes = b"", address: str = ADDRESS
+    ) -> None:
+        """The same `host_key_seed` of 32 bytes gives the same host key after a restart."""
+        self.address = address
+        self.username = username
+        self.password = password or token_urlsafe(18)
+        self._host_key = _build_host_key(host_key_seed or token_bytes(32))
+        self._selector = selectors.DefaultSelector()
+        self._wake_reader, self._wake_writer = socket.socketpair()
+        self._selector.register(self._wake_reader, selectors.EVENT_READ)
+        self._acceptor = threading.Thread(target=self._accept, name="switch server", daemon=True)
+        self._connections: dict[socket.socket, threading.Thread] = {}
+
+    def __enter__(self) -> Self:
+        silence_library_logs()
+        self._acceptor.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._wake_writer.close()
+        self._acceptor.join(_CLOSE_TIMEOUT_S)
+        for key in list(self._selector.get_map().values()):
+            cast("socket.socket", key.fileobj).close()
+        self._selector.close()
+        for connection, thread in list(self._connections.items()):
+            _disconnect(connection)
+            thread.join(_CLOSE_TIMEOUT_S)
+
+    def add(self, switch: SimulatedSwitch, *, port: int = 0) -> SshEndpoint:
+        """Serve `switch` on `port`, or on a free one, and return what a client needs to reach it."""
+        listener = socket.create_server((self.address, port))
+        listener.setblocking(False)
+        self._selector.register(listener, selectors.EVENT_READ, switch)
+        return parse_ssh_endpoint(
+            self.build_credentials(), name=switch.name, address=self.address, port=listener.getsockname()[1]
+        )
+
+    def build_credentials(self) -> dict[str, bytes]:
+        """Return the data of a credential Secret that is valid for every switch of this server."""
+        known_hosts = f"{self.address} {self._host_key.get_name()} {self._host_key.get_base64()}\n"
+        values = {"username": self.username, "password": self.password, "known_hosts": known_hosts}
+        return {key: value.encode() for key, value in values.items()}
+
+    def _accept(self) -> None:
+        while True:
+            for key, _ in self._selector.select():
+                if key.fileobj is self._wake_reader:
+                    return
+                with suppress(OSError):
+                    connection, _ = cast("socket.socket", key.fileobj).accept()
+                    thread = threading.Thread(target=self._serve, args=(key.data, connection), daemon=True)
+                    self._connections[connection] = thread
+                    thread.start()
+
+    def _serve(self, switch: SimulatedSwitch, connection: socket.socket) -> None:
+        try:
+            # A client that leaves or does not speak the protocol ends its own session and nothing else.
+            with connection, suppress(OSError, EOFError, ValueError, paramiko.SSHException, UnusableResponse):
+                if switch.is_reachable():
+                    self._serve_ssh(switch, connection)
+        finally:
+            del self._connections[connection]
+
+    def _serve_ssh(self, switch: SimulatedSwitch, connection: socket.socket) -> None:
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        login = _Login(self.username, self.password)
+        transport = paramiko.Transport(connection)
+        transport.add_server_key(self._host_key)
+        try:
+            transport.start_server(server=login)
+            channel = transport.accept(_LOGIN_TIMEOUT_S)
+            if channel is not None and login.has_subsystem.wait(_CLOSE_TIMEOUT_S):
+                # A session is a reference cycle, and paramiko's file prints an error if it is collected in one.
+                file = channel.makefile("rwb")
+                stream = cast("BinaryIO", weakref.proxy(file))
+                SwitchSession(switch, Wire(stream, stream), lambda: _disconnect(connection)).serve()
+        finally:
+            _disconnect(connection)
+            transport.close()
+
+
+class _Login(paramiko.ServerInterface):
+    """Admits one account to the NETCONF subsystem only. Like a device, it takes the password at a prompt too."""
+
+    def __init__(self, username: str, password: str) -> None:
+        self._account = f"{username}\0{password}".encode()
+        self._prompted_user = ""
+        self.has_subsystem = threading.Event()
+
+    def get_allowed_auths(self, username: str) -> str:
+        return "keyboard-interactive,password"
+
+    def check_auth_password(self, username: str, password: str) -> int:
+        is_right = hmac.compare_digest(f"{username}\0{password}".encode(), self._account)
+        return AUTH_SUCCESSFUL if is_right else AUTH_FAILED
+
+    def check_auth_interactive(self, username: str, submethods: str) -> InteractiveQuery:
+        self._prompted_user = username
+        return InteractiveQuery("", "", ("Password: ", False))
+
+    def check_auth_interactive_response(self, responses: list[str]) -> int:
+        return self.check_auth_password(self._prompted_user, responses[0]) if len(responses) == 1 else AUTH_FAILED
+
+    def check_channel_request(self, kind: str, chanid: int) -> int:
+        return OPEN_SUCCEEDED if kind == "session" else OPEN_FAILED_UNKNOWN_CHANNEL_TYPE
+
+    def check_channel_subsystem_request(self, channel: paramiko.Channel, name: str) -> bool:
+        if name == "netconf":
+            self.has_subsystem.set()
+        return name == "netconf"
+
+
+def _disconnect(connection: socket.socket) -> None:
+    with suppress(OSError):
+        connection.shutdown(socket.SHUT_RDWR)
+
+
+def _build_host_key(seed: bytes) -> paramiko.Ed25519Key:
+    text = Ed25519PrivateKey.from_private_bytes(seed).private_bytes(
+        serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
+    )
+    return paramiko.Ed25519Key.from_private_key(io.StringIO(text.decode()))

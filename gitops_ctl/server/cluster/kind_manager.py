@@ -1,0 +1,84 @@
+"""Install gitops-ctl into a `kind` cluster and run its manager locally, so that no image is needed."""
+
+import asyncio
+import os
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+from typing import Final, NoReturn
+
+import yaml
+
+from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.config import load_cluster
+from gitops_ctl.server.certificates import write_private
+from gitops_ctl.server.cluster.kind import build_kind_state
+from gitops_ctl.server.manager import MANAGER_ACCOUNT, RestartingProcess, build_manager_spec, install_product
+from gitops_ctl.server.processes import ProcessExit
+from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.tokens import request_token
+
+_TOKEN_S: Final = 365 * 24 * 3600
+"""No kubelet renews the token; each start requests a new one."""
+
+
+class KindManager:
+    """The system that the supervisor runs for a kind cluster.
+
+    Attributes:
+        url: URL of the API server; set by `start`.
+    """
+
+    def __init__(self, directory: SystemDirectory, *, clock: Clock) -> None:
+        self.url = ""
+        self._version = ""
+        self._directory = directory
+        self._clock = clock
+        self._kubeconfig = directory.certs / "manager.kubeconfig"
+        self._manager = RestartingProcess(
+            build_manager_spec(directory, self._kubeconfig), clock=clock, on_change=self._on_manager_started
+        )
+
+    async def start(self) -> None:
+        """Install gitops-ctl and start the manager with a token of its ServiceAccount.
+
+        Raises:
+            GitopsError: the server is unreachable or rejects an object.
+        """
+        config = await load_cluster(self._directory.admin_kubeconfig, allow_exec=False)
+        async with KubeClient(config, component="up", clock=self._clock) as client:
+            self._version = get_str(await client.get("/version"), "gitVersion")
+            await install_product(client)
+            account = NamespacedName(SYSTEM_NAMESPACE, MANAGER_ACCOUNT)
+            token = await request_token(client, account=account, lifetime_s=_TOKEN_S)
+        write_private(self._kubeconfig, _with_token(self._directory.admin_kubeconfig, token))
+        self.url = config.host
+        await self._manager.start()
+
+    async def keep_running(self) -> NoReturn:
+        """Wait forever: kind owns the components, and the manager is restarted when it exits."""
+        while True:
+            await asyncio.Event().wait()
+
+    async def stop(self) -> None:
+        """Stop the manager. The cluster keeps running."""
+        # Update the state first, so that a concurrent `up` waits and then starts a new manager. On a full disk the old
+        # state remains, but it expires with the lock.
+        with suppress(OSError):
+            self._directory.write_state(build_kind_state(self._directory))
+        await self._manager.stop()
+
+    def _on_manager_started(self, pid: int, _before: ProcessExit | None) -> None:
+        cluster = replace(build_kind_state(self._directory), url=self.url, version=self._version)
+        self._directory.write_state(replace(cluster, supervisor=os.getpid(), manager=pid))
+
+
+def _with_token(kubeconfig: Path, token: str) -> bytes:
+    """Return the kubeconfig with the credentials of every user replaced by `token`."""
+    config = yaml.safe_load(kubeconfig.read_bytes())
+    users = [{"name": item["name"], "user": {"token": token}} for item in config["users"]]
+    return yaml.safe_dump({**config, "users": users}, sort_keys=False).encode()

@@ -1,0 +1,106 @@
+"""Install managed topology into a local system from pre-rendered chart objects, without Helm."""
+
+import json
+from dataclasses import replace
+from pathlib import Path
+from typing import Final
+
+import yaml
+
+from gitops_ctl.api.names import FIELD_MANAGER
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY
+from gitops_ctl.devices.model.policy.local_default import build_local_policy
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.server.manager import PRODUCT_MANAGER, force_apply
+from gitops_ctl.server.processes import ProcessSpec
+
+PLACEHOLDER: Final = "namespace-placeholder"
+LOCAL_IMAGE_OPTION: Final = "--worker-image=gitops-ctl:local"
+"""The image is never pulled: the Pods are simulated."""
+TOPOLOGY_VALUES: Final = {
+    "managedTopology": {
+        "enabled": True,
+        "namespaces": [PLACEHOLDER],
+        "createFleetPolicy": True,
+        "appHosting": True,
+        "quarantine": True,
+    }
+}
+TOPOLOGY_FILE: Final = Path(__file__).with_name("managed-topology.yaml")
+DRAIN_VALUES: Final = {"managedTopology": {**TOPOLOGY_VALUES["managedTopology"], "drainNamespaces": [PLACEHOLDER]}}
+DRAIN_FILE: Final = Path(__file__).with_name("drain.yaml")
+
+
+def load_topology_objects(namespace: str) -> list[JsonObject]:
+    """Return the objects that `TOPOLOGY_VALUES` add to the default installation or change in it."""
+    return load_rendered_objects(TOPOLOGY_FILE, namespace)
+
+
+def load_rendered_objects(path: Path, namespace: str) -> list[JsonObject]:
+    """Return the objects of a file that was rendered from the chart for the namespace `PLACEHOLDER`."""
+    # Quoted, because `123` and `no` are valid names too.
+    text = path.read_text(encoding="utf-8").replace(PLACEHOLDER, json.dumps(namespace))
+    return list(yaml.load_all(text, Loader=yaml.CSafeLoader))
+
+
+async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:
+    """Apply a volume in place of a storage class, the chart's objects, and the local form of its fleet policy."""
+    await force_apply(client, RestMapper(client), obj=_build_journal_volume(namespace), manager=PRODUCT_MANAGER)
+    await apply_topology_objects(client, namespace, create_fleet_policy=False)
+    if create_fleet_policy:
+        await _create_fleet_policy(
+            client, build_local_policy(next(filter(_is_policy, load_topology_objects(namespace))))
+        )
+
+
+async def apply_topology_objects(
+    client: KubeClient, namespace: str, *, create_fleet_policy: bool, quarantine: bool = False
+) -> None:
+    """Apply the device namespace and the chart's objects, those for `--worker-quarantine` only with `quarantine`.
+
+    Raises:
+        GitopsError: the server rejects an object.
+    """
+    mapper = RestMapper(client)
+    namespace_object: JsonObject = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}
+    for obj in (namespace_object, *load_topology_objects(namespace)):
+        if not quarantine and get_str(obj, "metadata", "name") == "gitops-ctl-quarantine":
+            continue
+        if not _is_policy(obj):
+            await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
+        elif create_fleet_policy:
+            await _create_fleet_policy(client, obj)
+
+
+def _is_policy(obj: JsonObject) -> bool:
+    return get_str(obj, "metadata", "labels", COMPONENT) == COMPONENT_POLICY
+
+
+async def _create_fleet_policy(client: KubeClient, policy: JsonObject) -> None:
+    """Let a policy from Git win: the Sync's own field manager causes no conflict, and a later start keeps the result."""
+    name = ObjectId.from_object(policy)
+    path = f"/api/v1/namespaces/{name.namespace}/configmaps/{name.name}"
+    if await client.find(path) is None:
+        await client.apply(path, policy, manager=FIELD_MANAGER)
+
+
+def enable_topology(manager: ProcessSpec, *options: str) -> ProcessSpec:
+    """Return the manager's process with managed topology."""
+    return replace(manager, argv=(*manager.argv, "--managed-topology", LOCAL_IMAGE_OPTION, *options))
+
+
+def _build_journal_volume(namespace: str) -> JsonObject:
+    """Nothing mounts this volume; it lets the worker's claim bind, so that its Pod is scheduled."""
+    return {
+        "apiVersion": "v1",
+        "kind": "PersistentVolume",
+        "metadata": {"name": f"journal-{namespace}"},
+        "spec": {
+            "capacity": {"storage": "1Gi"},
+            "accessModes": ["ReadWriteOnce"],
+            "hostPath": {"path": "/var/lib/gitops-ctl/journal"},
+        },
+    }

@@ -1,0 +1,78 @@
+"""The options that a local system remembers, so that a start without any brings back all its parts."""
+
+import json
+from dataclasses import asdict, dataclass
+from ipaddress import ip_address
+from pathlib import Path
+
+import msgspec
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.server.certificates import write_private
+from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
+from gitops_ctl.server.ports import LOOPBACK, format_url
+from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.system import UpRequest
+
+
+@dataclass(frozen=True, slots=True)
+class SystemOptions:
+    """See `UpRequest` and `ControlPlaneOptions`. The field names are the keys of `options.json`."""
+
+    devices: str = ""
+    controllers: str = ""
+    forge: bool = False
+    audit: bool = False
+    nodes: int = 0
+    address: str = LOOPBACK
+    port: int = 0
+    names: tuple[str, ...] = ()
+
+    @staticmethod
+    def load(directory: SystemDirectory) -> "SystemOptions":
+        """Return the remembered options, or the defaults. Keys of a later release are ignored.
+
+        Raises:
+            BlockedError: LOCAL_SYSTEM, the file is damaged. The defaults would leave devices without their worker.
+        """
+        try:
+            options = msgspec.json.decode(directory.options.read_bytes(), type=SystemOptions)
+            ip_address(options.address)
+        except FileNotFoundError:
+            # An earlier release kept no options, but a directory for each namespace that had a worker.
+            served = [path.name for path in directory.devices.glob("*") if path.is_dir()]
+            return SystemOptions(devices=served[0] if len(served) == 1 else "")
+        except (ValueError, msgspec.DecodeError) as error:
+            raise BlockedError(
+                f"the remembered options are damaged: {error}",
+                code=ErrorCode.LOCAL_SYSTEM,
+                subject=str(directory.options),
+                hint="give the options again, with --reset; the system's data is kept",
+            ) from error
+        return options
+
+    def to_json(self) -> str:
+        return json.dumps(asdict(self))
+
+    def save(self, directory: SystemDirectory) -> None:
+        """Remember the options. Unchanged ones are not written, so that a start needs no free space for them."""
+        directory.create()
+        if not directory.options.exists() or directory.options.read_bytes() != self.to_json().encode():
+            write_private(directory.options, self.to_json().encode(), durable=True)
+
+    def format_public_url(self, own_url: str) -> str:
+        """Return the URL for colleagues, given the one that the system itself uses."""
+        return (
+            format_url(self.names[0], self.port) if self.names and not ip_address(self.address).is_loopback else own_url
+        )
+
+    def build_request(self, directory: Path, *, manager: bool = True) -> UpRequest:
+        """Return the request to start these parts. Workers need the manager."""
+        plane = ControlPlaneOptions(
+            audit=self.audit, nodes=self.nodes, address=self.address, port=self.port, names=self.names
+        )
+        devices, controllers = (self.devices, self.controllers) if manager else ("", "")
+        return UpRequest(
+            directory, options=plane, manager=manager, forge=self.forge, devices=devices, controllers=controllers
+        )

@@ -1,0 +1,141 @@
+"""What the supervisor runs without kind: the control plane, and the forge, manager and workers of its job."""
+
+import asyncio
+import os
+from collections.abc import Callable
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final
+
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.server.cluster.control_plane import ControlPlane
+from gitops_ctl.server.git.gitea import GiteaServer
+from gitops_ctl.server.processes import ProcessExit
+from gitops_ctl.server.programs.binaries import Binaries
+from gitops_ctl.server.state import SystemDirectory, SystemState
+from gitops_ctl.server.upkeep import Upkeep
+
+if TYPE_CHECKING:
+    from gitops_ctl.server.product import LocalProduct
+    from gitops_ctl.server.supervisor import SupervisorJob
+
+_POLL_S: Final = 1.0
+_RETRY_S: Final = 30.0
+_SERVERS: Final = ("etcd", "kube-apiserver")
+
+
+class ProcessSystem:
+    """Starts all processes, restarts each that exits, and keeps the state file current."""
+
+    def __init__(self, job: "SupervisorJob", binaries: Binaries, *, clock: Clock, log: Callable[[str], None]) -> None:
+        self._job, self._kubectl, self._clock, self._log = job, binaries.kubectl, clock, log
+        self._directory = SystemDirectory(job.directory)
+        self._plane = ControlPlane(binaries, job.directory, options=job.options, kwok=job.kwok, clock=clock)
+        self._forge = GiteaServer(job.forge, self._directory.forge, clock=clock) if job.forge else None
+        self._product: LocalProduct | None = None
+        self._recorded: SystemState | None = None
+
+    @property
+    def url(self) -> str:
+        return self._plane.url
+
+    async def start(self) -> None:
+        """Start everything and write the state file.
+
+        Raises:
+            GitopsError: a component failed to start.
+        """
+        self._directory.clear_state()  # after a kill or a power failure, it names processes that are gone
+        self._recorded = None
+        try:
+            await self._plane.start()
+            if self._forge is not None:
+                await self._forge.start()
+            if self._job.manager:
+                # Imported lazily: a bare control plane starts faster without the Kubernetes client.
+                from gitops_ctl.server.product import LocalProduct  # noqa: PLC0415
+
+                self._product = LocalProduct(self._job, url=self.url, clock=self._clock, log=self._log)
+                await self._product.start()
+        except GitopsError as error:
+            with suppress(OSError):  # a full disk may be the cause
+                self._directory.write_failure(error.message)
+            raise
+        self._directory.write_failure("")
+        self._record_state()
+
+    async def keep_running(self) -> None:
+        """Run until cancelled. Clients read their certificates once, so renewing them is a stop and a start."""
+        while True:
+            await self._run_until_renewal()
+            self._log("restarting all processes with new certificates")
+            while not await self._try_restart():
+                await self._clock.sleep(_RETRY_S)
+
+    async def stop(self) -> None:
+        """Stop the workers and the manager first, so that they can release their Leases.
+
+        If the API server is down, nothing gets a grace period.
+        """
+        self._directory.clear_state()
+        is_serving = all(status["pid"] for name, status in self._plane.statuses.items() if name in _SERVERS)
+        if self._product is not None:
+            await self._product.stop(graceful=is_serving)
+        if self._forge is not None:
+            await self._forge.stop()
+        await self._plane.stop(graceful=is_serving)
+
+    async def _run_until_renewal(self) -> None:
+        upkeep = Upkeep(self._directory, url=self.url, clock=self._clock, log=self._log)
+        duties = [self._plane.keep_running(self._log_restart), self._keep_recording(), upkeep.rotate_logs()]
+        duties += [self._forge.keep_running(self._log_restart)] if self._forge else []
+        duties += [upkeep.maintain_store()] if self._job.options.durable else []
+        async with asyncio.TaskGroup() as group:
+            tasks = [group.create_task(duty) for duty in duties]
+            await upkeep.wait_until_renewal()
+            for task in tasks:
+                task.cancel()
+
+    async def _try_restart(self) -> bool:
+        await self.stop()
+        try:
+            await self.start()
+        except (GitopsError, OSError) as error:
+            self._log(f"cannot start, retrying: {error}")
+            return False
+        return True
+
+    async def _keep_recording(self) -> None:
+        while True:
+            await self._clock.sleep(_POLL_S)
+            with suppress(OSError):  # the disk may be full for a while
+                self._record_state()
+
+    def _record_state(self) -> None:
+        if (state := self._build_state()) != self._recorded:
+            self._directory.write_state(state)
+            self._recorded = state
+
+    def _log_restart(self, ended: ProcessExit) -> None:
+        self._log(f"{ended.name} {ended.cause} and was restarted; see {ended.log}.1")
+
+    def _build_state(self) -> SystemState:
+        job, forge, product = self._job, self._forge, self._product
+        parts = [part for part in (self._plane, forge, product) if part is not None]
+        return SystemState(
+            kind="processes",
+            url=self.url,
+            kubeconfig=str(self._directory.admin_kubeconfig),
+            version=self._plane.version,
+            supervisor=os.getpid(),
+            pids={**self._plane.pids, **(forge.pids if forge else {})},
+            audit_log=str(self._directory.logs / "audit.log") if job.options.audit else "",
+            kubectl=str(self._kubectl),
+            manager=product.manager_pid if product else 0,
+            forge=forge.url if forge else "",
+            nodes=job.options.nodes,
+            devices=job.devices,
+            controllers=job.controllers,
+            hosts=[job.options.address, *job.options.names],
+            processes={name: status for part in parts for name, status in part.statuses.items()},
+        )

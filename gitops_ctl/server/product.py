@@ -1,0 +1,71 @@
+"""The manager and the workers of a local system."""
+
+import asyncio
+from collections.abc import Callable, Mapping
+from typing import TYPE_CHECKING
+
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.server.managed_topology import enable_topology, install_topology
+from gitops_ctl.server.manager import RestartingProcess, build_client, build_manager_process, install_product
+from gitops_ctl.server.network_controllers import enable_controllers, install_controllers
+from gitops_ctl.server.processes import ProcessExit, ProcessStatus
+from gitops_ctl.server.service.people import install_roles
+from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.workers.controller import ControllerWorkerRunner
+from gitops_ctl.server.workers.network import NetworkWorkerRunner
+from gitops_ctl.server.workers.runner import WorkerRunner
+
+if TYPE_CHECKING:
+    from gitops_ctl.server.supervisor import SupervisorJob
+
+
+class LocalProduct:
+    """Installs gitops-ctl and runs its processes."""
+
+    def __init__(self, job: "SupervisorJob", *, url: str, clock: Clock, log: Callable[[str], None]) -> None:
+        self.manager_pid = 0
+        self._job, self._url, self._clock, self._log = job, url, clock, log
+        self._directory = directory = SystemDirectory(job.directory)
+        self._workers: list[WorkerRunner] = []
+        spec = build_manager_process(directory, url=url, clock=clock)
+        if job.devices:
+            spec = enable_topology(spec)
+            self._workers.append(NetworkWorkerRunner(directory, job.devices, url=url, clock=clock, log=log))
+        if job.controllers:
+            spec = enable_controllers(spec, job.controllers)
+            self._workers.append(ControllerWorkerRunner(directory, job.controllers, url=url, clock=clock, log=log))
+        self._manager = RestartingProcess(spec, clock=clock, on_change=self._on_manager_started)
+
+    @property
+    def statuses(self) -> Mapping[str, ProcessStatus]:
+        workers = {name: item for worker in self._workers for name, item in worker.statuses.items()}
+        return {**self._manager.statuses, **workers}
+
+    async def start(self) -> None:
+        """Apply the manifests of this release, and start the processes.
+
+        Raises:
+            GitopsError: the server rejects an object.
+        """
+        directory, job = self._directory, self._job
+        async with build_client(directory, directory.admin_kubeconfig, url=self._url, clock=self._clock) as client:
+            await install_product(client)
+            if job.options.durable:
+                await install_roles(client)
+            if job.devices:
+                await install_topology(client, job.devices, create_fleet_policy=True)
+            if job.controllers:
+                await install_controllers(client, job.controllers)
+        await self._manager.start()
+        for worker in self._workers:
+            worker.start()
+
+    async def stop(self, *, graceful: bool = True) -> None:
+        """Stop the processes that run. If `graceful`, the workers get time to finish a write."""
+        await asyncio.gather(*(worker.stop(graceful=graceful) for worker in self._workers))
+        await self._manager.stop(graceful=graceful)
+
+    def _on_manager_started(self, pid: int, before: ProcessExit | None) -> None:
+        self.manager_pid = pid
+        if before is not None:
+            self._log(f"the manager {before.cause} and was restarted; see {before.log}.1")

@@ -1,0 +1,101 @@
+"""Give people access to a local system, list them, and revoke it.
+
+A person is a ServiceAccount, because its tokens end with it, while a client certificate cannot be revoked.
+"""
+
+import enum
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Final
+
+import yaml
+
+from gitops_ctl.api.names import GROUP, RBAC_GROUP
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, SERVICE_ACCOUNT
+from gitops_ctl.server.manager import PRODUCT_MANAGER, force_apply
+from gitops_ctl.server.tokens import request_token
+
+PEOPLE_NAMESPACE: Final = "gitops-ctl-people"
+_PERSON: Final = f"{GROUP}/person"
+_ROLE: Final = f"{GROUP}/role"
+_EXPIRES: Final = f"{GROUP}/expires"
+
+
+class Role(enum.Enum):
+    """What a person may do."""
+
+    VIEWER = "viewer"
+    OPERATOR = "operator"
+    ADMIN = "admin"
+
+
+_CLUSTER_ROLES: Final = {
+    Role.VIEWER: ("gitops-ctl-viewer",),
+    Role.OPERATOR: ("gitops-ctl-viewer", "gitops-ctl-operator"),
+    Role.ADMIN: ("cluster-admin",),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Person:
+    """Someone who was given access."""
+
+    name: str
+    role: str
+    expires: datetime
+
+
+async def install_roles(client: KubeClient) -> None:
+    """Apply the roles, and the policy that limits an operator."""
+    mapper = RestMapper(client)
+    for obj in yaml.load_all(Path(__file__).with_name("roles.yaml").read_bytes(), Loader=yaml.CSafeLoader):
+        await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
+
+
+async def grant_access(client: KubeClient, name: str, role: Role, *, days: int) -> str:
+    """Return a token for the person. Any earlier one stops working."""
+    await revoke_access(client, name)
+    lifetime, account = timedelta(days=days), f"{role.value}.{name}"
+    labels: JsonObject = {_PERSON: name, _ROLE: role.value}
+    annotations: JsonObject = {_EXPIRES: to_rfc3339(client.clock.wall() + lifetime)}
+    metadata: JsonObject = {"name": account, "labels": labels, "annotations": annotations}
+    await client.create(SERVICE_ACCOUNT.path(PEOPLE_NAMESPACE), {"metadata": metadata})
+    for cluster_role in _CLUSTER_ROLES[role]:
+        binding: JsonObject = {
+            "metadata": {"name": f"gitops-ctl-person:{name}:{cluster_role}", "labels": labels},
+            "roleRef": {"apiGroup": RBAC_GROUP, "kind": "ClusterRole", "name": cluster_role},
+            "subjects": [{"kind": "ServiceAccount", "name": account, "namespace": PEOPLE_NAMESPACE}],
+        }
+        await client.create(CLUSTER_ROLE_BINDING.path(), binding)
+    key = NamespacedName(PEOPLE_NAMESPACE, account)
+    return await request_token(client, account=key, lifetime_s=int(lifetime.total_seconds()))
+
+
+async def revoke_access(client: KubeClient, name: str) -> bool:
+    """Delete a person's account and bindings. Return False if there were none."""
+    found = False
+    # The account is last, so that an interrupted run still lists the person.
+    for resource in (CLUSTER_ROLE_BINDING, SERVICE_ACCOUNT):
+        for obj in (await client.list_all(resource.path(PEOPLE_NAMESPACE), label_selector=f"{_PERSON}={name}")).items:
+            await client.delete(resource.path(PEOPLE_NAMESPACE, get_str(obj, "metadata", "name")))
+            found = True
+    return found
+
+
+async def list_people(client: KubeClient) -> list[Person]:
+    """Return everyone with an account, including those whose token has expired."""
+    people = (
+        Person(
+            get_str(obj, "metadata", "labels", _PERSON),
+            get_str(obj, "metadata", "labels", _ROLE),
+            from_rfc3339(get_str(obj, "metadata", "annotations", _EXPIRES)),
+        )
+        for obj in (await client.list_all(SERVICE_ACCOUNT.path(PEOPLE_NAMESPACE), label_selector=_PERSON)).items
+    )
+    return sorted(people, key=lambda person: person.name)

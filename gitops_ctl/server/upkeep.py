@@ -1,0 +1,73 @@
+"""The periodic duties of a running system. Each survives a full disk and a component that is down."""
+
+from collections.abc import Awaitable, Callable
+from typing import Final
+
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.server.certificates import is_renewal_due
+from gitops_ctl.server.cluster.encryption import encrypt_stored_secrets
+from gitops_ctl.server.cluster.store import open_store
+from gitops_ctl.server.processes import rotate_log
+from gitops_ctl.server.state import SystemDirectory
+
+PERIOD_S: Final = 60.0
+
+
+class Upkeep:
+    """Looks after the logs, the store and the certificates of one system."""
+
+    def __init__(self, directory: SystemDirectory, *, url: str, clock: Clock, log: Callable[[str], None]) -> None:
+        self._directory, self._url, self._clock, self._log = directory, url, clock, log
+
+    async def rotate_logs(self) -> None:
+        """Run until cancelled. The API server rotates its audit log itself."""
+
+        async def rotate() -> bool:
+            logs = (*self._directory.logs.glob("*.log"), *self._directory.forge.glob("*.log"))
+            for log in logs:
+                if not log.name.startswith("audit"):
+                    rotate_log(log)
+            return False
+
+        await self._repeat("rotate the logs", rotate)
+
+    async def maintain_store(self) -> None:
+        """Run until cancelled."""
+        await self._repeat("maintain etcd", self._maintain_store)
+
+    async def wait_until_renewal(self) -> None:
+        """Return when the certificates, which are all issued at the start, should be renewed."""
+
+        async def is_due() -> bool:
+            return is_renewal_due(self._directory.certs / "kube-apiserver.crt", self._clock.wall())
+
+        await self._repeat("check the certificates", is_due)
+
+    async def _maintain_store(self) -> bool:
+        directory = self._directory
+        async with open_store(directory) as store:
+            status = await store.fetch_status()
+            if status.is_full or status.is_fragmented:
+                await store.shrink(drop_history=status.is_full)
+                self._log(f"etcd shrank from {status.size} to {(await store.fetch_status()).size} bytes")
+            if not directory.encryption_marker.exists():
+                from gitops_ctl.server.manager import build_client  # noqa: PLC0415 - slow to import, and rarely needed
+
+                async with build_client(directory, directory.admin_kubeconfig, url=self._url, clock=self._clock) as api:
+                    await encrypt_stored_secrets(directory, api, store)
+                self._log("all stored Secrets are encrypted now")
+        return False
+
+    async def _repeat(self, what: str, duty: Callable[[], Awaitable[bool]]) -> None:
+        """Repeat a duty until it returns True."""
+        last_error = ""
+        while True:
+            try:
+                if await duty():
+                    return
+                last_error = ""
+            except Exception as error:  # noqa: BLE001 - no duty is worth stopping the system for
+                if str(error) != last_error:
+                    self._log(f"cannot {what}, retrying: {error}")
+                last_error = str(error)
+            await self._clock.sleep(PERIOD_S)

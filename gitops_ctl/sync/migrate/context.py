@@ -1,0 +1,132 @@
+"""What the converters of one cluster share."""
+
+import hashlib
+import re
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.documents.document_set import DocumentSet
+from gitops_ctl.sync.migrate.checkout import Checkout, Location, RepositoryFiles, join_path
+from gitops_ctl.sync.migrate.model import Finding, MigrateOptions, Severity, SyncDraft, drop_empty
+from gitops_ctl.sync.migrate.remote_files import RemoteOpener, describe_remote
+from gitops_ctl.sync.migrate.source_object import SourceObject
+
+RenderFunction = Callable[[Path, Sync], DocumentSet]
+"""Renders a Sync in a directory. Raises GitopsError."""
+
+_DEFAULT_BRANCHES: Final = ("", "HEAD", "main", "master")
+_MAX_NAME: Final = 57
+"""Leaves space for a suffix within the 63 characters of a label value."""
+
+
+@dataclass(eq=False)
+class ClusterContext:
+    """The state of one cluster's migration.
+
+    Attributes:
+        earlier_remotes: the `render.remote` of each Sync that an earlier run wrote.
+        known: every object seen so far, for references between objects.
+        namespaces: those that the former tool creates without a manifest.
+        unresolved: variables whose values are not readable in Git.
+    """
+
+    checkout: Checkout
+    options: MigrateOptions
+    render: RenderFunction
+    opener: RemoteOpener
+    earlier_remotes: Sequence[JsonObject]
+    findings: list[Finding] = field(default_factory=list)
+    known: dict[ObjectId, SourceObject] = field(default_factory=dict)
+    drafts: list[SyncDraft] = field(default_factory=list)
+    namespaces: set[str] = field(default_factory=set)
+    unresolved: set[str] = field(default_factory=set)
+
+    def find(
+        self, kind: str, namespace: str, name: str, *, group: str = "source.toolkit.fluxcd.io"
+    ) -> SourceObject | None:
+        return self.known.get(ObjectId(group, kind, namespace, name))
+
+    def list_known(self, kind: GroupKind) -> list[SourceObject]:
+        return [obj for item, obj in self.known.items() if item.group_kind == kind]
+
+    def add_draft(self, source: SourceObject, *, name: str, spec: JsonObject) -> SyncDraft:
+        """Start the Sync that replaces an object, under a name that is valid and not taken."""
+        base = re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-") or "sync"
+        if len(base) > _MAX_NAME:
+            base = f"{base[: _MAX_NAME - 9].rstrip('-')}-{hashlib.sha256(name.encode()).hexdigest()[:8]}"
+        # `bootstrap` names the Sync that applies all others after the source.
+        taken = {self.options.source, *(draft.name for draft in self.drafts)}
+        unique = next(text for text in (base, *(f"{base}-{n}" for n in range(2, len(taken) + 3))) if text not in taken)
+        common = self.options.build_common_spec()
+        draft = SyncDraft(
+            unique, source.id, *source.locate(), {**common, **drop_empty(spec)}, source.tree, source.parent
+        )
+        self.drafts.append(draft)
+        return draft
+
+    def get_capabilities(self) -> dict[str, JsonValue]:
+        """Return the Helm options that describe the cluster."""
+        return drop_empty({"kubeVersion": self.options.kube_version, "apiVersions": list(self.options.api_versions)})
+
+    def is_this_repository(self, url: str) -> bool:
+        """Without any URL of the checkout, every Git source is taken for it."""
+        urls = self.options.urls
+        return normalize_url(url) in map(normalize_url, urls) if urls else not url.startswith("oci://")
+
+    def open_source(self, url: str, revision: str, *, access: JsonObject = EMPTY) -> RepositoryFiles:
+        """Return the checkout if a source stands for it, or else the pinned files of the source.
+
+        Raises:
+            GitopsError: they cannot be fetched.
+        """
+        is_current = revision.removeprefix("refs/heads/") in (*_DEFAULT_BRANCHES, self.options.branch)
+        if self.is_this_repository(url) and (is_current or url.startswith("oci://")):
+            return self.checkout
+        return self.opener.open({**describe_remote(url, revision), **access}, earlier=self.earlier_remotes)
+
+    def resolve_source(
+        self, source: SourceObject, field_path: str, url: str, revision: str, *, access: JsonObject = EMPTY
+    ) -> RepositoryFiles | None:
+        """Like `open_source`, but report the pin or the failure."""
+        name = f"{normalize_url(url)} {revision}".strip()
+        other = "" if self.is_this_repository(url) else "; pass --url if it is this repository"
+        try:
+            files = self.open_source(url, revision, access=access)
+        except GitopsError as error:
+            text = f"{name} is not pinned ({error.message}): run migrate again where it is reachable{other}"
+            source.report(Severity.BLOCKED, field_path, text)
+            return None
+        pin = get_str(files.remote, "commit") or get_str(files.remote, "digest")
+        if pin not in ("", revision):
+            text = f"{name} is pinned as {pin} and no longer followed: make sure that this is running{other}"
+            source.report(Severity.TODO, field_path, text)
+        return files
+
+    def resolve_directory(
+        self, source: SourceObject, field_path: str, files: RepositoryFiles, path: str
+    ) -> Location | None:
+        """Return a directory among the files, or report that they have none of that name."""
+        directory = join_path("", path)
+        if directory is None or not files.has_directory(directory):
+            owner = get_str(files.remote, "url") or "this checkout"
+            source.report(Severity.BLOCKED, field_path, f"{owner} has no directory {path}")
+            return None
+        return Location(files, directory)
+
+    def locate(self, draft: SyncDraft) -> Location:
+        """Return the directory that a draft reads."""
+        if remote := get_object(draft.spec, "render", "remote"):
+            return Location(self.opener.open(remote), get_str(remote, "path"))
+        return Location(self.checkout, get_str(draft.spec, "path"))
+
+
+def normalize_url(url: str) -> str:
+    """Reduce the HTTPS and SSH spellings of a repository to its host and path, without credentials."""
+    rest = re.sub(r"^([a-z+]+://)?([^/]*@)?", "", url.strip().lower())
+    return re.sub(r":([0-9]+/)?", "/", rest, count=1).rstrip("/").removesuffix(".git")

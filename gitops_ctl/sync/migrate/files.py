@@ -1,0 +1,192 @@
+"""Plan and write the files of a migration. A file that a person wrote or edited is changed only on request."""
+
+import enum
+import hashlib
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+import yaml
+
+from gitops_ctl.api.names import ANNOTATION_APPLY, OWN_GROUPS
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.documents.check.sync_paths import SYNC
+from gitops_ctl.documents.files.ignore import IGNORE_FILE, parse_ignore
+from gitops_ctl.documents.files.renderers import list_parents
+from gitops_ctl.documents.parsing.scalars import is_string_scalar
+from gitops_ctl.sync.migrate.checkout import Checkout
+from gitops_ctl.sync.migrate.model import ClusterMigration, MigrateOptions, SyncDraft
+
+PENDING_SUFFIX: Final = ".pending"
+"""Nothing reads a file with this suffix, so an incomplete Sync is never applied."""
+
+_HEADER: Final = "# Written by gitops-ctl migrate, which leaves this file alone once it is edited. Checksum: "
+_OWN_KIND: Final = re.compile(rf"apiVersion\W+({'|'.join(map(re.escape, sorted(OWN_GROUPS)))})/".encode())
+
+
+class FileAction(enum.StrEnum):
+    """What happens to a file."""
+
+    CREATE = "create"
+    UPDATE = "update"
+    DELETE = "delete"
+    SAME = "same"
+    KEPT = "kept"
+    """It differs from what the migration would write, but a person wrote or edited it."""
+
+
+@dataclass(frozen=True, slots=True)
+class FileChange:
+    """One file of the migration."""
+
+    path: str
+    action: FileAction
+    content: str = ""
+
+
+class _Dumper(yaml.SafeDumper):
+    """Writes patches as literal blocks, repeats shared values, and quotes whatever our loader would not read as text."""
+
+    def ignore_aliases(self, data: object) -> bool:
+        return True
+
+    def represent_text(self, text: str) -> yaml.ScalarNode:
+        style = "|" if "\n" in text else None if is_string_scalar(text) else '"'
+        return self.represent_scalar("tag:yaml.org,2002:str", text, style=style)
+
+
+_Dumper.add_representer(str, _Dumper.represent_text)
+
+
+def _format_documents(documents: Sequence[JsonObject], *, comment: str) -> str:
+    line = " ".join(comment.split())  # a name may contain a line break
+    return _add_header(f"# {line}\n{yaml.dump_all(documents, Dumper=_Dumper, sort_keys=False, width=120)}")
+
+
+def _add_header(body: str) -> str:
+    return f"{_HEADER}{hashlib.sha256(body.encode()).hexdigest()[:12]}\n{body}"
+
+
+def _is_unedited(text: str) -> bool:
+    return text == _add_header(text.partition("\n")[2])
+
+
+def _read(path: Path) -> str | None:
+    """Return the text of a file, with the line ends that Git may have converted restored."""
+    if path.is_symlink():
+        return ""
+    return path.read_text(encoding="utf-8-sig", errors="replace") if path.exists() else None
+
+
+def plan_files(
+    checkout: Checkout, clusters: Sequence[ClusterMigration], *, options: MigrateOptions, force: bool
+) -> list[FileChange]:
+    """Return the change for every file that the migration writes or wrote before."""
+    changes: list[FileChange] = []
+    for cluster in clusters:
+        wanted = dict(_build_cluster_files(cluster, options))
+        existing = (
+            path.relative_to(checkout.root).as_posix() for path in (checkout.root / cluster.directory).glob("*.yaml*")
+        )
+        for path in sorted({*wanted, *existing}):
+            change = _plan_sync_file(checkout.root, path, wanted, force=force)
+            changes += [change] if change is not None else []
+    reads_root = any(cluster.reads_root for cluster in clusters)
+    ignored = {"": [f"/{options.output}/"] if reads_root else _list_foreign_paths(checkout, output=options.output)}
+    for draft in (draft for cluster in clusters for draft in cluster.drafts if draft.ignored):
+        ignored.setdefault(str(draft.spec.get("path", "")), []).extend(draft.ignored)
+    planned = (
+        _plan_ignore_file(checkout.root, path, lines, force=force) for path, lines in sorted(ignored.items()) if lines
+    )
+    return [*changes, *planned]
+
+
+def _build_cluster_files(cluster: ClusterMigration, options: MigrateOptions) -> Iterator[tuple[str, str]]:
+    for draft in cluster.drafts:
+        path = f"{cluster.directory}/{draft.name}.yaml{PENDING_SUFFIX if draft.is_blocked else ''}"
+        document = draft.build_document(namespace=options.namespace)
+        yield path, _format_documents([document], comment=f"Replaces {draft.origin}.")
+    # `check` learns from this document that the same names in another cluster's directory are other objects.
+    root = SyncDraft(
+        options.source, ObjectId(*SYNC, options.namespace, options.source), "", 0, options.build_common_spec()
+    )
+    root.spec["path"] = cluster.directory
+    comment = "The Sync that `gitops-ctl bootstrap` creates. It applies this directory."
+    yield (
+        f"{cluster.directory}/_root.yaml",
+        _format_documents([root.build_document(namespace=options.namespace)], comment=comment),
+    )
+    annotations = {ANNOTATION_APPLY: "IfNotPresent"}
+    namespaces: list[JsonObject] = [
+        {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name, "annotations": annotations}}
+        for name in cluster.namespaces
+    ]
+    if namespaces:
+        comment = "The namespaces that the former tool created without a manifest."
+        yield f"{cluster.directory}/_namespaces.yaml", _format_documents(namespaces, comment=comment)
+
+
+def _plan_sync_file(root: Path, path: str, wanted: Mapping[str, str], *, force: bool) -> FileChange | None:
+    old, new = _read(root / path), wanted.get(path)
+    if new is None:
+        # An active Sync is never deleted, which would stop or prune it. Neither is a file of the user.
+        is_stale = path.endswith(PENDING_SUFFIX) and _is_unedited(old or "")
+        return FileChange(path, FileAction.DELETE) if is_stale else None
+    if path.endswith(PENDING_SUFFIX) and (root / path.removesuffix(PENDING_SUFFIX)).exists():
+        return FileChange(path.removesuffix(PENDING_SUFFIX), FileAction.KEPT)
+    if old is None or old == new:
+        return FileChange(path, FileAction.CREATE if old is None else FileAction.SAME, new)
+    return FileChange(path, FileAction.UPDATE if force or _is_unedited(old) else FileAction.KEPT, new)
+
+
+def _plan_ignore_file(root: Path, directory: str, patterns: Sequence[str], *, force: bool) -> FileChange:
+    """Add the missing patterns. Those of the user stay, also with `force`."""
+    path, lines = f"{directory}/{IGNORE_FILE}".lstrip("/"), list(dict.fromkeys(patterns))
+    old = _read(root / path)
+    if old is None or _is_unedited(old):
+        kept = (old or "").splitlines()[1:]
+        new = _add_header("".join(f"{line}\n" for line in dict.fromkeys([*kept, *lines])))
+        return FileChange(
+            path, FileAction.CREATE if old is None else FileAction.SAME if old == new else FileAction.UPDATE, new
+        )
+    rules = parse_ignore(old.encode(), directory="")
+    missing = [line for line in lines if not rules.is_ignored(line.strip("/"), is_directory=line.endswith("/"))]
+    new = "".join(f"{line}\n" for line in [*old.splitlines(), *missing])
+    return FileChange(path, FileAction.SAME if not missing else FileAction.UPDATE if force else FileAction.KEPT, new)
+
+
+def _list_foreign_paths(checkout: Checkout, *, output: str) -> list[str]:
+    """Return patterns that hide everything from `check` but gitops-ctl's own documents. A Sync still reads its path."""
+    own = [file for file in checkout.files if _OWN_KIND.search(checkout.read(file))]
+    visible = {*own, *(parent for file in (*own, f"{output}/") for parent in list_parents(file))}
+    beside_own = {file.rpartition("/")[0] for file in own} - {""}
+    files = (entry.path for entry in checkout.entries if beside_own.isdisjoint(list_parents(entry.path)))
+    return build_ignore_patterns(files, visible=visible)
+
+
+def build_ignore_patterns(files: Iterable[str], *, visible: Collection[str]) -> list[str]:
+    """Return a pattern for the outermost path of each file that is not `visible`, unless a dot hides it anyway."""
+    patterns: dict[str, None] = {}
+    for file in files:
+        hidden = next((path for path in (*list_parents(file)[1:], file) if path not in visible), "")
+        if hidden and not hidden.rpartition("/")[2].startswith("."):
+            escaped = re.sub(r"([*?\[\\])", r"\\\1", hidden)
+            patterns[f"/{escaped}{'' if hidden == file else '/'}"] = None
+    return list(patterns)
+
+
+def write_files(root: Path, changes: Sequence[FileChange]) -> None:
+    """Carry out the changes. Each file is replaced as a whole, so an interruption leaves none half written."""
+    for change in changes:
+        path = root / change.path
+        if change.action is FileAction.DELETE:
+            path.unlink()
+        elif change.action in (FileAction.CREATE, FileAction.UPDATE):
+            path.parent.mkdir(parents=True, exist_ok=True)
+            temporary = path.with_name(f".{path.name}.new")
+            temporary.unlink(missing_ok=True)
+            temporary.write_text(change.content, encoding="utf-8")
+            temporary.replace(path)

@@ -1,0 +1,180 @@
+"""Convert a Flux HelmRelease and its source."""
+
+import hashlib
+from collections.abc import Mapping
+from typing import Final
+
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import JsonValue, get_list, get_str
+from gitops_ctl.sync.migrate.checkout import join_path, parse_text
+from gitops_ctl.sync.migrate.context import ClusterContext
+from gitops_ctl.sync.migrate.flux.shared_fields import (
+    convert_access,
+    convert_common,
+    convert_ignore_rules,
+    get_base_name,
+    resolve_path,
+    take_reference,
+)
+from gitops_ctl.sync.migrate.helm_values import build_inline_values, set_value
+from gitops_ctl.sync.migrate.model import Severity, SyncDraft, drop_empty, merge_values
+from gitops_ctl.sync.migrate.source_object import SourceObject
+
+_MAX_RELEASE_NAME: Final = 53
+_HOOK_SWITCHES: Final = ("install.disableHooks", "upgrade.disableHooks")
+_FLUX_CHARTS: Final = ("flux-operator", "flux-instance", "flux2", "flux2-sync")
+_Chart = tuple[dict[str, JsonValue], dict[str, JsonValue]]
+"""The fields of a Sync that name the chart's directory, if it has one, and the Helm options that name the chart."""
+
+
+def convert_helm_release(context: ClusterContext, source: SourceObject) -> list[SyncDraft]:
+    """Return the Sync for a HelmRelease, or none if its chart cannot be named."""
+    located = _locate_chart(context, source)
+    if located is None:
+        return []
+    place, helm = located
+    if get_str(helm, "chart", "name") in _FLUX_CHARTS:
+        source.report(Severity.DROPPED, "", "the chart installs Flux itself, which the switch stops")
+        return []
+    namespace = source.take_text("targetNamespace") or source.id.namespace
+    spec: dict[str, JsonValue] = {
+        **place,
+        "targetNamespace": namespace,
+        "prune": {"enabled": True},
+        "wait": not any([source.take("install.disableWait"), source.take("upgrade.disableWait")]),
+        "drift": None if source.take_text("driftDetection.mode") == "enabled" else "Report",
+        "takeOverFrom": ["helm-controller", "helm"],
+        "ignoreFields": convert_ignore_rules(source, "driftDetection.ignore"),
+    }
+    draft = context.add_draft(source, name=f"{get_base_name(source.id)}-chart", spec=spec)
+    convert_common(context, source, draft)
+    crds = [source.take_text("install.crds"), source.take_text("upgrade.crds")]
+    helm |= drop_empty({"releaseName": _get_release_name(source), "skipCrds": crds[0] == "Skip"})
+    draft.get_section("render")["helm"] = helm | context.get_capabilities() | _convert_values(context, source, helm)
+    _convert_post_renderers(source, draft)
+    if all(map(source.peek, _HOOK_SWITCHES)) and all(map(source.take, _HOOK_SWITCHES)):
+        draft.get_section("render")["hooks"] = "Skip"
+    if source.take("install.createNamespace") and "kubeConfigSecretRef" not in draft.spec:
+        context.namespaces.add(namespace)
+    source.take("storageNamespace")  # there is no release to store
+    source.report_unread()
+    return [draft]
+
+
+def _get_release_name(source: SourceObject) -> str:
+    prefix = source.take_text("targetNamespace")
+    name = source.take_text("releaseName") or (f"{prefix}-{source.id.name}" if prefix else source.id.name)
+    if len(name) <= _MAX_RELEASE_NAME:
+        return name
+    return f"{name[:40]}-{hashlib.sha256(name.encode()).hexdigest()[:12]}"  # as helm-controller shortens it
+
+
+def _locate_chart(context: ClusterContext, source: SourceObject) -> _Chart | None:
+    if source.peek("chartRef") is None:
+        return _convert_chart_template(context, source, source, "chart.spec.")
+    kind, namespace, name = take_reference(source, "chartRef")
+    holder = context.find(kind, namespace, name)
+    if holder is None or kind not in ("HelmChart", "OCIRepository"):
+        source.report(Severity.BLOCKED, "chartRef", f"no HelmChart or OCIRepository {namespace}/{name} is in Git")
+        return None
+    if kind == "HelmChart":
+        return _convert_chart_template(context, source, holder, "")
+    repository, _, chart = holder.take_text("url").rstrip("/").rpartition("/")
+    tag, versions, digest = (holder.take_text(f"ref.{name}") for name in ("tag", "semver", "digest"))
+    holder.take("layerSelector")
+    pin = {"repository": repository, "name": chart, "version": versions or tag or "*", "digest": digest}
+    return {}, {"chart": drop_empty(pin) | convert_access(context, holder)}
+
+
+def _convert_chart_template(
+    context: ClusterContext, source: SourceObject, holder: SourceObject, prefix: str
+) -> _Chart | None:
+    """Convert the fields of a HelmChart, which `holder` has below `prefix`."""
+    chart, version = holder.take_text(f"{prefix}chart"), holder.take_text(f"{prefix}version")
+    files = holder.take_texts(f"{prefix}valuesFiles")
+    kind, namespace, name = take_reference(holder, f"{prefix}sourceRef")
+    for unneeded in ("interval", "reconcileStrategy"):  # a chart changes only with a commit
+        holder.take(f"{prefix}{unneeded}")
+    if kind != "HelmRepository":
+        location = resolve_path(context, holder, reference=f"{prefix}sourceRef", path=chart)
+        if location is None:
+            return None
+        values = drop_empty({"valuesFiles": [join_path("", file) for file in files]})
+        return (location.build_spec(**values), {}) if location.files.remote else (location.build_spec(), values)
+    repository = context.find(kind, namespace, name)
+    if repository is None:
+        source.report(Severity.BLOCKED, "chart", f"the HelmRepository {namespace}/{name} is not in Git")
+        return None
+    if set(files) - {"values.yaml"}:
+        source.report(Severity.BLOCKED, "chart", "copy the values files from inside the remote chart into Git")
+    repository.take("type")
+    pin: dict[str, JsonValue] = {
+        "repository": repository.take_text("url").rstrip("/"),
+        "name": chart,
+        "version": version or "*",
+    }
+    return {}, {"chart": pin | convert_access(context, repository)}
+
+
+def _convert_values(context: ClusterContext, source: SourceObject, helm: dict[str, JsonValue]) -> dict[str, JsonValue]:
+    """Refer to the files behind `valuesFrom` for as long as there are some, and copy the rest."""
+    files, values = list(get_list(helm, "valuesFiles")), dict[str, JsonValue]()
+    at_paths: list[tuple[str, str]] = []
+    for path in source.list_items("valuesFrom"):
+        text, target = _read_reference(context, source, path), source.take_text(f"{path}.targetPath")
+        if text is None:
+            continue
+        if not target and not values and not at_paths and (file := _find_values_file(context, source, text)):
+            files.append(file)
+            continue
+        source.report(Severity.TODO, path, "these values are copied: edit them in the Sync from now on")
+        if target:
+            at_paths.append((target, text))
+        else:
+            values = merge_values(values, _parse_values(source, path, text))
+    values = merge_values(values, source.take_mapping("values"))
+    for target, text in at_paths:  # a target path wins even over inline values
+        is_quoted = len(text) > 1 and text[0] == text[-1] and text[0] in "'\""
+        values = set_value(values, target, text[1:-1] if is_quoted else text, as_string=is_quoted)
+    return drop_empty({"valuesFiles": files}) | build_inline_values(values)
+
+
+def _read_reference(context: ClusterContext, source: SourceObject, path: str) -> str | None:
+    item = ObjectId("", source.take_text(f"{path}.kind"), source.id.namespace, source.take_text(f"{path}.name"))
+    key, is_optional = source.take_text(f"{path}.valuesKey") or "values.yaml", source.take(f"{path}.optional")
+    provider = context.known.get(item)
+    if provider is None and is_optional:
+        source.report(Severity.TODO, path, f"the optional {item} is not in Git; make sure that it does not exist")
+    elif item.kind == "Secret":
+        text = f"values cannot come from {item}: let the chart refer to the Secret by name, and commit the other values"
+        source.report(Severity.BLOCKED, path, text)
+    elif provider is None or not get_str(provider.tree, "data", key):
+        source.report(Severity.BLOCKED, path, f"no {item} with the key {key} is in Git: commit it")
+    else:
+        return get_str(provider.tree, "data", key)
+    return None
+
+
+def _parse_values(source: SourceObject, path: str, text: str) -> Mapping[str, JsonValue]:
+    try:
+        values = parse_text(text)
+    except ValueError as error:
+        source.report(Severity.BLOCKED, path, f"the values cannot be read: {error}")
+        return {}
+    return values if isinstance(values, Mapping) else {}
+
+
+def _find_values_file(context: ClusterContext, source: SourceObject, text: str) -> str:
+    """Return the file beside the HelmRelease from which a generator made the ConfigMap, if there is one."""
+    files = context.checkout.list_below(source.locate()[0].rpartition("/")[0])
+    return next((file for file in files if context.checkout.read(file) == text.encode()), "")
+
+
+def _convert_post_renderers(source: SourceObject, draft: SyncDraft) -> None:
+    for item in source.list_items("postRenderers"):
+        for name in ("patches", "images"):
+            entries = source.take(f"{item}.kustomize.{name}")
+            if isinstance(entries, list) and entries:
+                kustomize = draft.get_section("render", "kustomize")
+                kustomize[name] = [*get_list(kustomize, name), *entries]
+    source.report_unread(below="postRenderers", severity=Severity.BLOCKED)

@@ -1,0 +1,211 @@
+"""Convert the fields that Kustomizations and HelmReleases have in common."""
+
+import posixpath
+import re
+from collections.abc import Mapping
+from typing import Final
+
+from gitops_ctl.core.duration import format_duration, to_seconds
+from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
+from gitops_ctl.documents.files.ignore import parse_ignore
+from gitops_ctl.documents.files.renderers import list_parents
+from gitops_ctl.sync.migrate.checkout import Location, RepositoryFiles, join_path
+from gitops_ctl.sync.migrate.context import ClusterContext
+from gitops_ctl.sync.migrate.files import build_ignore_patterns
+from gitops_ctl.sync.migrate.model import FLUX_NAMESPACE, Severity, SyncDraft, drop_empty
+from gitops_ctl.sync.migrate.source_object import SourceObject
+
+_ARTIFACT_GENERATOR: Final = GroupKind("source.extensions.fluxcd.io", "ArtifactGenerator")
+_CONTROLLER_ACCOUNTS: Final = ("", "kustomize-controller", "helm-controller")
+_DURATIONS: Final = (("interval", 30, 86400), ("timeout", 1, 3600))
+_REVISIONS: Final = {
+    "GitRepository": ("commit", "name", "semver", "tag", "branch"),
+    "OCIRepository": ("digest", "semver", "tag"),
+}
+"""The fields of `ref`, in Flux's order of precedence."""
+_COPY: Final = re.compile(r"@([^/]+)/(?:([^*?]*)/)?\*\*")
+
+
+def get_base_name(item: ObjectId) -> str:
+    """All Syncs share a namespace, so the name includes the former one."""
+    return item.name if item.namespace in (FLUX_NAMESPACE, item.name) else f"{item.namespace}-{item.name}"
+
+
+def convert_common(context: ClusterContext, source: SourceObject, draft: SyncDraft) -> None:
+    """Carry over timing, dependencies, common metadata and the identity that applies."""
+    for name, low_s, high_s in _DURATIONS:
+        if text := source.take_text(name):
+            draft.spec[name] = _convert_duration(source, name, text, bounds_s=(low_s, high_s))
+    if source.take("suspend"):
+        draft.spec["suspend"] = True
+    for item in source.list_items("dependsOn"):
+        namespace = source.take_text(f"{item}.namespace") or source.id.namespace
+        draft.needs.append(source.id._replace(namespace=namespace, name=source.take_text(f"{item}.name")))
+    metadata = {name: source.take(f"commonMetadata.{name}") for name in ("labels", "annotations")}
+    draft.get_section("render").update(drop_empty(metadata))
+    _convert_identity(context, source, draft)
+
+
+def _convert_duration(source: SourceObject, name: str, text: str, *, bounds_s: tuple[int, int]) -> str:
+    try:
+        seconds = to_seconds(text)
+    except ValueError:
+        seconds = 0
+    bounded = min(max(seconds, bounds_s[0]), bounds_s[1])
+    if bounded != seconds:
+        source.report(Severity.DROPPED, name, f"the {name} {text} is out of range; it is {format_duration(bounded)}")
+    return format_duration(bounded)
+
+
+def _convert_identity(context: ClusterContext, source: SourceObject, draft: SyncDraft) -> None:
+    account, home = source.take_text("serviceAccountName"), context.options.namespace
+    if account not in _CONTROLLER_ACCOUNTS:
+        # The common account would give this tenant the permissions of all others.
+        name = draft.spec["serviceAccountName"] = f"{source.id.namespace}-{account}"
+        text = f"create the ServiceAccount {home}/{name} with the permissions of {source.id.namespace}/{account}"
+        source.report(Severity.TODO, "serviceAccountName", text)
+    if secret := source.take_text("kubeConfig.secretRef.name"):
+        name, key = f"{source.id.namespace}-{secret}", source.take_text("kubeConfig.secretRef.key") or "value"
+        draft.spec["kubeConfigSecretRef"] = {"name": name, "key": key}
+        text = (
+            f"copy the Secret {source.id.namespace}/{secret} to {home}/{name}, and create the Sync's ServiceAccount in "
+            "that cluster"
+        )
+        source.report(Severity.TODO, "kubeConfig", text)
+    source.report_unread(below="kubeConfig", severity=Severity.BLOCKED)
+
+
+def convert_ignore_rules(source: SourceObject, path: str) -> list[JsonValue]:
+    """Convert drift rules whose target names objects literally."""
+    rules: list[JsonValue] = []
+    for item in source.list_items(path):
+        target, paths = dict(source.take_mapping(f"{item}.target")), source.take_texts(f"{item}.paths")
+        target.pop("version", None)
+        is_literal = all(re.fullmatch(r"[A-Za-z0-9.:-]*", str(value)) for value in target.values())
+        if is_literal and target.keys() <= {"group", "kind", "namespace", "name"} and paths and all(paths):
+            rules.append({**drop_empty(target), "paths": list(paths)})
+        else:
+            text = "an ignore rule needs literal names and JSON pointers: add it to spec.ignoreFields of the Sync"
+            source.report(Severity.TODO, item, text)
+    return rules
+
+
+def take_reference(source: SourceObject, path: str) -> tuple[str, str, str]:
+    """Return the kind, namespace and name of a source."""
+    reference = source.take_mapping(path)
+    return (
+        get_str(reference, "kind"),
+        get_str(reference, "namespace") or source.id.namespace,
+        get_str(reference, "name"),
+    )
+
+
+def resolve_path(context: ClusterContext, source: SourceObject, *, reference: str, path: str) -> Location | None:
+    """Return the directory that a path in a source stands for, or report why there is none."""
+    kind, namespace, name = take_reference(source, reference)
+    if kind == "ExternalArtifact" and (copied := _resolve_artifact(context, namespace, name, path)):
+        kind, name, path = copied
+    repository = context.find(kind, namespace, name)
+    files: RepositoryFiles | None = context.checkout
+    if repository is not None and kind in _REVISIONS:
+        files = _open_repository(context, source, reference, repository)
+    elif kind != "GitRepository":
+        problem = "is not in Git" if kind in _REVISIONS else "can be neither signed nor pinned"
+        source.report(Severity.BLOCKED, reference, f"the {kind} {name} {problem}: commit it, or its manifests")
+        return None
+    elif name != FLUX_NAMESPACE:
+        text = f"the GitRepository {namespace}/{name} is not in Git; make sure that it is this repository"
+        source.report(Severity.TODO, reference, text)
+    return None if files is None else context.resolve_directory(source, reference, files, path)
+
+
+def _open_repository(
+    context: ClusterContext, source: SourceObject, reference: str, repository: SourceObject
+) -> RepositoryFiles | None:
+    url, ref = repository.take_text("url"), repository.take_mapping("ref")
+    field = next((name for name in _REVISIONS[repository.id.kind] if ref.get(name)), "")
+    revision = repository.take_text(f"ref.{field}")
+    try:
+        if repository.peek("include") or repository.peek("recurseSubmodules"):
+            raise Refused("it includes other repositories: commit their files")
+        if repository.id[1:] == ("GitRepository", FLUX_NAMESPACE, FLUX_NAMESPACE):
+            return _take_own(context, repository)
+        if field == "semver" and repository.id.kind == "GitRepository":
+            raise Refused("it follows a range of tags: set ref.tag to the one that is running")
+        if field == "semver" and not context.is_this_repository(url):
+            revision = context.opener.choose_tag(url, revision, earlier=context.earlier_remotes)
+    except GitopsError as error:
+        source.report(Severity.BLOCKED, reference, f"the {repository.id.kind} {repository.id.name}: {error.message}")
+        return None
+    secret = get_str(repository.tree, "spec", "secretRef", "name")
+    access: JsonObject = {"secretRef": {"name": secret}} if secret else {}
+    files = context.resolve_source(source, reference, url, revision, access=access)
+    if files is context.checkout:
+        return _take_own(context, repository)
+    for name in ("ignore", "layerSelector"):  # see `list_ignored`; an artifact must have one layer
+        repository.take(name)
+    convert_access(context, repository)
+    return files
+
+
+def _take_own(context: ClusterContext, repository: SourceObject) -> RepositoryFiles:
+    for name in ("interval", "timeout", "secretRef"):  # `bootstrap` takes these for the GitSource
+        repository.take(name)
+    repository.report_unread()
+    return context.checkout
+
+
+def convert_access(context: ClusterContext, repository: SourceObject) -> dict[str, JsonValue]:
+    """Return the fields of a pin that give access to a source, and report all that is left of the source."""
+    for unneeded in ("interval", "timeout"):
+        repository.take(unneeded)
+    if repository.peek("provider") == "generic":
+        repository.take("provider")
+    name = repository.take_text("secretRef.name")
+    if name:
+        text = f"create the Secret {context.options.namespace}/{name} with the keys host, username and password"
+        repository.report(Severity.TODO, "secretRef", text)
+    repository.report_unread()
+    return {"secretRef": {"name": name}} if name else {}
+
+
+def list_ignored(context: ClusterContext, source: SourceObject, location: Location) -> list[str]:
+    """Return patterns for the documents that Flux leaves out of a remote directory. The last matching rule decides."""
+    files, directory = location
+    repository = context.find(*take_reference(source, "sourceRef"))
+    if not files.remote or repository is None or files.find_kustomization(directory):
+        return []
+    texts = [(path, files.read(posixpath.join(path, ".sourceignore"))) for path in list_parents(f"{directory}/")]
+    lines = [
+        (path, line)
+        for path, text in [*texts, ("", repository.take_text("ignore").encode())]
+        for line in text.splitlines()
+    ]
+    rules = [
+        (line.startswith(b"!"), parse_ignore(line.removeprefix(b"!"), directory=path)) for path, line in lines[::-1]
+    ]
+    below = {file.removeprefix(f"{directory}/"): file for file in files.list_below(directory)}
+    kept = [
+        name for name, file in below.items() if next((keeps for keeps, rule in rules if rule.is_ignored(file)), True)
+    ]
+    return build_ignore_patterns(below, visible={*kept, *(path for name in kept for path in list_parents(name))})
+
+
+def _resolve_artifact(context: ClusterContext, namespace: str, name: str, path: str) -> tuple[str, str, str] | None:
+    """Follow an ArtifactGenerator that only copies directories. Return the source's kind and name, and the path."""
+    wanted = f"{join_path('', path)}/"
+    for generator in context.list_known(_ARTIFACT_GENERATOR):
+        aliases = {get_str(item, "alias"): item for item in get_objects(generator.tree, "spec", "sources")}
+        artifacts = get_objects(generator.tree, "spec", "artifacts") if generator.id.namespace == namespace else ()
+        copies = [copy for item in artifacts if get_str(item, "name") == name for copy in get_objects(item, "copy")]
+        if any(copy.keys() != {"from", "to"} for copy in copies):
+            return None  # excludes and merges change the content
+        for copy in reversed(copies):
+            match, target = _COPY.fullmatch(get_str(copy, "from")), get_str(copy, "to").removeprefix("@artifact/")
+            origin = aliases.get(match[1]) if match else None
+            if match and isinstance(origin, Mapping) and wanted.startswith(target):
+                copied = posixpath.join(match[2] or "", wanted.removeprefix(target).strip("/"))
+                return get_str(origin, "kind"), get_str(origin, "name"), copied
+    return None

@@ -1,0 +1,260 @@
+"""Render a draft as its Sync would, to find the objects in it and to settle what depends on them."""
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from gitops_ctl.api.gitops.kinds import parse_sync
+from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.documents.document_set import DocumentSet, load_directory
+from gitops_ctl.documents.files.ignore import parse_ignore
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.rules.foreign_tools import check_foreign
+from gitops_ctl.documents.rules.hooks import parse_hook
+from gitops_ctl.sync.desired.waves import ANNOTATION_WAVE
+from gitops_ctl.sync.migrate.context import ClusterContext
+from gitops_ctl.sync.migrate.files import PENDING_SUFFIX
+from gitops_ctl.sync.migrate.hooks import apply_hooks_as_objects, may_have_hooks, report_hooks
+from gitops_ctl.sync.migrate.model import (
+    APPLICATION,
+    KUSTOMIZATION,
+    Severity,
+    SyncDraft,
+    drop_empty,
+    is_tool_kind,
+    iterate_scalars,
+)
+from gitops_ctl.sync.migrate.pins import ChartPinner, list_needed_charts
+from gitops_ctl.sync.migrate.source_object import SourceObject
+
+PinFinder = Callable[[Sync], tuple[list[PinnedChart], list[PinnedRemote]]]
+
+_FLUX: Final = "kustomize.toolkit.fluxcd.io"
+_APPLY_MODES: Final = (
+    (f"{_FLUX}/ssa", "ifnotpresent", "IfNotPresent"),
+    (f"{_FLUX}/ssa", "ignore", "Ignore"),
+    (f"{_FLUX}/reconcile", "disabled", "Ignore"),
+)
+_NAME_HASH: Final = re.compile(r"-[2456789bcdfghkmt]{10}$")
+_WITHOUT_EFFECT: Final = re.compile(
+    rf"{_FLUX}/force: enabled|helm.toolkit.fluxcd.io/driftDetection: disabled"
+    r"|argocd.argoproj.io/sync-options: .*(Replace|Force)=true.*"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Previewer:
+    """Previews the drafts of one cluster, whose earlier results are in `directory`."""
+
+    context: ClusterContext
+    pinner: ChartPinner
+    find_missing_pins: PinFinder
+    directory: str
+
+    def preview(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
+        """Complete a draft, and return its output including the objects of the former tool, if it can be rendered."""
+        self._pin_charts(source, draft)
+        output = None if source.is_blocked else self._render_with_hooks(source, draft)
+        if get_list(draft.spec, "render", "charts") or "helm" in get_object(draft.spec, "render"):
+            draft.get_section("render")["randomValues"] = "CreateOnce"
+        if output is None and "render" in draft.spec and source.id.group_kind != KUSTOMIZATION:
+            draft.get_section("render").setdefault("hooks", "Run")
+        if output is not None:
+            draft.objects = [item.tree for item in output.documents if not _is_left_to_tool(item)]
+            _exclude_tool_objects(draft, output.documents)
+            for problem in output.problems:
+                _report_problem(source, output, problem)
+            report_hooks(source, output)
+            _convert_markers(source, draft)
+            _report_renamed_secrets(source, output.documents)
+        if source.id.group_kind == APPLICATION and (output is None or _has_waves(draft)):
+            draft.spec["syncWaves"] = True
+        self._report_unresolved(source, draft)
+        return output
+
+    def _read_earlier(self, draft: SyncDraft) -> JsonObject:
+        read, file = self.context.checkout.read_mapping, f"{self.directory}/{draft.name}.yaml"
+        return get_object(read(file) or read(f"{file}{PENDING_SUFFIX}"), "spec", "render")
+
+    def _pin_charts(self, source: SourceObject, draft: SyncDraft) -> None:
+        earlier = self._read_earlier(draft)
+        pins = [get_object(earlier, "helm", "chart"), *get_objects(earlier, "charts")]
+
+        def pin(chart: JsonObject) -> JsonValue:
+            name, version = get_str(chart, "name"), get_str(chart, "version")
+            try:
+                pinned = self.pinner.pin(chart, earlier=pins)
+            except GitopsError as error:
+                text = (
+                    f"the chart {name} {version} is not pinned ({error.message}): run migrate again where its repository "
+                    f"is reachable, or after you put the version and digest into the {PENDING_SUFFIX} file"
+                )
+                source.report(Severity.BLOCKED, "", text)
+                return chart
+            if pinned["version"] != version:
+                text = f"{name} {version} is pinned as {pinned['version']}; make sure that this version is running"
+                source.report(Severity.TODO, "", text)
+            return pinned
+
+        if chart := get_object(draft.spec, "render", "helm", "chart"):
+            draft.get_section("render", "helm")["chart"] = pin(chart)
+        if "render" in draft.spec:
+            charts = [pin(chart) for chart in list_needed_charts(self.context.locate(draft), draft)]
+            draft.get_section("render").update(drop_empty({"charts": charts, "remotes": earlier.get("remotes")}))
+
+    def _render_with_hooks(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
+        """Turn hooks on only where there are some, because one invalid object then holds all changes of the Sync."""
+        is_flux, is_plain = source.id.group_kind == KUSTOMIZATION, "render" not in draft.spec
+        if is_flux or is_plain:
+            output = self._render(source, draft)
+            if output is None or not may_have_hooks(output):
+                return output
+        if is_flux:
+            apply_hooks_as_objects(draft)
+            return self._render(source, draft)
+        if is_plain:
+            draft.spec["render"], draft.ignored = {"kustomize": {}, **drop_empty({"ignore": list(draft.ignored)})}, ()
+        mode = draft.get_section("render").setdefault("hooks", "Run")
+        output = self._render(source, draft)
+        if mode == "Run" and output is not None and not may_have_hooks(output):
+            del draft.get_section("render")["hooks"]
+        return output
+
+    def _render(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
+        try:
+            sync = self._parse(draft)
+            if sync.spec.render is None:
+                return self._load_plain(draft)
+            if not self.pinner.remotes.is_offline:
+                charts, remotes = self.find_missing_pins(sync)
+                for name, pins in (("charts", charts), ("remotes", remotes)):
+                    added = [*get_list(draft.spec, "render", name), *(pin.to_dict() for pin in pins)]
+                    draft.get_section("render").update(drop_empty({name: added}))
+            return self.context.render(self.context.checkout.root, self._parse(draft))
+        except GitopsError as error:
+            is_only_uncached = error.code is ErrorCode.REMOTE_UNAVAILABLE and self.pinner.remotes.is_offline
+            # Without its output, a kustomization would lack the exclusions for the former tool's objects.
+            severity = (
+                Severity.TODO if is_only_uncached and "helm" in get_object(draft.spec, "render") else Severity.BLOCKED
+            )
+            hint = "run migrate again without --offline" if is_only_uncached or "does not pin" in error.message else ""
+            source.report(severity, "", f"it cannot be rendered: {error.message}{f'; {hint}' if hint else ''}")
+            return None
+
+    def _parse(self, draft: SyncDraft) -> Sync:
+        return parse_sync(draft.build_document(namespace=self.context.options.namespace))
+
+    def _load_plain(self, draft: SyncDraft) -> DocumentSet:
+        """Load a directory as if its ignore file were written already."""
+        path = get_str(draft.spec, "path")
+        rules = parse_ignore("\n".join(draft.ignored).encode(), directory=path)
+        loaded = load_directory(self.context.checkout.root, path=path)
+
+        def is_read(file: str) -> bool:
+            return not rules.is_ignored(file) and not file.startswith(f"{self.context.options.output}/")
+
+        documents = tuple(item for item in loaded.documents if is_read(item.file))
+        foreign = (item.to_diagnostic(problem) for item in documents for problem in check_foreign(item))
+        problems = (item for item in loaded.problems if is_read(item.file))
+        return replace(loaded, documents=documents, problems=(*problems, *foreign), hidden_ids=frozenset())
+
+    def _report_unresolved(self, source: SourceObject, draft: SyncDraft) -> None:
+        """Block a Sync that would apply a variable whose value is not readable in Git."""
+        variables = get_object(draft.spec, "render", "substitute", "variables")
+        own = {name for name, value in variables.items() if value == f"${{{name}}}"}
+        rest = {**get_object(draft.spec, "render"), "substitute": [variables[name] for name in variables.keys() - own]}
+        used = _find_variables([draft.spec.get("targetNamespace"), rest]) & self.context.unresolved
+        if names := sorted(used | (_find_variables(draft.objects) & own)):
+            text = f"the values of {', '.join(names)} are not readable in Git: pass each as --variable NAME=VALUE if it may be committed, or else refer to a Secret by name"
+            source.report(Severity.BLOCKED, "", text)
+
+
+def _find_variables(value: JsonValue) -> set[str]:
+    texts = (text for text in iterate_scalars(value) if isinstance(text, str) and "${" in text)
+    return {name for text in texts for name in re.findall(r"\$\{(\w+)\}", text)}
+
+
+def _is_left_to_tool(document: Document) -> bool:
+    """Applying Flux's own Deployments would start it again."""
+    is_component = get_str(document.tree, "metadata", "labels", "app.kubernetes.io/part-of") == "flux"
+    is_installed = get_str(document.tree, "metadata", "labels", "app.kubernetes.io/instance") == "flux-system"
+    return is_tool_kind(document.id.group_kind) or (is_component and is_installed)
+
+
+def _get_render(draft: SyncDraft) -> dict[str, JsonValue]:
+    """A plain directory becomes a generated kustomization when it needs an option of `render`."""
+    render = draft.get_section("render")
+    render.update({} if render else {"kustomize": {}})
+    return render
+
+
+def _exclude_tool_objects(draft: SyncDraft, documents: Sequence[Document]) -> None:
+    selectors: dict[tuple[str, str, str], None] = {}
+    for item in (document.id for document in documents if _is_left_to_tool(document)):
+        is_whole_group = "fluxcd" in item.group
+        name = "" if is_tool_kind(item.group_kind) else item.name
+        selectors[item.group, "" if is_whole_group else item.kind, name] = None
+    if selectors:
+        fields = ("group", "kind", "name")
+        _get_render(draft)["exclude"] = [drop_empty(dict(zip(fields, key, strict=True))) for key in sorted(selectors)]
+
+
+def _report_problem(source: SourceObject, output: DocumentSet, problem: Diagnostic) -> None:
+    if problem.object is not None and is_tool_kind(problem.object.group_kind):
+        source.report(Severity.BLOCKED, "", f"{problem.object} cannot be read: {problem.message}")
+    elif problem.code is ErrorCode.RENDER_UNSTABLE:
+        if not any(item.id == problem.object and parse_hook(item.tree) for item in output.documents):
+            text = f"the chart renders {problem.object} differently each time, so it is created once and never updated"
+            source.report(Severity.TODO, "", text)
+    else:
+        source.report(Severity.BLOCKED, "", f"{problem.place}: {problem.message}: {problem.advice}")
+
+
+def _report_renamed_secrets(source: SourceObject, documents: Sequence[Document]) -> None:
+    """Flux hashes the plain values of a generated Secret, while a Sync's render sees only the ciphertext."""
+    for item in (document.id for document in documents if document.encrypted):
+        if _NAME_HASH.search(item.name):
+            text = f"{item} gets another name hash, so the switch restarts its Pods; delete the old Secret afterwards"
+            source.report(Severity.TODO, "", text)
+
+
+def _list_markers(draft: SyncDraft) -> Iterator[tuple[JsonObject, str, str, str]]:
+    for obj in draft.objects or ():
+        for part in ("annotations", "labels"):
+            yield from ((obj, part, name, str(value)) for name, value in get_object(obj, "metadata", part).items())
+
+
+def _has_waves(draft: SyncDraft) -> bool:
+    return any(name == ANNOTATION_WAVE for _, _, name, _ in _list_markers(draft))
+
+
+def _convert_markers(source: SourceObject, draft: SyncDraft) -> None:
+    """Translate the annotations with which single objects instruct the former tool."""
+    for obj, part, name, value in _list_markers(draft):
+        mode = next((mode for key, word, mode in _APPLY_MODES if (name, value.lower()) == (key, word)), "")
+        if mode and source.id.group_kind == KUSTOMIZATION:
+            draft.set_apply_mode(mode, target={f"{part.removesuffix('s')}Selector": f"{name}={value}"})
+        elif _WITHOUT_EFFECT.fullmatch(f"{name}: {value}"):
+            what = f"{get_str(obj, 'kind')} {get_str(obj, 'metadata', 'name')}"
+            source.report(Severity.DROPPED, "", f"{name}: {value} on {what} has no effect")
+
+
+def installs_argo(context: ClusterContext, draft: SyncDraft) -> bool:
+    """Return True if the Sync would apply Argo CD's controller, and so start it again."""
+    if draft.objects is not None:
+        component = ("metadata", "labels", "app.kubernetes.io/name")
+        kinds = ("StatefulSet", "Deployment")
+        return any(
+            get_str(obj, *component) == "argocd-application-controller" and obj.get("kind") in kinds
+            for obj in draft.objects
+        )
+    charts = [get_object(draft.spec, "render", "helm", "chart"), *get_objects(draft.spec, "render", "charts")]
+    files, directory = context.locate(draft)
+    kustomization = files.read(files.find_kustomization(directory))
+    return any(chart.get("name") == "argo-cd" for chart in charts) or b"/argoproj/argo-cd/" in kustomization

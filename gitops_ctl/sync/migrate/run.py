@@ -1,0 +1,100 @@
+"""Plan a migration: find the clusters of a checkout, convert each, and compare the result with the files."""
+
+from collections.abc import Sequence
+from contextlib import ExitStack
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, get_object
+from gitops_ctl.documents.files.renderers import list_parents
+from gitops_ctl.sync.migrate.argo.plugins import find_plain_plugins
+from gitops_ctl.sync.migrate.checkout import Checkout, find_entries, name_flux_entries
+from gitops_ctl.sync.migrate.context import ClusterContext, RenderFunction
+from gitops_ctl.sync.migrate.files import FileChange, plan_files
+from gitops_ctl.sync.migrate.model import KUSTOMIZATION, ClusterEntry, ClusterMigration, Finding, MigrateOptions
+from gitops_ctl.sync.migrate.pins import ChartPinner
+from gitops_ctl.sync.migrate.preview import PinFinder, Previewer
+from gitops_ctl.sync.migrate.remote_files import RemoteOpener
+from gitops_ctl.sync.migrate.walk import ClusterWalk, list_unreached
+from gitops_ctl.sync.render.remotes import RemoteStore
+
+
+@dataclass(frozen=True, slots=True)
+class RenderTools:
+    """The programs and the network, as a migration uses them."""
+
+    render: RenderFunction
+    find_missing_pins: PinFinder
+    remotes: RemoteStore
+
+
+@dataclass(frozen=True, slots=True)
+class Migration:
+    """The result for a checkout. `findings` are those that belong to no cluster."""
+
+    clusters: tuple[ClusterMigration, ...]
+    findings: tuple[Finding, ...]
+    files: tuple[FileChange, ...]
+
+
+def plan_migration(
+    root: Path, *, paths: Sequence[str], options: MigrateOptions, tools: RenderTools, force: bool = False
+) -> Migration:
+    """Return the migration of a checkout, without writing to it.
+
+    Raises:
+        Refused: the checkout has no objects of Flux or Argo CD to start from.
+    """
+    checkout, pinner = Checkout(root, output=options.output), ChartPinner(tools.remotes)
+    entries = _choose_entries(checkout, paths) if paths else find_entries(checkout) or _find_releases(checkout)
+    if not entries:
+        unreadable = next(iter(checkout.list_unreadable()), None)
+        raise Refused(
+            unreadable.message
+            if unreadable
+            else "no Flux Kustomization or HelmRelease and no Argo CD Application was found",
+            code=unreadable.code if unreadable else ErrorCode.USAGE,
+            subject=unreadable.place if unreadable else str(root),
+            hint="" if unreadable else "pass the directory that Flux reads, or export the Applications into a file",
+        )
+    clusters, reached = [], set[str]()
+    options = replace(options, plain_plugins=(*options.plain_plugins, *find_plain_plugins(checkout)))
+    with ExitStack() as stores:
+        opener = RemoteOpener(tools.remotes, stores)
+        for entry in entries:
+            directory = f"{options.output}/{entry.name}"
+            context = ClusterContext(checkout, options, tools.render, opener, _read_remotes(checkout, directory))
+            walk = ClusterWalk(Previewer(context, pinner, tools.find_missing_pins, directory), entry)
+            clusters.append(walk.run())
+            reached |= walk.list_reached_files()
+    findings = () if paths else tuple(list_unreached(checkout, reached))
+    return Migration(tuple(clusters), findings, tuple(plan_files(checkout, clusters, options=options, force=force)))
+
+
+def _read_remotes(checkout: Checkout, directory: str) -> list[JsonObject]:
+    files = (f"{directory}/{path.name}" for path in sorted((checkout.root / directory).glob("*.yaml*")))
+    texts = (file for file in files if b"remote:" in checkout.read(file))
+    return [get_object(checkout.read_mapping(file), "spec", "render", "remote") for file in texts]
+
+
+def _choose_entries(checkout: Checkout, paths: Sequence[str]) -> list[ClusterEntry]:
+    """A file is read as it is, and so are the Argo CD objects in a directory without a Flux Kustomization."""
+    documents, entries = checkout.list_converted(), []
+    for entry in name_flux_entries(list(dict.fromkeys(paths))):
+        path = entry.directory or ""
+        inside = [doc for doc in documents if path in list_parents(doc.file)]
+        argo = sorted({doc.file for doc in inside if "fluxcd" not in doc.id.group})
+        if checkout.has_file(path):
+            entries.append(ClusterEntry(entry.name.partition(".")[0], files=(path,)))
+        elif argo and all(doc.id.group_kind != KUSTOMIZATION for doc in inside):
+            entries.append(ClusterEntry(entry.name, files=tuple(argo)))
+        else:
+            entries.append(entry)
+    return entries
+
+
+def _find_releases(checkout: Checkout) -> list[ClusterEntry]:
+    """Without a Kustomization in Git, the HelmReleases and their sources are read as they are written."""
+    return [ClusterEntry("cluster", files=tuple(checkout.tool_files))] if checkout.list_converted() else []

@@ -1,0 +1,95 @@
+"""An object of the former tool that remembers which of its fields were read, so that none is lost silently."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.sync.migrate.model import Finding, Severity, SyncDraft
+
+
+@dataclass(eq=False)
+class SourceObject:
+    """A rendered object. Fields are named by dotted paths below `spec`, such as `sources.0.path`.
+
+    Attributes:
+        declarations: the documents that it may come from, the likeliest first.
+        fallback: the file to name if there is none.
+        findings: the list of the whole cluster, to which `report` adds.
+    """
+
+    id: ObjectId
+    tree: JsonObject
+    declarations: Sequence[Document]
+    fallback: str
+    findings: list[Finding]
+    parent: SyncDraft | None = None
+    is_blocked: bool = False
+    _read: set[tuple[str, ...]] = field(default_factory=set)
+
+    def peek(self, path: str) -> JsonValue:
+        """Return a field without marking it as carried over."""
+        return _descend(self.tree, ("spec", *path.split(".")))
+
+    def take(self, path: str) -> JsonValue:
+        """Return a field and mark it, with everything below it, as carried over."""
+        self._read.add(tuple(path.split(".")))
+        return self.peek(path)
+
+    def take_text(self, path: str) -> str:
+        value = self.take(path)
+        return str(value) if isinstance(value, (str, int, float)) else ""
+
+    def take_mapping(self, path: str) -> JsonObject:
+        value = self.take(path)
+        return value if isinstance(value, Mapping) else EMPTY
+
+    def take_texts(self, path: str) -> list[str]:
+        value = self.take(path)
+        return [str(item) for item in value] if isinstance(value, list) else []
+
+    def list_items(self, path: str) -> list[str]:
+        """Return the paths of the items of a list."""
+        value = self.peek(path)
+        return [f"{path}.{index}" for index in range(len(value))] if isinstance(value, list) else []
+
+    def locate(self, path: str = "") -> tuple[str, int]:
+        """Return the file and line of a field, or of the object if a patch added the field."""
+        steps = ("spec", *path.split("."))
+        for document in self.declarations if path else ():
+            if _descend(document.tree, steps) is not None:
+                return document.file, document.where(format_pointer(steps))[0]
+        return (self.declarations[0].file, self.declarations[0].line) if self.declarations else (self.fallback, 1)
+
+    def report(self, severity: Severity, path: str, message: str) -> None:
+        """Add a finding about a field, or about the object if `path` is empty."""
+        self.is_blocked = self.is_blocked or severity is Severity.BLOCKED
+        self.findings.append(Finding(severity, message, *self.locate(path), str(self.id)))
+
+    def report_unread(self, *, below: str = "", severity: Severity = Severity.DROPPED) -> None:
+        """Report the fields that no converter took."""
+        start = tuple(below.split(".")) if below else ()
+        for steps in list(self._find_unread(_descend(self.tree, ("spec", *start)), start)):
+            self._read.add(steps)
+            name = ".".join(step for step in steps if not step.isdecimal())
+            self.report(severity, ".".join(steps), f"spec.{name} of a {self.id.kind} has no equivalent")
+
+    def _find_unread(self, value: JsonValue, steps: tuple[str, ...]) -> Iterator[tuple[str, ...]]:
+        if steps in self._read or value in (None, "", [], {}):
+            return
+        if steps and not any(path[: len(steps)] == steps for path in self._read):
+            yield steps
+        elif isinstance(value, (Mapping, list)):
+            for name, child in value.items() if isinstance(value, Mapping) else enumerate(value):
+                yield from self._find_unread(child, (*steps, str(name)))
+
+
+def _descend(value: JsonValue, steps: Sequence[str]) -> JsonValue:
+    for step in steps:
+        if isinstance(value, list) and step.isdecimal() and int(step) < len(value):
+            value = value[int(step)]
+        else:
+            value = value.get(step) if isinstance(value, Mapping) else None
+    return value

@@ -1,0 +1,276 @@
+"""Follow the former tool from where it starts: convert each object, render its Sync, and go on with what that yields."""
+
+import json
+import posixpath
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import Final
+
+from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.documents.document_set import DocumentSet
+from gitops_ctl.documents.loader import Document, load
+from gitops_ctl.documents.rules.document_rules import check_rules
+from gitops_ctl.documents.schemas.own_kinds import check_own_kind
+from gitops_ctl.sync.migrate.argo.application import apply_project, convert_application
+from gitops_ctl.sync.migrate.argo.application_set import expand_application_set
+from gitops_ctl.sync.migrate.checkout import Checkout, join_path
+from gitops_ctl.sync.migrate.context import ClusterContext
+from gitops_ctl.sync.migrate.dependencies import link_drafts, report_blocked_dependencies
+from gitops_ctl.sync.migrate.flux.helm_release import convert_helm_release
+from gitops_ctl.sync.migrate.flux.kustomization import convert_kustomization, list_variable_sources
+from gitops_ctl.sync.migrate.flux.shared_fields import take_reference
+from gitops_ctl.sync.migrate.model import (
+    APPLICATION,
+    APPLICATION_SET,
+    CONVERTED_KINDS,
+    FLUX_NAMESPACE,
+    HELM_RELEASE,
+    KUSTOMIZATION,
+    PROJECT,
+    ClusterEntry,
+    ClusterMigration,
+    Finding,
+    Severity,
+    SyncDraft,
+    identify,
+    is_tool_kind,
+)
+from gitops_ctl.sync.migrate.preview import Previewer, installs_argo
+from gitops_ctl.sync.migrate.source_object import SourceObject
+from gitops_ctl.sync.migrate.steps import ARGO, FLUX
+
+MAX_SYNCS: Final = 5000
+_ARGO_NAMESPACE: Final = "argocd"
+_REFERABLE: Final = (GroupKind("", "ConfigMap"), GroupKind("", "Secret"))
+_CONVERTERS: Final[Mapping[GroupKind, Callable[[ClusterContext, SourceObject], list[SyncDraft]]]] = {
+    KUSTOMIZATION: convert_kustomization,
+    HELM_RELEASE: convert_helm_release,
+    APPLICATION: convert_application,
+}
+
+
+class ClusterWalk:
+    """The migration of one cluster."""
+
+    def __init__(self, previewer: Previewer, entry: ClusterEntry) -> None:
+        self._previewer, self._context, self._entry = previewer, previewer.context, entry
+        self._pending: list[SourceObject] = []
+
+    def run(self) -> ClusterMigration:
+        """Convert everything that the entry leads to."""
+        context = self._context
+        self._add_entry()
+        while self._pending:
+            source = min(self._pending, key=self._get_rank)
+            self._pending.remove(source)
+            self._convert(source)
+        self._add_unmanaged_projects()
+        for draft in context.drafts:
+            if draft.origin.group_kind == APPLICATION:
+                apply_project(context, context.known[draft.origin], draft)
+        link_drafts(context.drafts, context.known)
+        for draft in context.drafts:
+            self._validate(draft)
+        report_blocked_dependencies(context.drafts, context.known)
+        self._report_leftovers()
+        declared = {identify(obj) for draft in context.drafts for obj in draft.objects or ()}
+        created = (name for name in context.namespaces if ObjectId("", "Namespace", "", name) not in declared)
+        return ClusterMigration(
+            self._entry.name,
+            self._previewer.directory,
+            tuple(sorted((draft for draft in context.drafts if not draft.is_empty), key=lambda draft: draft.name)),
+            tuple(sorted(created)),
+            tuple(sorted(set(context.findings), key=lambda item: (list(Severity).index(item.severity), item))),
+            self._find_tools(),
+            any(map(self._reads_root, context.drafts)),
+        )
+
+    def _reads_root(self, draft: SyncDraft) -> bool:
+        is_listed = not _reads_manifests(draft) or self._context.checkout.find_kustomization("")
+        return not draft.spec.get("path") and not is_listed
+
+    def _validate(self, draft: SyncDraft) -> None:
+        """Dependencies and windows are added after the preview, and may exceed what a Sync accepts."""
+        source = self._context.known[draft.origin]
+        if self._reads_root(draft):
+            text = "it reads the whole repository, and so would apply the new Syncs: stop it before you push them"
+            source.report(Severity.TODO, "", text)
+        if draft.is_blocked or draft.is_empty:
+            return
+        text = json.dumps(draft.build_document(namespace=self._context.options.namespace))
+        for document in load(text.encode(), file="sync.json").documents:
+            for problem in [*map(document.to_diagnostic, check_own_kind(document)), *check_rules(document)]:
+                source.report(Severity.BLOCKED, "", f"its Sync would be invalid: {problem.message}")
+                draft.is_blocked = True
+
+    def _add_entry(self) -> None:
+        checkout, directory = self._context.checkout, self._entry.directory
+        if directory is not None:
+            declared = checkout.tool_documents.get((KUSTOMIZATION, FLUX_NAMESPACE), [])
+            own = next(
+                (item for item in declared if item.file.startswith(posixpath.join(directory, FLUX_NAMESPACE))), None
+            )
+            spec: JsonObject = {
+                "path": directory,
+                "prune": True,
+                "sourceRef": {"kind": "GitRepository", "name": FLUX_NAMESPACE},
+            }
+            tree = own.tree if own is not None else _build_object(KUSTOMIZATION, FLUX_NAMESPACE, spec)
+            self._add(tree, namespace=FLUX_NAMESPACE, declarations=[own] if own else [], fallback=directory)
+        for file in self._entry.files:
+            if posixpath.basename(file) == "Chart.yaml":
+                source = {"repoURL": next(iter(self._context.options.urls), ""), "path": posixpath.dirname(file)}
+                name = posixpath.basename(source["path"]) or "root"
+                tree = _build_object(APPLICATION, name, {"source": source, "syncPolicy": {"automated": {}}})
+                self._add(tree, namespace=_ARGO_NAMESPACE, declarations=[], fallback=file)
+                continue
+            for document in checkout.load(file).documents:
+                if is_tool_kind(document.id.group_kind):
+                    default = FLUX_NAMESPACE if "fluxcd" in document.id.group else _ARGO_NAMESPACE
+                    self._add(document.tree_with_nulls, namespace=default, declarations=[document], fallback=file)
+
+    def _add(
+        self,
+        tree: JsonObject,
+        *,
+        namespace: str,
+        declarations: Sequence[Document],
+        fallback: str,
+        parent: SyncDraft | None = None,
+    ) -> None:
+        context, item = self._context, identify(tree, namespace=namespace)
+        source = SourceObject(item, tree, declarations, fallback, context.findings, parent)
+        first = context.known.setdefault(item, source)
+        if first is source and item.group_kind in CONVERTED_KINDS:
+            self._pending.append(source)
+        elif item.group_kind in CONVERTED_KINDS and not self._stands_for(first, source):
+            text = f"it is also declared in {first.locate()[0]}; if that is another cluster, migrate each by its path"
+            source.report(Severity.BLOCKED, "", text)
+
+    def _stands_for(self, first: SourceObject, second: SourceObject) -> bool:
+        """Return True if a second object of a name adds nothing. An entry stands for the object that maintains it."""
+        if (first.id.namespace, first.id.name) == (FLUX_NAMESPACE, FLUX_NAMESPACE):
+            return True
+        if first.parent is None and first.fallback == f"{join_path('', str(second.peek('source.path')))}/Chart.yaml":
+            return all(draft.is_empty for draft in self._context.drafts if draft.origin == first.id)
+        return first.tree.get("spec") == second.tree.get("spec")
+
+    def _get_rank(self, source: SourceObject) -> int:
+        """An object goes last if what it refers to may still appear in the output of another."""
+        if source.id.group_kind == HELM_RELEASE:
+            return 2
+        if source.id.group_kind != KUSTOMIZATION:
+            return 0
+        has_source = (
+            self._context.find(*(reference := take_reference(source, "sourceRef"))) or reference[2] == FLUX_NAMESPACE
+        )
+        return int(not has_source or any(item not in self._context.known for item in list_variable_sources(source)))
+
+    def _convert(self, source: SourceObject) -> None:
+        context = self._context
+        if len(context.drafts) >= MAX_SYNCS:
+            source.report(Severity.BLOCKED, "", f"one cluster is limited to {MAX_SYNCS} Syncs")
+        elif source.id.group_kind == APPLICATION_SET:
+            for tree in expand_application_set(context, source):
+                file, declarations = source.locate()[0], source.declarations
+                self._add(
+                    tree, namespace=source.id.namespace, declarations=declarations, fallback=file, parent=source.parent
+                )
+        else:
+            drafts = _CONVERTERS[source.id.group_kind](context, source)
+            for draft in drafts:
+                self._preview(source, draft)
+            for draft in drafts:
+                draft.is_blocked = source.is_blocked
+
+    def _preview(self, source: SourceObject, draft: SyncDraft) -> None:
+        findings, was_blocked = len(self._context.findings), source.is_blocked
+        output = self._previewer.preview(source, draft)
+        if output is not None:
+            self._add_output(output, draft)
+        is_lost = output is None and source.is_blocked and self._may_have_applications(source, draft)
+        if source.id.group_kind == APPLICATION and not is_lost and installs_argo(self._context, draft):
+            del self._context.findings[findings:]
+            draft.objects, source.is_blocked = [], was_blocked and len(source.list_items("sources")) > 1
+            source.report(
+                Severity.DROPPED, "", "it installs Argo CD itself, which the switch stops, so it gets no Sync"
+            )
+
+    def _may_have_applications(self, source: SourceObject, draft: SyncDraft) -> bool:
+        """Return True if other Applications would be lost with the output of a draft."""
+        checkout = self._context.checkout
+        if not _reads_manifests(draft):
+            return source.fallback.endswith("Chart.yaml")
+        inputs = set(checkout.walk_inputs(get_str(draft.spec, "path")))
+        return any(item.file in inputs and item.id.name != source.id.name for item in checkout.list_converted())
+
+    def _add_output(self, output: DocumentSet, draft: SyncDraft) -> None:
+        checkout, path = self._context.checkout, get_str(draft.spec, "path")
+        namespace = get_str(draft.spec, "targetNamespace") or draft.origin.namespace
+        # The output of a chart has no document of its own, so name the template.
+        templates = (file for file in checkout.tool_files if path and file.startswith(f"{path}/"))
+        fallback, is_remote = next(templates, draft.file), "remote" in get_object(draft.spec, "render")
+        for document in output.documents:
+            if is_tool_kind(document.id.group_kind) or document.id.group_kind in _REFERABLE:
+                declarations = [] if is_remote else checkout.find_declarations(document.id, path=path)
+                self._add(
+                    document.tree_with_nulls,
+                    namespace=namespace,
+                    declarations=declarations,
+                    fallback=fallback,
+                    parent=draft,
+                )
+
+    def _add_unmanaged_projects(self) -> None:
+        """A project that no Application applies was applied by hand, and still has its windows."""
+        names = {project.id.name for project in self._context.list_known(PROJECT)}
+        for (kind, name), documents in self._context.checkout.tool_documents.items():
+            if kind == PROJECT and name not in names:
+                self._add(documents[0].tree, namespace=_ARGO_NAMESPACE, declarations=documents, fallback="")
+
+    def _report_leftovers(self) -> None:
+        for item, source in self._context.known.items():
+            is_source = item.group.startswith("source.") or item.group_kind == PROJECT
+            if is_tool_kind(item.group_kind) and item.group_kind not in CONVERTED_KINDS and not is_source:
+                severity = Severity.BLOCKED if item.kind == "ResourceSet" else Severity.DROPPED
+                source.report(severity, "", f"the kind {item.kind} of Flux has no equivalent")
+
+    def _find_tools(self) -> dict[str, str]:
+        known = [item for item in self._context.known if item.group_kind in CONVERTED_KINDS]
+        argo = next((item.namespace for item in known if item.group == APPLICATION.group), "")
+        has_flux = any(item.group != APPLICATION.group for item in known)
+        return {**({FLUX: FLUX_NAMESPACE} if has_flux else {}), **({ARGO: argo} if argo else {})}
+
+    def list_reached_files(self) -> set[str]:
+        """Return the files that declare or patch an object of this cluster, or that one of its Syncs reads."""
+        context = self._context
+        drafts = (draft for draft in context.drafts if _reads_manifests(draft) and draft.objects is not None)
+        paths = {get_str(draft.spec, "path") for draft in drafts}
+        files = {document.file for source in context.known.values() for document in source.declarations[:1]}
+        return files.union(*map(context.checkout.walk_inputs, paths))
+
+
+def _reads_manifests(draft: SyncDraft) -> bool:
+    """Return True unless its objects come from a chart or from outside the checkout."""
+    return not get_object(draft.spec, "render").keys() & {"helm", "remote"}
+
+
+def _build_object(kind: GroupKind, name: str, spec: JsonObject) -> JsonObject:
+    return {"apiVersion": f"{kind.group}/v1", "kind": kind.kind, "metadata": {"name": name}, "spec": spec}
+
+
+def list_unreached(checkout: Checkout, reached: Iterable[str]) -> list[Finding]:
+    """Return a finding for each object of the former tool that belongs to no cluster, and for each unreadable file."""
+    files = set(reached)
+    text = "no migrated object leads to it: it is unused, a patch, or needs its path as an argument"
+    unreached = [doc for doc in checkout.list_converted() if doc.file not in files]
+    unreadable = [problem for problem in checkout.list_unreadable() if problem.file not in files]
+    return sorted(
+        [
+            *(Finding(Severity.DROPPED, text, doc.file, doc.line, str(doc.id)) for doc in unreached),
+            *(
+                Finding(Severity.BLOCKED, f"the file cannot be read: {item.message}", item.file, item.line, "")
+                for item in unreadable
+            ),
+        ]
+    )

@@ -1,0 +1,291 @@
+"""Render a Sync from an accepted revision, and gather the evidence for who may change its objects (ADR 27)."""
+
+import stat
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import dataclass, field
+from functools import partial
+from threading import Lock
+
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
+from gitops_ctl.core.json_value import get_object
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.tree import FileEntry, walk_tree
+from gitops_ctl.core.repository.tree_entries import TreeEntry
+from gitops_ctl.documents.check.sync_paths import SYNC
+from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
+from gitops_ctl.documents.files.renderers import is_renderer_file
+from gitops_ctl.documents.files.selection import is_document_name
+from gitops_ctl.documents.loader import Document, LoadLimits
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.sync.render.declared import (
+    SYNC_MARKER,
+    DeclaredSync,
+    has_content,
+    list_declared_syncs,
+    require_no_nulls,
+)
+from gitops_ctl.sync.render.remotes import RemoteStore
+from gitops_ctl.sync.render.renderer import Rendered, Renderer, RenderInputs
+from gitops_ctl.sync.render.secret_audit import SecretAudit
+from gitops_ctl.sync.render.trees import GitTree
+from gitops_ctl.trust.attribution.declared import parse_owner
+from gitops_ctl.trust.attribution.input_audit import InputAudit, InputHistory
+from gitops_ctl.trust.attribution.input_history import InputHistoryCache, InputHistoryReader
+from gitops_ctl.trust.authority.audit import AuthorityAudit
+from gitops_ctl.trust.provenance import AcceptedRevision
+
+StoreOpener = Callable[[AcceptedRevision], AbstractContextManager[ObjectStore]]
+_MAX_DECLARATIONS = 16
+
+
+@dataclass(frozen=True, slots=True)
+class AuditedRender:
+    """A render and the history of its inputs.
+
+    Attributes:
+        inputs: the audit of the files.
+        declarations: an audit for each document that has the Sync's settings. One that passes is enough.
+        plain_names: the kind and name of each document under `spec.path`, listed or not. None for a chart or a remote.
+        unauthorized: by kind and name, why an object that decides about a write to a device may not change.
+        undeletable: without a render, why an encrypted Secret may not be pruned.
+    """
+
+    documents: DocumentSet
+    inputs: InputAudit | None = None
+    declarations: Sequence[InputAudit] = ()
+    plain_names: Collection[tuple[GroupKind, str]] | None = None
+    unauthorized: Mapping[tuple[GroupKind, str], str] = field(default_factory=dict)
+    undeletable: Mapping[ObjectId, str] = field(default_factory=dict)
+
+    def find_denial(self, kind: GroupKind, verb: str, is_plain: bool) -> str:
+        """Return why an object may not get this verb, or an empty string."""
+        denials = [audit.find_denial(kind, verb, is_plain) for audit in self.declarations]
+        own = self.inputs.find_denial(kind, verb, is_plain) if self.inputs is not None else ""
+        return own or (denials[0] if denials and all(denials) else "")
+
+    def find_first_denied_step(self, kind: GroupKind, verb: str, is_plain: bool) -> int | None:
+        """Return the step of the history since which `find_denial` has had a reason, or None."""
+        steps = [audit.find_first_denied_step(kind, verb, is_plain) for audit in self.declarations]
+        own = self.inputs.find_first_denied_step(kind, verb, is_plain) if self.inputs is not None else None
+        last = None if None in steps else max((step or 0 for step in steps), default=None)
+        return min((step for step in (own, last) if step is not None), default=None)
+
+
+@dataclass
+class _SourceState:
+    """What is kept for one GitSource. `marked` says for each blob whether it may contain a Sync."""
+
+    history: InputHistoryCache
+    lock: Lock = field(default_factory=Lock)
+    tree: str = ""
+    syncs: Sequence[DeclaredSync] = ()
+    marked: dict[str, bool] = field(default_factory=dict)
+    secrets: dict[str, frozenset[ObjectId]] = field(default_factory=dict)
+
+
+class AcceptedRenderer:
+    """Renders from accepted revisions. Thread-safe."""
+
+    def __init__(
+        self,
+        renderer: Renderer,
+        *,
+        documents: DocumentCache,
+        open_store: StoreOpener,
+        create_history: Callable[[], InputHistoryCache] = InputHistoryCache,
+    ) -> None:
+        self._create_history = create_history
+        self._renderer, self._documents, self._open_store = renderer, documents, open_store
+        self._sources: dict[NamespacedName, _SourceState] = {}
+
+    def render(
+        self, sync: Sync, revision: AcceptedRevision, *, parent: AcceptedRevision | None, remotes: RemoteStore
+    ) -> AuditedRender:
+        """Render a Sync. `parent` is the revision of another source that applied the Sync's document.
+
+        Raises:
+            GitopsError: the render failed, or Git does not declare the Sync's settings.
+        """
+        declared_in, declarations = self._find_declarations(sync, revision, parent)
+        if declarations:
+            spec = sync.spec.model_copy(update={"render": declarations[0].sync.spec.render})
+            sync = sync.model_copy(update={"spec": spec})
+        with self._open_store(revision) as store:
+            rendered = self._renderer.render(sync, GitTree(store, revision.tree), remotes=remotes)
+        return self._audit(sync, revision, rendered, declared_in, declarations)
+
+    def audit_output(self, sync: Sync, revision: AcceptedRevision, rendered: Rendered) -> AuditedRender:
+        """Audit a render of a checkout, whose settings and files need not be committed yet."""
+        settings = sync.spec.render
+        assert settings is not None
+        declared = [item for item in self.list_syncs(revision) if item.describes(sync) and has_content(settings)]
+        matching = [item for item in declared if item.has_settings(settings)]
+        return self._audit(sync, revision, rendered, revision, (matching or declared)[:_MAX_DECLARATIONS])
+
+    def audit_secrets(self, sync: Sync, revision: AcceptedRevision, documents: DocumentSet) -> AuditedRender:
+        """Audit the encrypted Secrets among the documents of a Sync that does not render."""
+        state = self._get_state(revision)
+        with self._open_store(revision) as store, state.lock:
+            audit = SecretAudit(sync, store, self._open_history(store, revision), names=state.secrets)
+            screened = audit.screen(documents, revision.provenance.authority)
+            return AuditedRender(screened, undeletable=dict(audit.list_undeletable()))
+
+    def _audit(
+        self,
+        sync: Sync,
+        revision: AcceptedRevision,
+        rendered: Rendered,
+        declared_in: AcceptedRevision,
+        declarations: Sequence[DeclaredSync],
+    ) -> AuditedRender:
+        with self._open_store(revision) as store:
+            files = self._list_own_files(store, revision.tree, sync)
+            homes = _list_homes(sync.spec.path, files, rendered.inputs) or [item.document.file for item in declarations]
+            with self._get_state(revision).lock:
+                reader = self._open_history(store, revision)
+                inputs = InputAudit(list(_read_inputs(reader, rendered.inputs)), homes or ["."], reader.policy)
+                unauthorized = dict(_list_unauthorized(sync, revision, rendered.documents, reader, inputs.inputs))
+            has_plain = sync.spec.render is not None and sync.spec.render.reads_path and sync.spec.render.helm is None
+            documents = (item for file in files for item in self._load(store, file.path, file.id))
+            names = {(item.id.group_kind, item.id.name) for item in documents} if has_plain else None
+        audits = [
+            self._audit_declaration(item, declared_in, homes if declared_in is revision else [item.document.file])
+            for item in declarations
+        ]
+        return AuditedRender(rendered.documents, inputs, audits, names, unauthorized)
+
+    def render_earlier(self, sync: Sync, revision: AcceptedRevision, *, remotes: RemoteStore) -> AuditedRender:
+        """Render an earlier commit, only to learn what was applied from it."""
+        with self._open_store(revision) as store:
+            tree = GitTree(store, store.links(revision.commit).tree)
+            return AuditedRender(self._renderer.render(sync, tree, remotes=remotes, slot="earlier").documents)
+
+    def _find_declarations(
+        self, sync: Sync, revision: AcceptedRevision, parent: AcceptedRevision | None
+    ) -> tuple[AcceptedRevision, list[DeclaredSync]]:
+        """Return the documents whose settings are used, and their revision. None are needed for empty settings."""
+        settings = sync.spec.render
+        assert settings is not None
+        if not has_content(settings):
+            return revision, []
+        for source in filter(None, (parent, revision)):
+            candidates = [item for item in self.list_syncs(source) if item.describes(sync)]
+            matching = [item for item in candidates if item.has_settings(settings)]
+            if not matching and source is revision and _is_self_applied(sync):
+                # It can only update itself by rendering, so it goes by its document.
+                prefix = f"{sync.spec.path}/".removeprefix("/")
+                matching = [
+                    item for item in candidates if item.sync.spec.render and item.document.file.startswith(prefix)
+                ]
+                matching = matching[:1]
+            if matching:
+                require_no_nulls(matching[0].document)
+                return source, matching[:_MAX_DECLARATIONS]
+        raise Refused(
+            f"no plain Sync document at {revision.commit[:12]} has this name, sourceRef, path and spec.render",
+            code=ErrorCode.RENDER_NOT_AUTHORIZED,
+            hint="commit the Sync as a plain document, or wait until the Sync that applies it has updated it",
+        )
+
+    def list_syncs(self, revision: AcceptedRevision) -> Sequence[DeclaredSync]:
+        """Return the Syncs that plain documents declare anywhere in a revision."""
+        state = self._get_state(revision)
+        with state.lock:
+            if state.tree != revision.tree:
+                with self._open_store(revision) as store:
+                    files = self._walk(store, revision.tree, "")
+                    known = state.marked
+                    state.marked = {
+                        file.id: known[file.id] if file.id in known else _may_have_sync(store, file) for file in files
+                    }
+                    marked = (file for file in files if state.marked[file.id])
+                    documents = (item for file in marked for item in self._load(store, file.path, file.id))
+                    state.syncs, state.tree = list(list_declared_syncs(documents)), revision.tree
+            return state.syncs
+
+    def _audit_declaration(self, item: DeclaredSync, revision: AcceptedRevision, homes: Collection[str]) -> InputAudit:
+        with self._open_store(revision) as store, self._get_state(revision).lock:
+            reader = self._open_history(store, revision)
+            identify = partial(self._identify_settings, store, item.document)
+            return InputAudit([reader.read(item.document.file, is_list=True, identify=identify)], homes, reader.policy)
+
+    def _identify_settings(self, store: ObjectStore, current: Document, entry: TreeEntry | None) -> str:
+        """Other fields of the Sync, and other documents in its file, are not inputs."""
+        documents = self._load(store, current.file, entry.id) if entry is not None and entry.is_file else ()
+        specs = [
+            get_object(item.tree, "spec")
+            for item in documents
+            if (item.id.group_kind, item.id.name) == (SYNC, current.id.name)
+        ]
+        return digest([[spec.get(key) for key in ("sourceRef", "path", "render")] for spec in specs])
+
+    def _list_own_files(self, store: ObjectStore, tree: str, sync: Sync) -> list[FileEntry]:
+        return self._walk(store, tree, sync.spec.path) if sync.spec.render and sync.spec.render.reads_path else []
+
+    def _walk(self, store: ObjectStore, tree: str, path: str) -> list[FileEntry]:
+        with self._documents.walk_lock:
+            files = list(walk_tree(store, tree, path=path, cache=self._documents.directories))
+        return [file for file in files if stat.S_ISREG(file.mode) and is_document_name(file.path)]
+
+    def _load(self, store: ObjectStore, path: str, blob: str) -> Sequence[Document]:
+        return self._documents.load(file=path, blob=blob, read=lambda: store.blob(blob), limits=LoadLimits()).documents
+
+    def _get_state(self, revision: AcceptedRevision) -> _SourceState:
+        return self._sources.get(revision.source) or self._sources.setdefault(
+            revision.source, _SourceState(self._create_history())
+        )
+
+    def _open_history(self, store: ObjectStore, revision: AcceptedRevision) -> InputHistoryReader:
+        request = revision.provenance.request
+        if request is None:
+            raise Refused("the revision has no verified history", code=ErrorCode.RENDER_NOT_AUTHORIZED)
+        return self._get_state(revision).history.open(store, request=request, commit=revision.commit)
+
+
+def _list_unauthorized(
+    sync: Sync,
+    revision: AcceptedRevision,
+    documents: DocumentSet,
+    reader: InputHistoryReader,
+    inputs: Sequence[InputHistory],
+) -> Iterator[tuple[tuple[GroupKind, str], str]]:
+    """The content of a plain document has been audited with its revision, so only what selects it counts."""
+    audit = AuthorityAudit(revision.provenance.authority.writes, lambda: reader)
+    for document in documents.documents:
+        relevant = (history for history in inputs if history.is_list or is_rendered_file(document.file))
+        if denial := audit.find_rendered_denial(document, relevant, namespace=sync.spec.target_namespace or ""):
+            yield (document.id.group_kind, document.id.name), denial
+
+
+def _may_have_sync(store: ObjectStore, file: FileEntry) -> bool:
+    return store.size(file.id) <= LoadLimits().file_bytes and SYNC_MARKER in store.blob(file.id)
+
+
+def _is_self_applied(sync: Sync) -> bool:
+    owner = parse_owner(sync.to_dict())
+    return owner is not None and (owner.namespace, owner.sync) == (sync.metadata.namespace, sync.metadata.name)
+
+
+def _list_homes(path: str, files: Sequence[FileEntry], inputs: RenderInputs) -> list[str]:
+    """Return the files under `spec.path`, whether they are inputs or not: unlisting a file must not lift its rule."""
+    prefix = f"{path}/".removeprefix("/")
+    visible = (file.path for file in files if "/." not in f"/{file.path.removeprefix(prefix)}")
+    return list({*visible, *(file for file in inputs.files if file.startswith(prefix))})
+
+
+def _read_inputs(reader: InputHistoryReader, inputs: RenderInputs) -> Iterator[InputHistory]:
+    """Deleted files count too: any file of a chart, and what made a generated kustomization read other files."""
+    charts, scanned = (
+        tuple(f"{directory}/".removeprefix("/") for directory in directories)
+        for directories in (inputs.directories, inputs.scanned)
+    )
+    former = {path for path in reader.paths if path.startswith(charts)} if charts else set()
+    beside = (path for path in reader.paths if path.startswith(scanned)) if scanned else ()
+    lists = inputs.lists.union(path for path in beside if is_renderer_file(path) or reader.was_symlink(path))
+    for path in sorted(inputs.files | lists | former):
+        yield reader.read(path, is_list=path in lists)

@@ -1,0 +1,186 @@
+"""Fetch pinned charts, files and Git commits once, and keep them on disk under their pins."""
+
+import asyncio
+import os
+import shutil
+import tempfile
+from collections.abc import Callable
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.api.fields import SecretRef
+from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote, RemoteDirectory
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.repository.remote.transport import ChildTransport, Credentials, FetchLimits, FetchRequest, Ref
+from gitops_ctl.core.repository.store import ObjectStore
+from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.core.url_policy import AddressRules
+from gitops_ctl.sync.render.download import DEADLINE_S, Get, HttpsGet, format_url, resolve_allowed
+from gitops_ctl.sync.render.errors import build_fetch_error, build_render_error
+from gitops_ctl.sync.render.repositories import Login, RemoteClient, get_host, require_digest
+from gitops_ctl.sync.render.trees import ArchiveTree, FileTree, GitTree
+
+MAX_ENTRIES: Final = 256
+"""The number of charts, files and commits that one directory keeps."""
+PIN_HINT: Final = "`gitops-ctl render --pin` prints the pins to add to the Sync"
+_GIT_LIMITS: Final = FetchLimits(bytes=256 * 2**20, timeout_s=DEADLINE_S)
+
+LoginLookup = Callable[[SecretRef | None, str], Login]
+"""Returns the login for a pin's Secret and host. It is called only if something must be fetched."""
+
+
+@dataclass(frozen=True, slots=True)
+class RemoteStore:
+    """The remote inputs of one tenant. Thread-safe.
+
+    Attributes:
+        get: replaces the network for HTTPS requests.
+        is_offline: use only what is on disk.
+    """
+
+    directory: Path
+    rules: AddressRules = field(default_factory=AddressRules)
+    find_login: LoginLookup = lambda _secret, _host: Login()
+    get: Get | None = None
+    is_offline: bool = False
+
+    def get_chart(self, chart: PinnedChart) -> Path:
+        """Return the archive of a chart.
+
+        Raises:
+            GitopsError: it is not pinned, cannot be fetched, or does not match its pin.
+        """
+        if chart.digest is None:
+            raise build_render_error(f"the chart {chart.name} {chart.version} has no digest", hint=PIN_HINT)
+
+        def fetch(target: Path) -> None:
+            target.write_bytes(self._connect(chart.repository, chart.secret_ref).download_chart(chart)[1])
+
+        return self._get_or_fetch(chart.digest.replace(":", "-"), fetch, what=f"the chart {chart.name}")
+
+    def get_file(self, pin: PinnedRemote) -> Path:
+        """Return a file that has a digest."""
+        digest, what = pin.digest or "", format_url(pin.url)
+
+        def fetch(target: Path) -> None:
+            data = self._connect(pin.url, pin.secret_ref).download(pin.url)
+            target.write_bytes(require_digest(data, digest, what=what))
+
+        return self._get_or_fetch(digest.replace(":", "-"), fetch, what=what)
+
+    def get_repository(self, url: str, *, commit: str, secret: SecretRef | None) -> Path:
+        """Return a bare repository that has the commit."""
+
+        def fetch(target: Path) -> None:
+            request = self._build_git_request(url, Ref("branch", commit), secret, target)
+            asyncio.run(ChildTransport().fetch_commit(request, commit))
+
+        return self._get_or_fetch(f"git-{commit}", fetch, what=format_url(url))
+
+    def open_commit(self, url: str, *, commit: str, secret: SecretRef | None, stores: ExitStack) -> GitTree:
+        """Return the files of a commit, which can be read until `stores` is closed."""
+        store = stores.enter_context(ObjectStore.open(self.get_repository(url, commit=commit, secret=secret)))
+        return GitTree(store, store.links(commit).tree)
+
+    def open_tree(self, pin: RemoteDirectory, *, stores: ExitStack) -> FileTree:
+        """Return all files of the commit or artifact that has a remote directory.
+
+        Raises:
+            GitopsError: it is not pinned, cannot be fetched, or does not match its pin.
+        """
+        if pin.commit is not None:
+            return self.open_commit(pin.url, commit=pin.commit, secret=pin.secret_ref, stores=stores)
+        if pin.digest is None:
+            raise build_render_error(f"spec.render.remote does not pin {pin.url}", hint=PIN_HINT)
+
+        def fetch(target: Path) -> None:
+            target.write_bytes(self._connect(pin.url, pin.secret_ref).download_artifact(pin)[1])
+
+        return ArchiveTree(self._get_or_fetch(_name_artifact(pin.digest), fetch, what=pin.url), what=pin.url)
+
+    def pin_directory(self, pin: RemoteDirectory) -> RemoteDirectory:
+        """Return a remote directory with its pin, or else with the commit or digest that its ref has at present."""
+        if pin.commit or pin.digest:
+            return pin
+        if not pin.is_artifact:
+            return pin.model_copy(update={"commit": self.resolve_ref(pin.url, pin.ref or "", secret=pin.secret_ref)})
+        digest, archive = self._connect(pin.url, pin.secret_ref).download_artifact(pin)
+        self._get_or_fetch(_name_artifact(digest), lambda target: target.write_bytes(archive), what=pin.url)
+        return pin.model_copy(update={"digest": digest})
+
+    def resolve_chart(self, chart: PinnedChart) -> str:
+        """Return the digest that a chart's version has at present."""
+        unpinned = chart.model_copy(update={"digest": None})
+        digest, archive = self._connect(chart.repository, chart.secret_ref).download_chart(unpinned)
+        self._get_or_fetch(digest.replace(":", "-"), lambda target: target.write_bytes(archive), what=chart.name)
+        return digest
+
+    def list_versions(self, repository: str, name: str) -> list[str]:
+        """Return the versions of a chart, in no particular order."""
+        return self._connect(repository, None).list_versions(repository, name)
+
+    def download(self, pin: PinnedRemote) -> bytes:
+        """Return the present content of a file."""
+        return self._connect(pin.url, pin.secret_ref).download(pin.url)
+
+    def resolve_ref(self, url: str, name: str, *, secret: SecretRef | None) -> str:
+        """Return the present commit of a tag or branch. Without a name, that of `main` or `master`."""
+        refs = [Ref("tag", name), Ref("branch", name)] if name else [Ref("branch", "main"), Ref("branch", "master")]
+        for ref in refs:
+            tip = asyncio.run(ChildTransport().resolve(self._build_git_request(url, ref, secret, self.directory)))
+            if tip.commit is not None:
+                return tip.commit
+        raise build_fetch_error(f"{format_url(url)} has no tag or branch {name or 'main'}")
+
+    def _connect(self, url: str, secret: SecretRef | None) -> RemoteClient:
+        return RemoteClient(self.get or HttpsGet(self.rules), self._require_login(url, secret))
+
+    def _require_login(self, url: str, secret: SecretRef | None) -> Login:
+        """The Secret names its host, so that a commit cannot send a Secret's content to a server of its choice."""
+        if self.is_offline:
+            raise build_fetch_error(f"{get_host(url)} is not contacted offline")
+        login = self.find_login(secret, get_host(url))
+        if secret is not None and login != Login() and login.host != get_host(url):
+            message = f"the Secret {secret.name} is not meant for {get_host(url)}"
+            raise build_fetch_error(message, hint="put that host into the Secret's key `host`")
+        return login
+
+    def _build_git_request(self, url: str, ref: Ref, secret: SecretRef | None, repository: Path) -> FetchRequest:
+        parsed, login = parse_url(url), self._require_login(url, secret)
+        resolve_allowed(parsed.host.strip("[]"), parsed.port, rules=self.rules)
+        credentials = Credentials(login.username, login.password) if login.password else None
+        return FetchRequest(parsed, repository, ref, credentials=credentials, ca=login.ca, limits=_GIT_LIMITS)
+
+    def _get_or_fetch(self, name: str, fetch: Callable[[Path], object], *, what: str) -> Path:
+        """An entry is renamed into place only when it is complete and verified."""
+        entry = self.directory / name
+        if entry.exists():
+            os.utime(entry)
+            return entry
+        if self.is_offline:
+            raise build_fetch_error(f"{what} has not been fetched yet")
+        self.directory.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(prefix=".partial-", dir=self.directory) as scratch:
+            try:
+                fetch(Path(scratch, name))
+            except GitopsError as error:
+                raise build_fetch_error(error.message, hint=error.hint) from error
+            with suppress(OSError):  # another render may have fetched the same commit
+                Path(scratch, name).rename(entry)
+        with suppress(OSError):  # another render may be evicting too
+            self._evict()
+        return entry
+
+    def _evict(self) -> None:
+        for entry in sorted(self.directory.iterdir(), key=lambda path: path.stat().st_mtime)[:-MAX_ENTRIES]:
+            if entry.is_dir():
+                shutil.rmtree(entry)
+            else:
+                entry.unlink()
+
+
+def _name_artifact(digest: str) -> str:
+    """A chart or file with the same digest has other content: one layer of several, or the manifest itself."""
+    return f"artifact-{digest.replace(':', '-')}"

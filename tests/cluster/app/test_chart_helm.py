@@ -1,0 +1,176 @@
+"""The life of a release with the real Helm 3 and Helm 4.
+
+Each test has its own API server: the chart's objects have fixed names, and the last policy of a server must really go.
+"""
+
+import asyncio
+import os
+import re
+import shutil
+import subprocess
+from contextlib import closing
+
+import pytest
+import yaml
+
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
+from gitops_ctl.server.programs.conda import HELM_PACKAGES, install_package
+from gitops_ctl.server.progress import stderr_progress
+from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.supervisor import SupervisorJob, start_supervisor, stop_supervisor
+from tests.support.api.documents import a_sync
+from tests.support.cluster.control_plane import ControlPlaneHandle
+from tests.support.cluster.controllers import ADMIN, PLATFORM, config_map, make_keys, policy_text
+from tests.support.cluster.plain_api import CRDS_PATH, PlainApi, eventually
+from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.runner.cli import run_cli
+from tools.render_install import CHART, ROOT
+
+pytestmark = [pytest.mark.cluster, pytest.mark.timeout(600)]
+
+SYSTEM = "gitops-ctl-system"
+MANAGER = f"/apis/apps/v1/namespaces/{SYSTEM}/deployments/gitops-ctl-manager"
+LISTS = f"/api/v1/namespaces/{SYSTEM}/configmaps/gitops-ctl-admission"
+BOOTSTRAPPED = "system:serviceaccount:team-a:gitops-ctl-sync"
+DEVICES = ("--set", "managedTopology.enabled=true")
+EARLIER_LISTS = """
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: gitops-ctl-admission}
+data:
+  manager: system:serviceaccount:gitops-ctl-system:gitops-ctl-manager
+  writers: system:serviceaccount:gitops-ctl-system:gitops-ctl-manager
+  syncAccounts: system:serviceaccount:default:first
+"""
+"""As earlier charts rendered it for one tenant: in the key that bootstrap writes too."""
+
+
+class Site:
+    """One API server, one Helm, and a copy of the chart and the CRDs that a test may change."""
+
+    def __init__(self, plane, helm, directory):
+        self.plane, self.api, self.directory, self._helm = plane, PlainApi(plane), directory, helm
+        self.chart = directory / "chart"
+        shutil.copytree(CHART, self.chart)
+        (directory / "schemas").mkdir()
+        (directory / "schemas/crds").symlink_to(self.chart / "crds")
+
+    def run(self, *argv):
+        homes = {f"HELM_{kind}_HOME": str(self.directory / "helm") for kind in ("CACHE", "CONFIG", "DATA")}
+        environment = {**os.environ, **homes, "KUBECONFIG": str(self.plane.kubeconfig)}
+        done = subprocess.run(argv, env=environment, cwd=self.directory, capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+
+    def helm(self, verb, *arguments):
+        self.run(self._helm, verb, "gitops-ctl", *arguments, "--namespace", SYSTEM)
+
+    def install(self, *arguments):
+        self.helm("upgrade", self.chart, "--install", "--create-namespace", *arguments)
+
+    def bootstrap(self):
+        keys = make_keys(self.directory, (PLATFORM, ADMIN))
+        repo, policy = RepoBuilder(self.directory / "repo"), policy_text(keys, people=(PLATFORM, ADMIN))
+        files = {POLICY_PATH: policy, "site/base.yaml": config_map("base")}
+        root = repo.commit(files, author=f"{ADMIN} <{ADMIN}@example.net>", signer=keys[ADMIN])
+        expected = ("--expect-commit", root, "--expect-digest", digest_bytes(policy.encode()), "--yes")
+        arguments = ("bootstrap", repo.url, "--allow-file-url", "-n", "team-a", "--path", "site", *expected)
+        done = asyncio.run(run_cli(*arguments, kubeconfig=self.plane.kubeconfig))
+        assert done.code == 0, done.err
+
+    def has_quarantine(self):
+        (container,) = self.api.get(MANAGER).body["spec"]["template"]["spec"]["containers"]
+        return "--worker-quarantine" in container["args"]
+
+    def may_consent(self, user):
+        """Return True if admission lets this user write what only the account of a Sync may write."""
+        sync = a_sync(namespace="team-a")
+        sync["metadata"]["annotations"] = {"gitops-ctl.dev/allow-prune": "sha256:" + "0a" * 32}
+        with closing(self.api.acting_as(user, "system:masters")) as client:
+            return client.post("/apis/gitops-ctl.dev/v1alpha1/namespaces/team-a/syncs?dryRun=All", sync).status == 201
+
+
+@pytest.fixture(params=HELM_PACKAGES, ids="helm{}".format)
+def helm(request):
+    return asyncio.run(install_package(HELM_PACKAGES[request.param], progress=stderr_progress())) / "bin/helm"
+
+
+@pytest.fixture
+def site(helm, control_plane, tmp_path):
+    directory = SystemDirectory(tmp_path / "system")
+    job = SupervisorJob(
+        directory.path, control_plane.binaries, ControlPlaneOptions(durable=False, controllers=False), owner=os.getpid()
+    )
+    state = asyncio.run(start_supervisor(job, clock=SystemClock()))
+    site = Site(ControlPlaneHandle(directory, state, control_plane.binaries), helm, tmp_path)
+    yield site
+    site.api.close()
+    asyncio.run(stop_supervisor(directory))
+    shutil.rmtree(directory.path)
+
+
+def tenant(account):
+    return "--set", f"tenants[0].namespace=default,tenants[0].serviceAccounts[0]={account}"
+
+
+def user(account):
+    return f"system:serviceaccount:default:{account}"
+
+
+def test_install_bootstrap_upgrade_rollback_uninstall_and_install_again(site):
+    workers = '[{"namespace": "default", "clusters": [{"name": "north", "talosconfig": "north"}]}]'
+    site.install("--set", "replicas=2", "--set-json", f"workers={workers}")
+    site.bootstrap()
+    assert site.api.get(MANAGER).body["spec"]["replicas"] == 2
+
+    crd = site.directory / "schemas/crds/gitops-ctl.dev_syncs.yaml"
+    crd.write_text(crd.read_text().replace("description: ", "description: Changed. ", 1))
+    documented = re.search("kubectl (apply.*schemas/crds/)", (ROOT / "docs/howto/install.md").read_text())
+    site.run(site.plane.kubectl, *documented[1].split())
+    site.install("--reuse-values", *tenant("first"))
+    assert "Changed. " in str(site.api.get(f"{CRDS_PATH}/syncs.gitops-ctl.dev").body["spec"])
+    eventually(lambda: site.may_consent(user("first")) and not site.may_consent("person"))
+    assert site.may_consent(BOOTSTRAPPED)
+
+    site.helm("rollback", "1")
+    eventually(lambda: not site.may_consent(user("first")))
+    assert site.may_consent(BOOTSTRAPPED)
+
+    site.helm("uninstall")
+    eventually(lambda: site.may_consent("person"))
+    site.install(*tenant("second"), *DEVICES)
+    eventually(lambda: site.may_consent(user("second")) and not site.may_consent("person"))
+    assert site.may_consent(BOOTSTRAPPED)
+    assert site.api.get(LISTS).body["data"]["workers"] == ""
+    assert site.has_quarantine()
+    site.install(*DEVICES)
+    assert site.has_quarantine()
+
+
+def test_an_earlier_release_upgrades_with_its_values_and_keeps_every_account_and_quarantine_off(site):
+    (site.chart / "templates/admission-lists.yaml").write_text(EARLIER_LISTS)
+    values = site.chart / "values.yaml"
+    values.write_text(re.sub("(?m)^ *(runAsUser|selfManaged):.*", "", values.read_text()))
+    values.write_text(values.read_text().replace("quarantine: auto", "quarantine: false"))
+    site.install(*tenant("first"), *DEVICES)
+    site.bootstrap()
+
+    shutil.copytree(CHART, site.chart, dirs_exist_ok=True)
+    site.install("--reuse-values")
+    assert not site.has_quarantine()
+    site.install("--reuse-values", "--set", "tenants[0].namespace=default,tenants[0].serviceAccounts={first,second}")
+    eventually(lambda: site.may_consent(user("second")) and not site.may_consent("person"))
+    assert site.may_consent(BOOTSTRAPPED)
+    assert site.may_consent(user("first"))
+    assert site.api.get(MANAGER).body["spec"]["template"]["spec"]["securityContext"]["runAsUser"] == 65532
+
+    site.install(*DEVICES)
+    assert not site.has_quarantine()
+
+
+def test_on_openshift_the_platform_assigns_the_user(helm):
+    argv = (helm, "template", CHART, "--api-versions=security.openshift.io/v1", "--show-only=templates/deployment.yaml")
+    deployment = yaml.safe_load(subprocess.run(argv, capture_output=True, check=True).stdout)
+    assert set(deployment["spec"]["template"]["spec"]["securityContext"]) == {"runAsNonRoot", "seccompProfile"}

@@ -1,0 +1,148 @@
+"""Adoption of Nexus Dashboard switches on a real API server, with the chart's adoption role and admission policies."""
+
+import secrets
+from collections.abc import AsyncIterator, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+import pytest
+
+from gitops_ctl.controllers.adapters.model import Inventory
+from gitops_ctl.controllers.adapters.nexus_dashboard.adapter import NexusDashboardAdapter
+from gitops_ctl.controllers.adapters.nexus_dashboard.plan import OWNER_LABEL
+from gitops_ctl.controllers.roles import ADOPTION_ROLE
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.devices.model.device import decode_device
+from gitops_ctl.devices.worker.credentials import build_credentials
+from gitops_ctl.devices.worker.secret_reader import ObservedSecret
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.config import load_cluster
+from gitops_ctl.kube.resources import DEVICE
+from gitops_ctl.lab.simulators.controllers.nexus_dashboard import build_switch
+from tests.support.api.rollouts import a_device
+from tests.support.cluster.chart_install import installed_chart
+from tests.support.cluster.control_plane import ControlPlaneHandle
+from tests.support.cluster.plain_api import PlainApi, eventually, install_crds
+
+pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+
+WORKER = "adoption-worker@example.net"
+REFUSAL = "the verb adopt permits only"
+ZONE = {"topology.kubernetes.io/zone": "a"}
+
+
+@dataclass
+class AdoptionNamespace:
+    name: str
+    admin: PlainApi
+    worker: PlainApi
+
+    def path(self, device: str = "") -> str:
+        return DEVICE.path(self.name, device)
+
+    def build_device(self, name: str, labels: dict[str, str] | None = None, /, **spec: Any) -> dict[str, Any]:
+        return {
+            "apiVersion": "cisco.vk/v1alpha1",
+            "kind": "CiscoDevice",
+            "metadata": {"name": name, "labels": {OWNER_LABEL: "uid"} if labels is None else labels},
+            "spec": {"driver": "NXOS", "address": "192.0.2.1", **spec},
+        }
+
+
+@pytest.fixture(scope="module")
+def namespace(control_plane: ControlPlaneHandle) -> Iterator[AdoptionNamespace]:
+    """A namespace with the IOS-XE device `campus` and the adopted device `adopted`."""
+    admin, name = PlainApi(control_plane), f"adopt-{secrets.token_hex(4)}"
+    install_crds(admin)
+    assert admin.post("/api/v1/namespaces", {"metadata": {"name": name}}).status == 201
+    made = AdoptionNamespace(name, admin, admin.acting_as(WORKER))
+    values = {"networkControllers": {"namespaces": [name]}}
+    with installed_chart(admin, name, values) as installation:
+        binding = {
+            "metadata": {"name": "adoption"},
+            "roleRef": {"kind": "ClusterRole", "name": f"{ADOPTION_ROLE}{installation.suffix}"},
+            "subjects": [{"kind": "User", "name": WORKER}],
+        }
+        assert admin.post(f"/apis/rbac.authorization.k8s.io/v1/namespaces/{name}/rolebindings", binding).status == 201
+        for device in (a_device(name="campus", namespace=name), made.build_device("adopted")):
+            eventually(lambda device=device: admin.post(made.path(), device).status == 201, 60.0)
+        unmarked = made.build_device("probe", {})
+        eventually(lambda: REFUSAL in made.worker.post(f"{made.path()}?dryRun=All", unmarked).message, 60.0)
+        yield made
+    admin.delete(made.path())
+    admin.delete(f"/api/v1/namespaces/{name}")
+    made.worker.close()
+    admin.close()
+
+
+@pytest.fixture
+async def client(control_plane: ControlPlaneHandle) -> AsyncIterator[KubeClient]:
+    config = await load_cluster(control_plane.kubeconfig_for(WORKER), allow_exec=False)
+    async with KubeClient(config, component="controller-worker", clock=SystemClock()) as client:
+        yield client
+
+
+async def test_a_switch_is_adopted_and_followed_and_no_device_worker_gets_its_address(
+    namespace: AdoptionNamespace, client: KubeClient
+) -> None:
+    defaults = {"username": "reader", "credentialSecretRef": {"name": "switches"}}
+    controller = {
+        "metadata": {"namespace": namespace.name, "uid": "uid"},
+        "spec": {"deviceAdoption": {"enabled": True, "defaults": defaults}},
+    }
+    switch = build_switch("FDO1", "leaf-1", "192.0.2.11", fabricName="east")
+
+    async def adopt() -> set[str]:
+        summary = await NexusDashboardAdapter().adopt_devices(client, controller, Inventory("", [switch]))
+        return {count for count in summary.split(", ") if not count.endswith(": 0")}
+
+    assert await adopt() == {"created: 1"}
+    assert await adopt() == {"unchanged: 1"}
+    by_hand = {"metadata": {"labels": ZONE}, "spec": {"labels": {"rack": "7"}}}
+    assert namespace.admin.merge(namespace.path("nd-fdo1"), by_hand).status == 200
+    switch |= {"fabricManagementIp": "192.0.2.12", "switchRole": "border", "hostname": "renamed"}
+    assert await adopt() == {"updated: 1"}
+
+    device = namespace.admin.get(namespace.path("nd-fdo1")).body
+    assert (device["spec"]["address"], device["spec"]["nodeName"]) == ("192.0.2.12", "leaf-1")
+    assert device["spec"]["labels"].items() >= {"rack": "7", "nd.cisco.vk/role": "border"}.items()
+    assert device["metadata"]["labels"].items() >= ZONE.items()
+    login = ObservedSecret(
+        "switches", "uid", "1", {}, {"username": b"reader", "password": b"secret", "known_hosts": b"*"}
+    )
+    credentials = build_credentials(decode_device(device), {"switches": login}, template_digest="")
+    assert (credentials.endpoint, credentials.target, "NXOS" in credentials.problem) == (None, None, True)
+
+
+@pytest.mark.parametrize(
+    ("labels", "spec"),
+    [
+        (None, {"driver": "XE"}),
+        ({OWNER_LABEL: "uid", **ZONE}, {}),
+        (None, {"labels": ZONE}),
+        (None, {"zone": "a"}),
+    ],
+)
+def test_the_adoption_role_creates_no_other_device(
+    namespace: AdoptionNamespace, labels: dict[str, str] | None, spec: dict[str, Any]
+) -> None:
+    assert REFUSAL in namespace.worker.post(namespace.path(), namespace.build_device("new", labels, **spec)).message
+
+
+@pytest.mark.parametrize(
+    ("name", "patch"),
+    [
+        ("campus", {"spec": {"address": "192.0.2.9"}}),
+        ("campus", {"metadata": {"labels": {OWNER_LABEL: "uid"}}, "spec": {"driver": "NXOS"}}),
+        ("adopted", {"spec": {"driver": "XE"}}),
+        ("adopted", {"metadata": {"labels": ZONE}}),
+    ],
+)
+def test_the_adoption_role_makes_no_other_change(
+    namespace: AdoptionNamespace, name: str, patch: dict[str, Any]
+) -> None:
+    assert REFUSAL in namespace.worker.merge(namespace.path(name), patch).message
+
+
+def test_the_adoption_role_deletes_nothing(namespace: AdoptionNamespace) -> None:
+    assert namespace.worker.delete(namespace.path("adopted")).status == 403

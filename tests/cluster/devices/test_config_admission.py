@@ -1,0 +1,80 @@
+"""The IOSXEConfig CRD's rules, and who may write which part of its status, under the chart's roles and policies."""
+
+import pytest
+
+from tests.support.cluster.plain_api import eventually
+from tests.support.devices.config.configs import a_config, a_plan
+from tests.support.devices.upgrades.admission_policies import rollout_bench
+
+pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
+
+GRANT = {"grant": {"generation": 1, "state": "Granted"}}
+REPORT = {"plan": a_plan(), "ownership": "x" * 400_000, "attempt": "opaque"}
+
+
+def configs(bench):
+    return f"/apis/config.cisco.vk/v1alpha1/namespaces/{bench.namespace}/iosxeconfigs"
+
+
+def write_status(bench, role, status):
+    return bench[role].merge(f"{configs(bench)}/access-1/status?dryRun=All", {"status": status})
+
+
+@pytest.fixture(scope="module")
+def bench(control_plane):
+    with rollout_bench(control_plane) as made:
+        assert made["admin"].post(configs(made), a_config()).status == 201
+        eventually(lambda: write_status(made, "admin", GRANT).status == 403, 30)
+        yield made
+        made["admin"].delete(f"{configs(made)}/access-1")
+
+
+@pytest.mark.parametrize(
+    ("role", "status", "is_allowed"),
+    [
+        ("manager", GRANT, True),
+        ("manager", REPORT, False),
+        ("network worker", REPORT, True),
+        ("network worker", GRANT, False),
+        ("unbound worker", REPORT, False),
+        ("admin", REPORT, False),
+    ],
+    ids=lambda value: next(iter(value)) if isinstance(value, dict) else None,
+)
+def test_the_manager_writes_the_grant_and_the_worker_the_rest(bench, role, status, is_allowed):
+    reply = write_status(bench, role, status)
+    assert (reply.status, "gitops-ctl-config-status" in reply.message) == ((200, False) if is_allowed else (403, True))
+
+
+@pytest.mark.parametrize("role", ["manager", "network worker"])
+def test_manager_and_worker_see_the_objects_and_cannot_change_a_spec(bench, role):
+    assert bench[role].get(configs(bench)).status == 200
+    assert bench[role].merge(f"{configs(bench)}/access-1", {"spec": {"driftPolicy": "revert"}}).status == 403
+
+
+def test_the_manager_may_check_the_definition(bench):
+    path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/iosxeconfigs.config.cisco.vk"
+    assert bench["manager"].get(path).status == 200
+
+
+def test_a_new_object_only_reports(bench):
+    spec = bench["admin"].get(f"{configs(bench)}/access-1").body["spec"]
+    assert (spec["driftPolicy"], spec["driftDetectInterval"], spec["writeStartup"]) == ("report", "5m", True)
+
+
+@pytest.mark.parametrize(
+    "spec",
+    [
+        {"deviceRef": {"name": "access-2"}},
+        {"driftDetectInterval": "29s"},
+        {"confirmTimeoutSeconds": 119},
+        {"modelSource": {"resolved": False}},
+        {"secretRefs": [{"pointer": "system", "name": "users", "key": "admin"}]},
+        {"cli": [{"name": "banner", "content": "one"}, {"name": "banner", "content": "two"}]},
+    ],
+    ids=lambda spec: next(iter(spec)),
+)
+def test_the_server_refuses_a_bad_spec(bench, spec):
+    reply = bench["admin"].merge(f"{configs(bench)}/access-1", {"spec": spec})
+    assert reply.status == 422
+    assert f"spec.{next(iter(spec))}" in reply.message

@@ -1,0 +1,249 @@
+"""What keeps a local system running for years, and the access of its users, on the real programs."""
+
+import asyncio
+import base64
+import json
+import stat
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, FIELD_MANAGER
+from gitops_ctl.cli.commands.control import set_suspend
+from gitops_ctl.cli.connection import ClusterTarget, connect
+from gitops_ctl.cli.kinds import parse_object_ref
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.errors import Forbidden, GitopsError
+from gitops_ctl.kube.errors import Unauthenticated
+from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, GIT_SOURCE, IOSXE_CONFIG, SECRET, SYNC
+from gitops_ctl.server.certificates import CertificateAuthority, read_validity
+from gitops_ctl.server.cluster.control_plane import ControlPlane, ControlPlaneOptions
+from gitops_ctl.server.cluster.store import open_store
+from gitops_ctl.server.health import find_problems
+from gitops_ctl.server.manager import build_client
+from gitops_ctl.server.options import SystemOptions
+from gitops_ctl.server.ports import pick_ports
+from gitops_ctl.server.process_system import ProcessSystem
+from gitops_ctl.server.processes import cancel_task
+from gitops_ctl.server.programs.binaries import Binaries, find_binaries
+from gitops_ctl.server.progress import stderr_progress
+from gitops_ctl.server.state import SystemDirectory
+from gitops_ctl.server.supervisor import SupervisorJob
+from tests.support.devices.config.nac_checkout import build_config
+from tests.support.runner.cli import run_cli
+from tests.support.sync.harness import until
+
+pytestmark = [pytest.mark.cluster, pytest.mark.timeout(400)]
+
+
+class ShiftedClock(SystemClock):
+    """Its date can be set, and no wait lasts more than a moment."""
+
+    def __init__(self, days: float = 0) -> None:
+        self.days = days
+
+    def wall(self):
+        return super().wall() + timedelta(days=self.days)
+
+    async def sleep(self, seconds: float) -> None:
+        await super().sleep(min(seconds, 0.5))
+
+
+@pytest.fixture
+async def binaries() -> Binaries:
+    """Those that `up` uses."""
+    return await find_binaries(progress=stderr_progress())
+
+
+@asynccontextmanager
+async def run_system(path: Path, binaries: Binaries, clock: ShiftedClock) -> AsyncIterator[ProcessSystem]:
+    job = SupervisorJob(path, binaries, ControlPlaneOptions(controllers=False))
+    system, running = ProcessSystem(job, binaries, clock=clock, log=print), None
+    with SystemDirectory(path).lock():
+        try:
+            await system.start()
+            running = asyncio.create_task(system.keep_running())
+            yield system
+        finally:
+            await cancel_task(running)
+            await system.stop()
+
+
+def connect_as_admin(directory: SystemDirectory, url: str):
+    return build_client(directory, directory.admin_kubeconfig, url=url, clock=SystemClock())
+
+
+async def create_secret(client, name: str, value: str) -> None:
+    await client.create(SECRET.path("default"), {"metadata": {"name": name}, "stringData": {"password": value}})
+
+
+def find_in_store(directory: SystemDirectory, text: str) -> set[str]:
+    """Return the kinds of etcd's files that hold the text."""
+    files = [file for file in directory.etcd.rglob("*") if file.is_file()]
+    return {file.suffix or file.name for file in files if text.encode() in file.read_bytes()}
+
+
+async def list_checks(directory: SystemDirectory, clock: SystemClock) -> list[str]:
+    return [problem.check for problem in await find_problems(directory, clock=clock) if problem.check != "disk"]
+
+
+async def test_certificates_are_renewed_while_it_runs_and_an_old_kubeconfig_still_works(binaries, tmp_path):
+    directory, clock = SystemDirectory(tmp_path / "system"), ShiftedClock(-300)
+    # A CA that was just not due at the start.
+    ca = CertificateAuthority(directory.certs, "ca", clock=ShiftedClock(-2800), fast_verify=True).certificate_path
+    async with run_system(directory.path, binaries, clock) as system:
+        url, old_kubeconfig = system.url, tmp_path / "old.kubeconfig"
+        old_kubeconfig.write_bytes(directory.admin_kubeconfig.read_bytes())
+        old_state, old_ca_end = directory.state(), read_validity(ca)[1]
+        async with connect_as_admin(directory, url) as client:
+            await create_secret(client, "kept", "never-in-plain-text")
+
+        clock.days = 0
+        await until(lambda: directory.state() not in (None, old_state), timeout_s=120)
+        assert read_validity(ca)[1] - old_ca_end > timedelta(days=2790)
+        assert await list_checks(directory, ShiftedClock(200)) == []
+        async with connect(ClusterTarget(old_kubeconfig, None, "")) as client:
+            assert await client.find(SECRET.path("default", "kept"))
+        assert system.url == url
+    assert find_in_store(directory, "never-in-plain-text") == set()
+
+
+@pytest.mark.soak
+async def test_secrets_of_an_earlier_release_leave_every_file_of_etcd_and_nospace_is_cleared(binaries, tmp_path):
+    directory = SystemDirectory(tmp_path / "system")
+    # As in earlier releases, such a control plane does not encrypt.
+    earlier = ControlPlane(binaries, directory.path, options=ControlPlaneOptions(durable=False, controllers=False))
+    await earlier.start()
+    try:
+        async with connect_as_admin(directory, earlier.url) as client:
+            await create_secret(client, "kept", "plain-kept")
+            await create_secret(client, "deleted", "plain-deleted")
+            await client.delete(SECRET.path("default", "deleted"))
+    finally:
+        await earlier.stop()
+    assert find_in_store(directory, "plain-kept") == {"db", ".wal"}
+    assert "encryption" in await list_checks(directory, SystemClock())
+
+    async with run_system(directory.path, binaries, ShiftedClock()) as system:
+        await until(directory.encryption_marker.exists, timeout_s=200)
+        assert find_in_store(directory, "plain-kept") | find_in_store(directory, "plain-deleted") == set()
+
+        async with open_store(directory) as store, connect_as_admin(directory, system.url) as client:
+            member = (await store.call("maintenance/status", {}))["header"]["member_id"]
+            raised = await store.call(
+                "maintenance/alarm", {"action": "ACTIVATE", "alarm": "NOSPACE", "memberID": member}
+            )
+            assert [alarm["alarm"] for alarm in raised["alarms"]] == ["NOSPACE"]
+
+            async def is_cleared() -> bool:
+                return not (await store.fetch_status()).is_full
+
+            await until(is_cleared, timeout_s=60)
+            await create_secret(client, "later", "value")
+
+    async with run_system(directory.path, binaries, ShiftedClock()) as system:
+        async with connect_as_admin(directory, system.url) as client:
+            stored = await client.get(SECRET.path("default", "kept"))
+        assert base64.b64decode(stored["data"]["password"]) == b"plain-kept"
+
+
+@pytest.fixture(scope="module")
+def team(tmp_path_factory):
+    """A system that listens on a second loopback address, with a Sync and an IOSXEConfig."""
+    directory = SystemDirectory(tmp_path_factory.mktemp("team") / "system")
+    where, (port,) = ("--directory", str(directory.path)), pick_ports(1)
+    try:
+        done = asyncio.run(run_cli("up", "--devices", "net", "--listen", f"127.0.0.2:{port}", *where))
+        assert done.code == 0, done.err
+        asyncio.run(create_objects(directory))
+        yield directory
+    finally:
+        asyncio.run(run_cli("down", "--purge", *where))
+
+
+async def create_objects(directory: SystemDirectory) -> None:
+    async with connect_as_admin(directory, directory.state().url) as client:
+        for name, more in (("main", {}), ("held", {"suspend": True})):
+            spec = {"sourceRef": {"name": "main"}, "serviceAccountName": "sync", "path": "site", **more}
+            sync = {"apiVersion": "gitops-ctl.dev/v1alpha1", "kind": "Sync", "metadata": {"name": name}, "spec": spec}
+            await client.apply(SYNC.path("net", name), sync, manager=FIELD_MANAGER)
+        await client.create(IOSXE_CONFIG.path("net"), build_config({"vlan": {"vlans": [{"id": 10}]}}))
+
+
+async def run_server_command(team: SystemDirectory, *arguments: str):
+    return await run_cli("server", *arguments, "--directory", str(team.path))
+
+
+async def grant(team: SystemDirectory, name: str, role: str, file: Path) -> ClusterTarget:
+    done = await run_server_command(team, "grant", name, "--role", role, "--file", str(file))
+    assert done.code == 0, done.err
+    assert stat.S_IMODE(file.stat().st_mode) == 0o600
+    return ClusterTarget(file, None, "")
+
+
+async def test_a_viewer_reads_the_status_and_nothing_secret_until_revoked(team, tmp_path):
+    assert SystemOptions.load(team).address == "127.0.0.2"
+    viewer = await grant(team, "noc", "viewer", tmp_path / "noc")
+    assert "https://127.0.0.2:" in viewer.kubeconfig.read_text()
+    shown = await run_cli("status", "-o", "json", kubeconfig=viewer.kubeconfig)
+    assert {"main", "sw1"} <= {item["name"] for item in json.loads(shown.out)["items"]}, shown.err
+    assert (await run_cli("events", kubeconfig=viewer.kubeconfig)).code == 0
+    assert (await run_cli("suspend", "gsync/main", "-n", "net", kubeconfig=viewer.kubeconfig)).code == 1
+    people = (await run_server_command(team, "people", "-o", "json")).json["people"]
+    assert ("noc", "viewer", False) in [(item["name"], item["role"], item["expired"]) for item in people]
+
+    assert (await run_server_command(team, "grant", "noc", "--file", str(viewer.kubeconfig))).code == 1
+    async with connect(viewer) as client:
+        await client.list_all(GIT_SOURCE.path())
+        with pytest.raises(Forbidden):
+            await client.list_all(SECRET.path("net"))
+        assert (await run_server_command(team, "revoke", "noc")).code == 0
+        assert (await run_server_command(team, "revoke", "noc")).code == 1
+        await grant(team, "noc", "viewer", tmp_path / "again")
+
+        async def is_unknown() -> bool:
+            try:
+                await client.get("/version")
+            except Unauthenticated:
+                return True
+            return False
+
+        await until(is_unknown, timeout_s=60)
+
+
+async def test_an_operator_suspends_and_reconciles_and_changes_nothing_that_git_decides(team, tmp_path):
+    sync, config = SYNC.path("net", "main"), IOSXE_CONFIG.path("net", "sw1")
+    async with connect(await grant(team, "oncall", "operator", tmp_path / "oncall")) as client:
+        for value in (True, False):
+            changed = await set_suspend(client, ref=parse_object_ref("gsync/main", namespace="net"), value=value)
+            assert changed["spec"]["suspend"] is value
+        for path in (sync, config):
+            await client.patch_merge(path, {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "now"}}})
+
+        for path, patch in (
+            (sync, {"spec": {"path": "other"}}),
+            (sync, {"spec": {"path": None}}),
+            (sync, {"spec": {"targetNamespace": "other"}}),
+            (sync, {"metadata": {"labels": {"a": "b"}}}),
+            (sync, {"metadata": {"finalizers": ["example.net/hold"]}}),
+            (sync, {"metadata": {"managedFields": [{}]}}),
+            (sync, {"metadata": {"managedFields": [{}]}, "spec": {"suspend": True}}),
+            (SYNC.path("net", "held"), {"spec": {"suspend": False}}),
+            (config, {"spec": {"driftPolicy": "pause"}}),
+            (config, {"spec": {"source": {"inline": {"vlan": {"vlans": [{"id": 11}]}}}}}),
+            (config, {"metadata": {"annotations": {"example.net/note": "a"}}}),
+        ):
+            with pytest.raises(GitopsError, match="gitops-ctl-operators"):
+                await client.patch_merge(path, patch)
+        for attempt in (
+            client.list_all(SECRET.path("net")),
+            client.create(SECRET.path("net"), {"metadata": {"name": "login"}}),
+            client.delete(config),
+            client.patch_merge(config, {"status": {"phase": "InSync"}}, subresource="status"),
+            client.create(CLUSTER_ROLE_BINDING.path(), {"metadata": {"name": "more"}}),
+        ):
+            with pytest.raises(Forbidden):
+                await attempt

@@ -1,0 +1,104 @@
+"""SD-WAN projects as cases for the engine harness, and Cisco's client as a reader of the simulator."""
+
+import asyncio
+import copy
+import json
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from gitops_ctl.controllers.adapters import sdwan
+from gitops_ctl.controllers.adapters.registry import AdapterRegistry
+from gitops_ctl.controllers.adapters.sdwan.encode import PayloadEncoder
+from gitops_ctl.controllers.adapters.sdwan.table import WHOLE_ITEM, Row, load_table, set_member
+from gitops_ctl.controllers.validation.project import load_controller_project
+from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.lab.simulators.controllers.sdwan.server import SdwanSimulator
+from tests.support.controllers.engine import AdapterCase
+from tools.peers.environments import CATALYSTWAN, install_environment
+
+NORTH, SOUTH = "C8K-NORTH", "C8K-SOUTH"
+SAMPLES = {"bool": True, "ipv4": "192.0.2.1", "ipv6": "2001:db8::1", "mask": "255.0.0.0", "color": "lte", "object": {}}
+
+
+def resolve_project(directory: Path) -> AdapterCase:
+    """Resolve a project as `nac resolve` does. The simulator has the project's routers in its inventory."""
+    document = load_controller_project(
+        DirectoryFiles(directory), "", "sdwan", AdapterRegistry([sdwan.REGISTRATION])
+    ).document
+    assert not document.has_errors, document.problems
+    sections: Any = document.sections
+    routers = [router["chassis_id"] for site in sections["sites"] for router in site["routers"]]
+    secrets = {secret.pointer: f"value-of-{secret.key}" for secret in document.secrets}
+    return AdapterCase(sdwan.REGISTRATION, partial(SdwanSimulator, routers=routers), sections, secrets=secrets)
+
+
+def _build_example() -> AdapterCase:
+    case = resolve_project(Path(__file__).with_name("sdwan_project"))
+    changed: Any = copy.deepcopy(case.sections)
+    changed["feature_profiles"]["system_profiles"][0]["omp"]["ecmp_limit"] = 2
+    del changed["feature_profiles"]["transport_profiles"][0]["management_vpn"]
+    del changed["sites"][1]
+    private = ("Europe/Oslo", "198.51.100.2", "ntp.example.net", "south-tacacs-key", "Authorized use")
+    return replace(case, changed_sections=changed, private_values=private)
+
+
+EXAMPLE = _build_example()
+
+
+def encode(kind: str, values: dict[str, Any]) -> dict[str, Any]:
+    encoder = PayloadEncoder()
+    data = encoder.encode(load_table(kind), values, "")
+    assert (encoder.problems, encoder.unsupported) == ([], [])
+    return data
+
+
+def build_sample(rows: tuple[Row, ...], variant: int, values: dict[str, Any]) -> Any:
+    """Set every key that applies. The variant chooses among words; 4 uses variables, and -1 sets only required keys."""
+    for row in rows:
+        if not row.key or not row.applies_to(values) or (variant < 0 and not row.required):
+            continue
+        value = [build_sample(row.entries, variant, {})] if row.entries else build_scalar(row, variant)
+        if row.key == WHOLE_ITEM:
+            return value
+        is_variable = variant == 4 and row.variable
+        set_member(values, tuple((row.variable if is_variable else row.key).split(".")), "v" if is_variable else value)
+        build_sample(row.append, variant, values)
+    return values
+
+
+def build_scalar(row: Row, variant: int) -> Any:
+    if not isinstance(row.type, str):
+        value = list(row.type)[variant % len(row.type)]
+    elif row.type in ("int", "number"):
+        value = row.range[1] if row.range else 7
+    else:
+        value = SAMPLES.get(row.type, "x" * int(row.range[1] if row.range else 9))
+    return [value] if row.many else ({} if value == {} else value)
+
+
+async def read_with_catalystwan(simulator: SdwanSimulator, password: str = "") -> Any:
+    """Return what `sdwan_reader.py` prints."""
+    environment = await asyncio.to_thread(install_environment, CATALYSTWAN)
+    settings = {
+        "url": simulator.url,
+        "ca": str(simulator.ca_path),
+        "username": simulator.username,
+        "password": password or simulator.password,
+        "tasks": list(simulator.state.tasks),
+    }
+    pipe = asyncio.subprocess.PIPE
+    process = await asyncio.create_subprocess_exec(
+        environment / "bin" / "python",
+        "-I",
+        Path(__file__).with_name("sdwan_reader.py"),
+        stdin=pipe,
+        stdout=pipe,
+        stderr=pipe,
+        # Without the caller's variables, so that no proxy setting applies.
+        env={},
+    )
+    output, errors = await process.communicate(json.dumps(settings).encode())
+    assert process.returncode == 0, errors.decode()[-3000:]
+    return json.loads(output)

@@ -1,0 +1,43 @@
+"""Configured switches for `onboard`, and a user who has never used Git or gitops-ctl."""
+
+from pathlib import Path
+
+from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import NATIVE, SimulatedSwitch
+
+PASSWORD = "login-password"
+HASH = "$9$only-on-the-switch"
+CONFIGURATION = (
+    f'<vlan><vlan-list xmlns="{NATIVE.replace("native", "vlan")}"><id>10</id><name>users</name></vlan-list></vlan>'
+    f"<username><name>admin</name><secret><encryption>9</encryption><secret>{HASH}</secret></secret></username>"
+)
+
+
+class ListedSwitches:
+    """Serves switches, and gives the argument that lists each."""
+
+    def __init__(self, server: SwitchServer) -> None:
+        self.server = server
+        self.by_name: dict[str, SimulatedSwitch] = {}
+
+    def add(self, name: str, **properties) -> str:
+        switch = self.by_name[name] = SimulatedSwitch(name, **{"serial": f"FOC-{name}", **properties})
+        switch.edit(CONFIGURATION)
+        return f"{name}=127.0.0.1:{self.server.add(switch).port}"
+
+    def list_requests(self) -> set[str]:
+        return {request for switch in self.by_name.values() for request in switch.requests}
+
+
+def become_new_user(home: Path, monkeypatch) -> Path:
+    """Set the environment, and change into an empty directory, which is returned."""
+    for name in ("HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME"):
+        monkeypatch.setenv(name, str(home))
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(home / "gitconfig"))
+    monkeypatch.setenv("GIT_CONFIG_NOSYSTEM", "1")
+    monkeypatch.setenv(PASSWORD_VARIABLE, PASSWORD)
+    monkeypatch.delenv("KUBECONFIG", raising=False)
+    (home / "network").mkdir()
+    monkeypatch.chdir(home / "network")
+    return home / "network"

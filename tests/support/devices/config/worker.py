@@ -1,0 +1,340 @@
+"""The network worker with simulated switches and the in-memory API server, on virtual time. The test plays the manager."""
+
+import asyncio
+import contextlib
+import json
+from collections.abc import Callable
+from functools import cache, partial
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import structlog
+from lxml import etree
+
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, IOSXEConfig
+from gitops_ctl.api.cisco.rollout import IOSXESoftwareRollout
+from gitops_ctl.api.cisco.upgrade import IOSXESoftwareUpgrade
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.api.schemas.crd import build_crd
+from gitops_ctl.app.device_worker import NetworkPlane
+from gitops_ctl.core.errors import ReplyLost, Unavailable
+from gitops_ctl.devices.access.images.spool import ImageSpool
+from gitops_ctl.devices.access.journal.store import ClaimJournal
+from gitops_ctl.devices.access.netconf.client import NetconfLimits, NetconfSession
+from gitops_ctl.devices.access.netconf.reply import BASE, parse_reply
+from gitops_ctl.devices.model.identity import mutation_lease_name
+from gitops_ctl.devices.worker.device_context import NetworkWorkerDependencies
+from gitops_ctl.devices.worker.identity import WorkerIdentity
+from gitops_ctl.devices.worker.network.worker import NetworkWorker
+from gitops_ctl.devices.worker.secret_reader import SecretReader
+from gitops_ctl.kube.telemetry.device_worker_metrics import DeviceMetrics
+from gitops_ctl.lab.simulators.iosxe.session import SwitchSession
+from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, SimulatedSwitch
+from tests.doubles.apiserver.api import ApiServer
+from tests.doubles.apiserver.direct import direct_client
+from tests.doubles.apiserver.request import Request
+from tests.doubles.peer_crds import install
+from tests.support.devices.access.workers import HOST_KEY, JOURNAL_ID
+from tests.support.devices.nodes.harness import DEVICES, LEASES, SECRETS
+from tests.support.devices.nodes.objects import NAMESPACE
+from tests.support.kube.verbs import WRITE_VERBS
+from tests.support.simulation.loop import LoopClock, run_virtually
+
+CONFIGS = f"/apis/config.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxeconfigs"
+EVENTS = f"/apis/events.k8s.io/v1/namespaces/{NAMESPACE}/events"
+DEVICE = "access-1"
+LEASE = f"{LEASES}/{mutation_lease_name(NAMESPACE, DEVICE)}"
+COMMIT = "c0ffee" + "0" * 34
+WRITES = frozenset({"edit-config", "commit", "save-config", "config-ios-cli-rpc"})
+
+
+def build_vlans(*ids, name="users"):
+    return {"vlan": {"vlans": [{"id": number, "name": f"{name}-{number}"} for number in ids]}}
+
+
+class _Connection:
+    """Replaces SSH under a NetconfSession. The switch responds in the caller's task."""
+
+    chunked = False
+
+    def __init__(self, switch, endpoint, reach):
+        self.endpoint, self._reach = endpoint, reach
+        self._is_open = True
+        self._sent = b""
+        self._session = SwitchSession(switch, self, self._disconnect)
+        self.id = self._session._id
+
+    def send(self, message):
+        self._sent = message
+
+    def receive(self):
+        return b""
+
+    def greet(self):
+        if not self._session._exchange_hellos():
+            raise Unavailable("no hello")
+        return frozenset(entry.text for entry in etree.fromstring(self._sent).iter("{*}capability"))
+
+    def call(self, operation, *, timeout_s, secrets=None):
+        if not self._is_open:
+            raise Unavailable("the session has ended")
+        name = etree.QName(operation).localname
+        rpc = etree.Element(f"{BASE}rpc", {"message-id": "1"})
+        rpc.append(operation)
+        self._reach(f"before {name}")
+        self._sent = b""
+        self._is_open = self._session._respond(rpc)
+        self._reach(f"after {name}")
+        if not self._sent:
+            raise ReplyLost("no reply")
+        known = (*self.endpoint.login.secrets, *(secrets or ()))
+        return parse_reply(self._sent.decode(), secrets=known, verbatim=secrets is not None)
+
+    async def run(self, call, *, limit_s, timeout_error):
+        await asyncio.sleep(0)
+        return call()
+
+    def _disconnect(self):
+        self._is_open = False
+
+
+class ConfigRig:
+    """One namespace with one switch.
+
+    Attributes:
+        points: every request of the worker to the switch, and every write to the cluster, as `before X` and `after X`.
+        on_point: is called with each point; it may call `kill`.
+        delays: how long the switch takes for the next request of a name.
+        written: the body of every write to the cluster.
+    """
+
+    def __init__(self, directory: Path, capabilities, release="17.18", platform=""):
+        self.directory = directory
+        self.clock = LoopClock()
+        self.api = ApiServer(now=self.clock.wall, lag=0)
+        install(self.api, _build_crds())
+        self.admin: Any = direct_client(self.api, component="admin", clock=self.clock)
+        self.switch = SimulatedSwitch(
+            DEVICE, serial="FOC-1", capabilities=capabilities, clock=self.clock, release=release, platform=platform
+        )
+        self.delays: dict[str, float] = {}
+        self.points: list[str] = []
+        self.written: list[bytes] = []
+        self.logs: list[Any] = []
+        self.on_point: Callable[[str], None] = lambda _point: None
+        self.is_away = False
+        self.is_killed = False
+        self.metrics = DeviceMetrics()
+        self._task = None
+
+    async def create_device(self):
+        await self.admin.create("/api/v1/namespaces", _build("v1", "Namespace", NAMESPACE))
+        login = {"username": "operator", "password": "login-password", "known_hosts": f"192.0.2.10 {HOST_KEY}\n"}
+        await self.admin.create(SECRETS, _build("v1", "Secret", "login", stringData=login))
+        spec = {"driver": "XE", "address": "192.0.2.10", "physicalIdentity": "FOC-1"}
+        spec["credentialSecretRef"] = {"name": "login"}
+        await self.admin.create(DEVICES, _build("cisco.vk/v1alpha1", "CiscoDevice", DEVICE, spec=spec))
+        await self.admin.create(LEASES, _build("coordination.k8s.io/v1", "Lease", LEASE.rpartition("/")[2], spec={}))
+
+    # The worker
+
+    def start(self, *, read_only=False):
+        self.is_killed = False
+        self._task = asyncio.create_task(self._work(read_only))
+
+    def kill(self):
+        """End the worker at this point, as a SIGKILL would: nothing more reaches the switch or the cluster."""
+        self.is_killed = True
+        self._task.cancel()
+        raise asyncio.CancelledError
+
+    async def stop(self):
+        self.is_killed = True
+        self._task.cancel()
+        with contextlib.suppress(asyncio.CancelledError):
+            await self._task
+
+    async def restart(self, *, after_s=0.0):
+        await self.stop()
+        await self.clock.sleep(after_s)
+        self.start()
+
+    async def _work(self, read_only):
+        client = direct_client(self.api, component="worker", clock=self.clock, point=self._reach_cluster)
+        with contextlib.closing(ClaimJournal.open(self.directory, new_id=JOURNAL_ID)) as journal:
+            unused: Any = None
+            this: Any = self
+            equipment = NetworkWorkerDependencies(
+                **{"client": client, "namespace": NAMESPACE, "lease_namespace": NAMESPACE, "journal": journal},
+                identity=WorkerIdentity("worker", "worker-1", "pod-uid"),
+                template_digest="sha256:" + "0" * 64,
+                secrets=SecretReader(client, namespace=NAMESPACE),
+                count_result=self.metrics.count,
+                netconf=this,
+                gnoi=unused,
+                sources=unused,
+                spool=ImageSpool(self.directory / "spool"),
+                new_id=lambda: JOURNAL_ID,
+                read_only=read_only,
+            )
+            self.controller = NetworkWorker(equipment, executor=None)
+            async with client:
+                await NetworkPlane(self.controller, self.metrics, netconf=this, volume=self.directory).run()
+
+    @contextlib.asynccontextmanager
+    async def session(self, endpoint):
+        """Take the place of `NetconfClient.session`."""
+        self._reach("before connect")
+        if self.is_away or not self.switch.is_reachable():
+            raise Unavailable("no connection")
+        connection: Any = _Connection(self.switch, endpoint, self._reach)
+        try:
+            session = NetconfSession(connection, connection, NetconfLimits())
+            session.capabilities = connection.greet()
+            session.call = partial(self._call_late, session.call)
+            yield session
+        finally:
+            self.switch.end_session(connection.id)
+
+    async def _call_late(self, call, operation, **options):
+        if delay_s := self.delays.pop(etree.QName(operation).localname, 0):
+            assert delay_s < options["timeout_s"]
+            await self.clock.sleep(delay_s)
+        return await call(operation, **options)
+
+    def _reach_cluster(self, call, side):
+        if self.is_killed:
+            raise asyncio.CancelledError
+        if call.verb in WRITE_VERBS:
+            self.written.append(call.body)
+            resource = next(name for name in ("iosxeconfigs", "leases", "events", "ciscodevices") if name in call.path)
+            self._reach(f"{side} {resource}")
+
+    def _reach(self, point):
+        if self.is_killed:
+            raise asyncio.CancelledError
+        self.points.append(point)
+        self.on_point(point)
+
+    # Git and the manager
+
+    async def declare(self, inline, *, name=DEVICE, grant=True, **spec):
+        """Create or replace an IOSXEConfig, and grant its generation."""
+        spec = {"deviceRef": {"name": DEVICE}, "source": {"inline": inline}, "driftPolicy": "revert", **spec}
+        obj = _build("config.cisco.vk/v1alpha1", "IOSXEConfig", name, spec=spec)
+        await self.admin.apply(f"{CONFIGS}/{name}", obj, manager="git", force=True)
+        if grant:
+            await self.grant(name=name, **(grant if isinstance(grant, dict) else {}))
+
+    async def grant(self, *, name=DEVICE, **members):
+        generation = (await self.admin.get(f"{CONFIGS}/{name}"))["metadata"]["generation"]
+        grant = {"generation": generation, "state": "Granted", "reason": "Admitted", "commit": COMMIT}
+        grant |= {"signer": "author", "consents": [], "allowUnconfirmedWrites": False, **members}
+        await self.admin.patch_merge(f"{CONFIGS}/{name}", {"status": {"grant": grant}}, subresource="status")
+
+    def patch_now(self, body):
+        """Patch the status between two steps of the worker."""
+        headers = {"content-type": "application/merge-patch+json"}
+        response = self.api.handle(
+            Request("PATCH", f"{CONFIGS}/{DEVICE}/status", {}, headers, json.dumps(body).encode())
+        )
+        assert response.code == 200, response.body
+
+    def delete_now(self):
+        """Delete the IOSXEConfig between two steps of the worker."""
+        assert self.api.handle(Request("DELETE", f"{CONFIGS}/{DEVICE}", {}, {}, b"")).code == 200
+
+    async def request(self, name=DEVICE):
+        """Ask for a check, and wait until it is answered."""
+        value = str(self.clock.boot_s())
+        await self.admin.patch_merge(
+            f"{CONFIGS}/{name}", {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: value}}}
+        )
+        await self.wait_for(lambda status: status.get("lastHandledReconcileAt") == value, name=name, within_s=5)
+
+    async def store_secret(self, name="passwords", kind=CONFIG_SECRET_TYPE, **data):
+        await self.admin.delete(f"{SECRETS}/{name}")
+        await self.admin.create(SECRETS, _build("v1", "Secret", name, type=kind, stringData=data))
+
+    # Observations
+
+    async def read_status(self, name=DEVICE) -> Any:
+        return (await self.admin.get(f"{CONFIGS}/{name}")).get("status", {})
+
+    async def wait_for(self, holds, *, name=DEVICE, within_s=30.0) -> Any:
+        end_s = self.clock.boot_s() + within_s
+        while True:
+            await self.clock.sleep(1.0)
+            obj = await self.admin.get(f"{CONFIGS}/{name}")
+            status = obj.get("status", {})
+            if status.get("observedGeneration") == obj["metadata"]["generation"] and holds(status):
+                return status
+            assert self.clock.boot_s() < end_s, (status, self.logs[-3:])
+
+    async def wait_for_reason(self, reason, **options) -> Any:
+        """Wait until the condition Ready has this reason for the current generation; return the status."""
+        return await self.wait_for(lambda status: find_condition(status).reason == reason, **options)
+
+    async def read_holder(self):
+        return (await self.admin.get(LEASE))["spec"].get("holderIdentity")
+
+    async def list_event_reasons(self):
+        events = (await self.admin.list_all(EVENTS)).items
+        return [event["reason"] for event in sorted(events, key=lambda event: event["metadata"]["name"])]
+
+    def read_vlans(self, source="running"):
+        entries = self.switch.read(source=source).iterfind("{*}vlan/{*}vlan-list")
+        return {int(entry.findtext("{*}id")): entry.findtext("{*}name") for entry in entries}
+
+    def read_xml(self, source="running"):
+        return etree.tostring(self.switch.read(source=source)).decode()
+
+    def set_vlan(self, number, name):
+        """Change the switch by hand."""
+        entry = f"<id>{number}</id><name>{name}</name>"
+        self.switch.edit(
+            f'<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{entry}</vlan-list></vlan>'
+        )
+
+    def count_writes(self):
+        return sum(request in WRITES for request in self.switch.requests)
+
+    def collect_output(self):
+        """Return all that the worker wrote to the cluster, to its log and to its metrics."""
+        return f"{self.written} {self.logs} {self.metrics.render()!r}"
+
+
+def find_condition(status, kind="Ready"):
+    result = [condition for condition in status.get("conditions", ()) if condition["type"] == kind]
+    return SimpleNamespace(**result[0]) if result else SimpleNamespace(status=None, reason=None)
+
+
+def run_with_worker(directory, scenario, *, capabilities=CONFIRMED_COMMIT, read_only=False, **switch):
+    """Run `scenario(rig)` with a running worker and return its result. A bug in any reconcile fails the test."""
+
+    async def run():
+        rig = ConfigRig(directory, capabilities, **switch)
+        with structlog.testing.capture_logs() as rig.logs:
+            async with rig.admin:
+                await rig.create_device()
+                rig.start(read_only=read_only)
+                try:
+                    result = await scenario(rig)
+                finally:
+                    await rig.stop()
+        assert not [entry for entry in rig.logs if entry["log_level"] in ("error", "exception")]
+        return result
+
+    return run_virtually(run())
+
+
+def _build(api_version, kind, name, **members):
+    return {"apiVersion": api_version, "kind": kind, "metadata": {"name": name}, **members}
+
+
+@cache
+def _build_crds():
+    kinds = (CiscoDevice, IOSXESoftwareRollout, IOSXESoftwareUpgrade, IOSXEConfig)
+    return [json.loads(json.dumps(build_crd(kind))) for kind in kinds]

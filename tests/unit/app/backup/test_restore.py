@@ -1,0 +1,22 @@
+"""A restore waits until the admission policies know its account."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from gitops_ctl.app.backup.restore import _retry_denied
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.kube.errors import ServerRefused
+
+
+@pytest.mark.parametrize("error", [Forbidden("denied"), ServerRefused("denied", status=422)])
+async def test_a_denied_write_is_repeated(error):
+    denials = [error]
+
+    async def write():
+        if denials:
+            raise denials.pop()
+        return {"kind": "Sync"}
+
+    assert await _retry_denied(SimpleNamespace(clock=SystemClock()), write) == {"kind": "Sync"}

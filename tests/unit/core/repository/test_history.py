@@ -1,0 +1,236 @@
+"""Commit graph walks: first parents, ranges, ancestors, merge bases and shallow clones."""
+
+import random
+from contextlib import suppress
+from types import SimpleNamespace
+
+import pytest
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.repository.history import (
+    find_merge_bases,
+    find_missing_parents,
+    is_ancestor,
+    list_commits_between,
+    list_first_parents,
+    list_reachable,
+)
+from gitops_ctl.core.repository.store import ObjectStore
+from tests.support.core.repository.repositories import RepoBuilder
+
+
+class Graph:
+    """Builds commits as raw objects, which is cheap, and refers to them by name."""
+
+    def __init__(self, repo: RepoBuilder) -> None:
+        self.repo = repo
+        self.ids: dict[str, str] = {}
+        self.tree = repo.write_object("tree", b"")
+
+    def commit(self, name, *parents, time=None):
+        when = 1767225600 + (len(self.ids) if time is None else time)
+        person = f"A <a@example.net> {when} +0000"
+        lines = [
+            f"tree {self.tree}",
+            *(f"parent {self.ids[p]}" for p in parents),
+            f"author {person}",
+            f"committer {person}",
+        ]
+        self.ids[name] = self.repo.write_object("commit", ("\n".join(lines) + f"\n\n{name}\n").encode())
+
+    def names(self, ids):
+        by_id = {oid: name for name, oid in self.ids.items()}
+        return [by_id[oid] for oid in ids]
+
+
+@pytest.fixture
+def graph(repo):
+    """Main line a-b-c-f-g; d-e is a branch from a, merged into f."""
+    graph = Graph(repo)
+    for name, parents in {"a": (), "b": "a", "c": "b", "d": "a", "e": "d", "f": ("c", "e"), "g": "f"}.items():
+        graph.commit(name, *parents)
+    return graph
+
+
+@pytest.fixture
+def store(repo, open_store):
+    return open_store(repo)
+
+
+def without(repo, *ids):
+    """Return a store that lacks these commits, as after a shallow fetch."""
+    for oid in ids:
+        (repo.git_dir / "objects" / oid[:2] / oid[2:]).unlink()
+    return ObjectStore.open(repo.git_dir)
+
+
+def test_the_first_parent_line_is_oldest_first_and_leaves_out_its_start(graph, store):
+    ids = graph.ids
+    assert graph.names(list_first_parents(store, ids["g"], stop=ids["a"])) == ["b", "c", "f", "g"]
+    assert list_first_parents(store, ids["g"], stop=ids["g"]) == ()
+
+
+def test_a_tip_that_reaches_the_start_only_through_a_merge_is_malformed(graph, store):
+    with pytest.raises(Refused, match="only through the second parent") as caught:
+        list_first_parents(store, graph.ids["g"], stop=graph.ids["e"])
+    assert caught.value.code is ErrorCode.MALFORMED_OBJECT
+    assert "rebase" in caught.value.hint
+
+
+def test_a_tip_that_does_not_descend_from_the_start_is_a_rewritten_history(graph, store):
+    with pytest.raises(Refused, match="does not descend") as caught:
+        list_first_parents(store, graph.ids["c"], stop=graph.ids["d"])
+    assert caught.value.code is ErrorCode.HISTORY_REWRITTEN
+
+
+def test_the_range_holds_merged_in_commits_and_every_commit_stands_after_its_parents(graph, store):
+    ids = graph.ids
+    result = graph.names(list_commits_between(store, ids["b"], ids["g"]))
+    assert sorted(result) == ["c", "d", "e", "f", "g"]
+    assert result.index("d") < result.index("e") < result.index("f")
+    assert result[-1] == "g"
+    assert list_commits_between(store, ids["g"], ids["g"]) == ()
+    assert list_commits_between(store, ids["g"], ids["b"]) == ()
+
+
+def test_ancestors_and_merge_bases(graph, store):
+    ids = graph.ids
+    assert is_ancestor(store, ids["a"], ids["g"])
+    assert is_ancestor(store, ids["g"], ids["g"])
+    assert not is_ancestor(store, ids["g"], ids["a"])
+    assert graph.names(find_merge_bases(store, ids["c"], ids["e"])) == ["a"]
+    assert graph.names(find_merge_bases(store, ids["b"], ids["g"])) == ["b"]
+
+
+def test_a_criss_cross_has_two_merge_bases_and_unrelated_histories_none(repo, store):
+    graph = Graph(repo)
+    for name, parents in {"a": (), "b": "a", "c": "a", "d": ("b", "c"), "e": ("c", "b"), "x": ()}.items():
+        graph.commit(name, *parents)
+    assert sorted(graph.names(find_merge_bases(store, graph.ids["d"], graph.ids["e"]))) == ["b", "c"]
+    assert find_merge_bases(store, graph.ids["a"], graph.ids["x"]) == ()
+
+
+def test_a_shallow_edge_is_a_missing_parent_and_never_a_root(graph, repo):
+    ids = graph.ids
+    with without(repo, ids["a"]) as store:
+        assert graph.names(find_missing_parents(store, [ids["b"], ids["d"], ids["g"]])) == ["a"]
+        for question in (
+            lambda: list_first_parents(store, ids["g"], stop="0" * 40),
+            lambda: is_ancestor(store, "0" * 40, ids["g"]),
+            lambda: find_merge_bases(store, ids["c"], ids["e"]),
+            lambda: list_commits_between(store, ids["a"], ids["g"]),
+        ):
+            with pytest.raises(NotFound) as caught:
+                question()
+            assert caught.value.code is ErrorCode.HISTORY_UNAVAILABLE
+
+
+def test_a_range_is_complete_as_soon_as_what_lies_below_its_start_does_not_matter(graph, repo):
+    ids = graph.ids
+    with without(repo, ids["a"], ids["b"], ids["d"]) as store:
+        assert graph.names(list_commits_between(store, ids["f"], ids["g"])) == ["g"]
+        assert sorted(graph.names(list_reachable(store, [ids["g"]]))) == ["c", "e", "f", "g"]
+
+
+def test_a_library_view_of_a_shallow_clone_is_not_used(graph, repo):
+    ids = graph.ids
+    repo.git_dir.joinpath("shallow").write_text(f"{ids['c']}\n")
+    with ObjectStore.open(repo.git_dir) as store:
+        assert graph.names(store.links(ids["c"]).parents) == ["b"]
+
+
+def seeds(count):
+    """A third of them every day."""
+    return [pytest.param(seed, marks=pytest.mark.soak if seed >= count // 3 else ()) for seed in range(count)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seeds(12))
+def test_answers_are_those_of_git_in_random_histories(repo, open_store, seed):
+    dice = random.Random(seed)
+    graph = Graph(repo)
+    for number in range(40):
+        known = list(graph.ids)
+        parents = dice.sample(known[-8:], min(len(known), dice.choice((1, 1, 1, 2)))) if known else []
+        graph.commit(f"c{number}", *parents)
+    store = open_store(repo)
+    for _ in range(25):
+        one, other = dice.sample(list(graph.ids.values()), 2)
+        bases = find_merge_bases(store, one, other)
+        assert set(bases) == set(repo.git("merge-base", "--all", one, other).split() if bases else ())
+        assert set(list_commits_between(store, one, other)) == set(repo.git("rev-list", other, f"^{one}").split())
+        assert is_ancestor(store, one, other) == (one in repo.git("rev-list", other).split())
+
+
+@pytest.mark.parametrize("seed", seeds(6))
+def test_wrong_committer_times_never_take_a_commit_out_of_the_range(repo, open_store, seed):
+    dice = random.Random(seed)
+    graph = Graph(repo)
+    for number in range(40):
+        known = list(graph.ids)
+        parents = dice.sample(known[-6:], min(len(known), dice.choice((1, 1, 2)))) if known else []
+        graph.commit(f"c{number}", *parents, time=dice.randrange(10_000))
+    store = open_store(repo)
+    ids = list(graph.ids.values())
+    for _ in range(25):
+        one, other = dice.sample(ids, 2)
+        result = set(list_commits_between(store, one, other))
+        everything = set(repo.git("rev-list", other).split())
+        assert everything - set(repo.git("rev-list", one).split()) <= result <= everything
+
+
+class Cut:
+    """Numbered commits, of which a clone has only some."""
+
+    def __init__(self, parents: dict[str, tuple[str, ...]], *, times: dict[str, int], held: set[str]) -> None:
+        self._links = {item: SimpleNamespace(parents=parents[item], time=times[item]) for item in held}
+
+    def contains(self, commit: str) -> bool:
+        return commit in self._links
+
+    def links(self, commit: str) -> SimpleNamespace:
+        if commit not in self._links:
+            raise NotFound(commit, code=ErrorCode.HISTORY_UNAVAILABLE)
+        return self._links[commit]
+
+
+def answer(question, store, *commits):
+    try:
+        return question(store, *commits)
+    except Refused as error:
+        return error.code
+
+
+@pytest.mark.parametrize("question", [is_ancestor, lambda store, old, new: list_first_parents(store, new, stop=old)])
+def test_a_clone_with_gaps_gives_the_response_of_the_whole_history_or_none(question):
+    dice, told_in_spite_of_gaps = random.Random(1), 0
+    for _ in range(300):
+        names = [str(number) for number in range(12)]
+        parents = {
+            name: tuple(dice.sample(names[:at][-4:], min(at, dice.choice((1, 1, 2))))) for at, name in enumerate(names)
+        }
+        times = {name: at + dice.randint(-3, 3) for at, name in enumerate(names)}
+        whole = Cut(parents, times=times, held=set(names))
+        part = Cut(parents, times=times, held=set(names[dice.randint(1, 4) :]) - {dice.choice(names)})
+        for _ in range(10):
+            old, new = dice.sample(names, 2)
+            with suppress(NotFound):
+                result = answer(question, part, old, new)
+                assert result == answer(question, whole, old, new)
+                told_in_spite_of_gaps += result in (False, ErrorCode.HISTORY_REWRITTEN)
+    assert told_in_spite_of_gaps > 300
+
+
+def test_one_merge_base_needs_nothing_of_what_lies_below_it(graph, repo):
+    graph.commit("h", "g")
+    graph.commit("i", "g")
+    with without(repo, graph.ids["a"], graph.ids["f"]) as store:
+        assert graph.names(find_merge_bases(store, graph.ids["h"], graph.ids["i"])) == ["g"]
+
+
+@pytest.mark.parametrize("merge", ["0", "9"])
+def test_a_merge_without_a_date_needs_no_more_history_than_any_other(merge):
+    parents = {"2": ("1",), "3": ("2",), "4": ("2",), merge: ("3", "4")}
+    store = Cut(parents, times={"2": 2, "3": 3, "4": 4, merge: 0}, held=set(parents))
+    assert list_commits_between(store, "3", merge) == ("4", merge)

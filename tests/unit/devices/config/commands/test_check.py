@@ -1,0 +1,153 @@
+"""`check` on raw data and resolved files, and bad input through the command line."""
+
+import json
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.devices.config.validation import repository
+from tests.support.devices.config.nac_checkout import DEVICES, GROUP, PROJECT, TEMPLATE
+from tests.support.documents.builders import config_map
+
+STALE = ErrorCode.NAC_RESOLVED_STALE.slug
+ENDLESS = "%{ for a in range(1000) }%{ for b in range(1000) }%{ for c in range(1000) }%{ endfor }%{ endfor }%{ endfor }"
+
+
+def stale(*names):
+    return [(STALE, "error", f"site/{name}.yaml", 0) for name in names]
+
+
+def test_raw_data_templates_and_terraform_files_are_known_input(resolved):
+    resolved.write({"nac/site.auto.tfvars.json": '{"site": "north"}'})
+    assert resolved.check() == []
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new", "slug", "line"),
+    [
+        pytest.param(GROUP, "name: users", "nmae: users", "configuration-invalid", 13, id="unknown key"),
+        pytest.param(GROUP, "name: users", "name: [a, b]", "configuration-invalid", 13, id="wrong type"),
+        pytest.param(GROUP, "id: 10", "id: 5000", "configuration-invalid", 12, id="out of range"),
+        pytest.param(GROUP, "name: users", "name: <<users>>", "not-resolved", 13, id="text placeholder"),
+        pytest.param(TEMPLATE, "id: ${id}", "id: ${id * 1000}", "configuration-invalid", 4, id="value of a template"),
+        pytest.param(TEMPLATE, "${id}", "${vlan}", "nac-template-invalid", 4, id="template error"),
+        pytest.param(TEMPLATE, "vlan:\n", f"vlan:\n{ENDLESS}\n", "nac-limit", 2, id="endless template"),
+        pytest.param(GROUP, "iosxe:", "#" * 17 * 2**20 + "\niosxe:", "nac-limit", 0, id="oversized data"),
+    ],
+)
+def test_bad_input_gets_one_error_at_its_place_and_nothing_is_written(resolved, file, old, new, slug, line):
+    before = resolved.read_files("site")
+    resolved.edit(file, old, new)
+    assert resolved.check() == [(slug, "error", file, line)]
+    done = resolved.run("nac", "resolve", "nac", "--write", "site")
+    assert (done.code, done.out, done.err.count("error GC")) == (1, "", 1)
+    assert f"place: {file}" in done.err
+    assert resolved.read_files("site") == before
+
+
+def test_every_error_is_reported_once_with_its_devices(resolved):
+    resolved.edit(GROUP, "name: users", "nmae: users")
+    resolved.edit(DEVICES, "usernames", "username")
+    problems = resolved.run("check", "-o", "json").json["problems"]
+    assert [(problem["file"], problem["line"]) for problem in problems] == [(DEVICES, 6), (GROUP, 13)]
+    assert "sw1, sw2" in problems[1]["message"]
+    assert "name" in problems[1]["hint"]
+
+
+def test_a_literal_secret_is_a_warning_that_does_not_show_it(checkout):
+    checkout.edit(DEVICES, "!env OPERATOR_SECRET", "tr0ub4dor")
+    checkout.resolve()
+    assert checkout.check() == [("plain-secret", "warning", DEVICES, 8)]
+    done = checkout.run("check")
+    assert done.code == 0
+    assert "tr0ub4dor" not in done.out
+
+
+def test_a_dangling_reference_is_a_warning_at_its_line(checkout):
+    port = (
+        "\n      configuration:\n        interfaces:\n          loopbacks:\n            - {id: 0, vrf_forwarding: blue}"
+    )
+    checkout.edit(DEVICES, "name: sw2", f"name: sw2{port}")
+    checkout.resolve()
+    assert checkout.check() == [("reference", "warning", DEVICES, 13)]
+
+
+@pytest.mark.parametrize(
+    ("file", "old", "new", "expected"),
+    [
+        pytest.param(GROUP, "users", "staff", stale("sw1", "sw2"), id="data changed"),
+        pytest.param(TEMPLATE, "${id}", "${id + 1}", stale("sw1", "sw2"), id="template changed"),
+        pytest.param("site/sw2.yaml", "users", "staff", stale("sw2"), id="edited by hand"),
+        pytest.param(DEVICES, "- name: sw2", "- name: sw2\n    - name: sw3", stale("sw3"), id="missing"),
+        pytest.param(DEVICES, "name: sw2", "name: sw2\n      managed: false", stale("sw2"), id="left over"),
+        pytest.param("site/sw2.yaml", "driftPolicy: report", "driftPolicy: revert", [], id="a setting may be edited"),
+    ],
+)
+def test_resolved_files_must_be_up_to_date_also_after_a_cached_run(resolved, file, old, new, expected):
+    assert resolved.check() == []
+    resolved.edit(file, old, new)
+    assert resolved.check() == expected
+    resolved.resolve()
+    assert resolved.check() == []
+
+
+@pytest.mark.parametrize("path", [GROUP, TEMPLATE, "nac/data", "site"])
+def test_checking_any_part_of_a_project_shows_its_stale_files(resolved, path):
+    resolved.edit(GROUP, "users", "staff")
+    assert resolved.check(path) == stale("sw1", "sw2")
+
+
+def test_checking_another_file_does_not(resolved):
+    resolved.edit(GROUP, "users", "staff")
+    resolved.write({"other/a.yaml": config_map("a")})
+    assert resolved.check("other/a.yaml") == []
+
+
+def test_an_unchanged_project_is_not_resolved_again(resolved, monkeypatch):
+    resolved.edit(GROUP, "users", "staff")
+    assert resolved.check() == stale("sw1", "sw2")
+    monkeypatch.delattr(repository, "check_projects")
+    assert resolved.check() == stale("sw1", "sw2")
+
+
+def test_data_that_was_never_resolved_fails_only_beside_manifests(checkout):
+    assert checkout.check() == [(STALE, "warning", DEVICES, 3)]
+    checkout.write({"site/a.yaml": config_map("a")})
+    assert checkout.check() == [(STALE, "error", DEVICES, 3)]
+
+
+def test_resolved_files_whose_data_is_gone_are_left_over(resolved):
+    shutil.rmtree(resolved.root / "nac")
+    assert resolved.check() == stale("sw1", "sw2")
+
+
+def test_the_stale_files_of_a_fleet_are_counted_not_listed(resolved):
+    resolved.edit(DEVICES, "- name: sw2", "- name: sw2" + "".join(f"\n    - name: new{n}" for n in range(25)))
+    problems = resolved.run("check", "-o", "json").json["problems"]
+    assert len(problems) == repository.MAX_STALE_DIAGNOSTICS
+    assert sum("15 more" in problem["message"] for problem in problems) == 1
+
+
+def test_a_data_file_that_terraform_does_not_read_is_a_warning(checkout):
+    module = 'module "iosxe" {\n  source = "netascode/nac-iosxe/iosxe"\n  yaml_directories = ["data"]\n}\n'
+    checkout.write({"nac/main.tf": module, "nac/forgotten.nac.yaml": "iosxe: {}\n"})
+    checkout.resolve()
+    assert checkout.check() == [("nac-data-invalid", "warning", "nac/forgotten.nac.yaml", 0)]
+
+
+def test_a_repository_without_raw_data_imports_neither_resolver_nor_engine(tmp_path):
+    (tmp_path / "a.yaml").write_text(config_map("a"))
+    script = "import json, sys; from gitops_ctl.cli.main import run; run(['check', '--no-cache']); print(json.dumps([*sys.modules]))"
+    done = subprocess.run([sys.executable, "-c", script], cwd=tmp_path, capture_output=True, text=True, check=True)
+    modules = json.loads(done.stdout.splitlines()[-1])
+    assert [
+        name for name in modules if name.startswith(("gitops_ctl.documents.nac", "gitops_ctl.devices.config.mapping"))
+    ] == []
+
+
+def test_two_projects_are_told_apart(resolved):
+    resolved.write({path.replace("nac/", "lab/"): text for path, text in PROJECT.items()})
+    assert resolved.check() == [(STALE, "error", "lab/data/devices.yaml", 3)]

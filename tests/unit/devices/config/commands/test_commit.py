@@ -1,0 +1,261 @@
+"""`gitops-ctl commit`, with real Git and a real signing key."""
+
+import json
+import subprocess
+from dataclasses import dataclass
+
+import pytest
+
+from gitops_ctl.cli.commit import command, publishing
+from gitops_ctl.cli.commit.cluster import ClusterView
+from gitops_ctl.cli.nac.stale import find_stale_in_commit
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.explain.device_diff import compare_specs
+from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_obstacles
+from gitops_ctl.devices.config.plan.notes import SAVE_NOTE
+from tests.support.devices.config.nac_checkout import DEVICES, GROUP, NacCheckout, build_config
+from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, usual_team
+from tests.support.trust.sites import a_source
+
+RULES = [
+    *DEFAULT_RULES,
+    {"paths": ["nac/**", "site/**", "devices/**"], "verbs": ["edit", "delete"], "roles": ["author"]},
+    {"paths": ["site/**"], "verbs": ["enforce"], "roles": ["enforcer"]},
+    {"paths": ["devices/**"], "verbs": ["unconfirmed"], "roles": ["enforcer"]},
+]
+ROLES = {"author": ["ann", "bob"], "enforcer": ["ann"], "approver": ["bob"], "admin": ["adm"]}
+
+
+@dataclass
+class Repository:
+    checkout: NacCheckout
+
+    def git(self, *arguments):
+        return subprocess.run(["git", *arguments], check=True, capture_output=True, text=True).stdout.strip()
+
+    def sign_as(self, name):
+        self.git("config", "user.signingKey", str(usual_team()[name].path))
+
+    def read_state(self):
+        return [self.git(*query) for query in (("rev-parse", "HEAD"), ("ls-files", "-s"), ("status", "-s"), ("diff",))]
+
+    def commit(self, *options):
+        done = self.checkout.run("commit", "--yes", *options)
+        assert done.code == 0, done.err
+        return done
+
+    def refuse(self, *options):
+        """Return the result of a command that must change nothing."""
+        before = self.read_state()
+        done = self.checkout.run("commit", *options)
+        assert (done.code in (1, 130), self.read_state()) == (True, before)
+        return done
+
+    def list_enforced(self):
+        return [path for path, text in sorted(self.checkout.read_files("site").items()) if "Policy: revert" in text]
+
+
+@pytest.fixture
+def repo(checkout, monkeypatch, tmp_path):
+    for name, value in (("GIT_CONFIG_GLOBAL", "/dev/null"), ("KUBECONFIG", str(tmp_path / "none"))):
+        monkeypatch.setenv(name, value)
+    made = Repository(checkout)
+    for setting in (("user.name", "author"), ("user.email", "author@example.net"), ("gpg.format", "ssh")):
+        made.git("config", *setting)
+    made.sign_as("ann")
+    checkout.write({POLICY_PATH: usual_team().policy(ROLES, rules=RULES)})
+    checkout.resolve()
+    checkout.commit()
+    checkout.edit(GROUP, "users", "staff")
+    return made
+
+
+def test_edited_and_new_data_is_resolved_shown_and_signed_and_other_files_stay_out(repo):
+    repo.checkout.write({"nac/data/new.yaml": "iosxe: {devices: [{name: sw3}]}", "passwords.yaml": "a: b"})
+    done = repo.commit("-m", "Rename")
+    assert "vlans[id=10].name: users -> staff" in done.out
+    assert (repo.git("status", "-s"), repo.git("log", "-1", "--format=%s")) == ("?? passwords.yaml", "Rename")
+    assert "namespace: net" in repo.git("show", "HEAD:site/sw3.yaml")
+    assert find_stale_in_commit(repo.checkout.root, "HEAD") == []
+    assert repo.checkout.run("verify", "HEAD").code == 0
+    before = repo.read_state()
+    repo.commit()
+    assert repo.read_state() == before
+
+
+@pytest.mark.slow
+def test_enforcing_lasts_and_leaves_paused_devices_alone(repo):
+    repo.checkout.edit("site/sw2.yaml", "driftPolicy: report", "driftPolicy: pause")
+    repo.commit("--enforce")
+    repo.checkout.edit(GROUP, "staff", "guests")
+    repo.checkout.resolve()
+    repo.commit()
+    assert repo.list_enforced() == ["site/sw1.yaml"]
+    repo.commit("--enforce", "SW2")
+    assert repo.list_enforced() == ["site/sw1.yaml", "site/sw2.yaml"]
+
+
+@pytest.mark.parametrize(("signer", "code"), [("bob", "path-not-authorised"), ("stranger", "unknown-signer")])
+def test_a_commit_that_the_policy_rejects_is_refused_before_any_question_or_signature(repo, monkeypatch, signer, code):
+    repo.sign_as(signer)
+    monkeypatch.setattr(command, "confirm", lambda *_arguments, **_options: pytest.fail("it asked"))
+    assert code in repo.refuse("--enforce").err
+
+
+def test_no_leaves_edits_and_the_index_as_they_were(repo, monkeypatch):
+    repo.git("add", GROUP)
+    repo.checkout.edit(GROUP, "staff", "guests")
+    monkeypatch.setattr("sys.stdin.isatty", lambda: True)
+    monkeypatch.setattr("click.termui.visible_prompt_func", lambda _text: "n")
+    assert repo.refuse("--enforce").code == 130
+
+
+def test_a_failed_signature_changes_nothing(repo):
+    repo.git("config", "gpg.ssh.program", "false")
+    assert "commit-tree" in repo.refuse("--yes").err
+
+
+@pytest.mark.parametrize(
+    ("path", "old", "new", "cause"),
+    [
+        (GROUP, "id: 10", "id: 7000", GROUP),
+        (DEVICES, "iosxe:", "iosxe: [", DEVICES),
+        ("site/sw1.yaml", "name: users", "name: by-hand", "nac-resolved-stale"),
+        ("site/sw1.yaml", "driftPolicy: report", "driftPolicy: always", "driftPolicy"),
+    ],
+)
+def test_bad_edits_are_refused(repo, path, old, new, cause):
+    repo.checkout.edit(path, old, new)
+    done = repo.refuse("--yes")
+    assert cause in done.out + done.err
+
+
+def test_data_that_git_ignores_and_unknown_devices_are_refused(repo):
+    assert "sw9" in repo.refuse("--yes", "--enforce", "sw9").err
+    repo.checkout.write({"nac/data/local.yaml": "iosxe: {devices: [{name: sw3}]}", ".git/info/exclude": "local.yaml"})
+    assert "nac/data/local.yaml" in repo.refuse("--yes").err
+
+
+@pytest.mark.slow
+def test_push_sends_the_commit_and_a_rejected_commit_below_is_found_first(repo, tmp_path):
+    repo.refuse("--yes", "--push")
+    repo.git("init", "-q", "--bare", str(tmp_path / "remote"))
+    repo.git("remote", "add", "origin", str(tmp_path / "remote"))
+    repo.git("push", "-qu", "origin", "HEAD")
+    repo.commit("--push")
+    assert repo.git("rev-parse", "@{upstream}") == repo.git("rev-parse", "HEAD")
+    repo.git("commit", "-q", "--allow-empty", "--no-gpg-sign", "-m", "unsigned")
+    repo.checkout.edit(GROUP, "staff", "guests")
+    assert "unsigned" in repo.refuse("--yes").err
+
+
+def test_the_cluster_tells_of_a_missing_opt_in_and_that_no_push_is_needed(repo, monkeypatch):
+    spec = {"url": f"file://{repo.checkout.root}", "ref": {"branch": repo.git("branch", "--show-current")}}
+    key = NamespacedName("net", "sw1")
+    view = ClusterView(
+        ({"spec": spec},), {key: {"status": {"transactionMode": "WritableRunning"}}}, {key: {"spec": {}}}
+    )
+    monkeypatch.setattr(command, "read_cluster", lambda *_arguments: view)
+    shown = repo.refuse("--enforce", "--push").out
+    assert ("--allow-unconfirmed sw1" in shown, "DeviceNotFound" in shown) == (True, True)
+    with command.open_checkout(repo.checkout.root) as checkout:
+        assert publishing.find_push_arguments(checkout, view.sources) == ()
+
+
+@pytest.mark.parametrize("change", ["opt-in", "data"])
+def test_a_commit_shows_the_write_that_is_still_waiting_on_its_device(repo, monkeypatch, change):
+    metadata = {"name": "sw1", "namespace": "net"}
+    spec = {"driver": "XE", "address": "192.0.2.1", "allowUnconfirmedWrites": False}
+    device = {"apiVersion": "cisco.vk/v1alpha1", "kind": "CiscoDevice", "metadata": metadata, "spec": spec}
+    repo.checkout.write({"site/device.json": json.dumps(device)})
+    repo.checkout.edit("site/sw1.yaml", "driftPolicy: report", "driftPolicy: revert")
+    repo.checkout.resolve()
+    repo.checkout.commit()
+    repo.checkout.edit(*(("site/device.json", "false", "true") if change == "opt-in" else (GROUP, "staff", "guests")))
+    live = build_config({"system": {"hostname": "one"}}, driftPolicy="revert")
+    entry = {"operation": "create", "pointer": "/system/hostname", "path": "/hostname", "desired": "one"}
+    plan = {"generation": 1, "digest": "sha256:" + "a" * 64, "counts": {"create": 1}}
+    live |= {
+        "metadata": {**metadata, "generation": 1},
+        "status": {"plan": plan, "drift": {"total": 1, "entries": [entry]}},
+    }
+    monkeypatch.setattr(command, "read_cluster", lambda *_: ClusterView(configs={NamespacedName("net", "sw1"): live}))
+    monkeypatch.setattr(command, "check_draft", lambda *_: None)
+    assert "+ system.hostname: one" in repo.refuse().out
+
+
+@pytest.mark.slow
+def test_enforcing_with_an_opt_in_is_one_commit_and_so_is_its_undo(repo):
+    repo.git("restore", GROUP)
+    device = "apiVersion: cisco.vk/v1alpha1\nkind: CiscoDevice\nmetadata: {name: sw1, namespace: net}\nspec:\n"
+    repo.checkout.write({"devices/sw1.yaml": f"{device}  driver: XE  # stays\n  address: 192.0.2.1\n"})
+    repo.checkout.commit()
+    repo.checkout.edit(GROUP, "[20]", "[20, 30]")
+    options = ("--enforce", "--allow-unconfirmed", "SW1")
+    assert "sw2" in repo.refuse("--yes", "--allow-unconfirmed", "sw2").err
+    repo.refuse(*options)
+    assert SAVE_NOTE in repo.commit(*options).out
+    repo.git("revert", "--no-commit", "HEAD")
+    assert "- vlan.vlans[id=30]" in repo.commit(*options).out
+    text = (repo.checkout.root / "devices/sw1.yaml").read_text()
+    assert ("allowUnconfirmedWrites: true" in text, "# stays" in text, len(repo.list_enforced())) == (True, True, 2)
+    assert (repo.git("status", "-s"), (repo.checkout.root / ".git/REVERT_HEAD").exists()) == ("", False)
+
+
+VLANS = {"vlan": {"vlans": [{"id": number} for number in range(10, 20)]}}
+ADMIN = {"aaa": {"usernames": [{"name": "admin", "privilege": 15}]}}
+ROUTED = {"interfaces": {"vlans": [{"id": 10, "ipv4": {"address": "192.0.2.1", "address_mask": "255.255.255.0"}}]}}
+SHUT = {"interfaces": {"vlans": [{**ROUTED["interfaces"]["vlans"][0], "shutdown": True}]}}
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "mode", "opted_in", "expected"),
+    [
+        ({}, VLANS, "ConfirmedCommit", False, []),
+        (
+            ROUTED,
+            {**ROUTED, "vlan": {"vlans": [{"id": 30}]}},
+            "WritableRunning",
+            False,
+            ["UnconfirmedWritesNotAllowed"],
+        ),
+        (ROUTED, SHUT, "WritableRunning", True, ["ManagementChange"]),
+        (ROUTED, SHUT, "ConfirmedCommit", False, []),
+        (ADMIN, {}, "ConfirmedCommit", False, ["ManagementChange"]),
+        (VLANS, {}, "ConfirmedCommit", False, ["MassRemoval"]),
+        (VLANS, {"vlan": {"vlans": VLANS["vlan"]["vlans"][5:]}}, "ConfirmedCommit", False, []),
+    ],
+)
+def test_consents_and_opt_ins_are_foreseen(old, new, mode, opted_in, expected):
+    before, after = (read_device_spec(build_config(inline, driftPolicy="revert")) for inline in (old, new))
+    device = {"spec": {"address": "192.0.2.1", "allowUnconfirmedWrites": opted_in}}
+    write = PlannedWrite(before, after, compare_specs(before, after), {"status": {"transactionMode": mode}}, device)
+    assert [obstacle.reason for obstacle in forecast_obstacles(write)] == expected
+
+
+@pytest.mark.slow
+def test_data_from_someone_who_may_not_change_a_device_is_not_resolved_onto_it(repo):
+    def commit_as(name, message):
+        repo.sign_as(name)
+        repo.git("commit", "-qS", "--allow-empty", "-am", message)
+        repo.sign_as("ann")
+
+    repo.commit("--enforce")
+    rules = [{"paths": ["site/**"], "verbs": ["edit"], "roles": ["enforcer"]}, *RULES]
+    repo.checkout.write({POLICY_PATH: usual_team().policy(ROLES, rules=rules)})
+    commit_as("adm", "Reserve the devices")
+    repo.checkout.edit(GROUP, "staff", "guests")
+    commit_as("bob", "Change only the data")
+    repo.checkout.edit(GROUP, "ids: [20]", "ids: [30]")
+    assert "GC1047" in repo.refuse("--yes").err
+    commit_as("ann", f"Reviewed\n\nEndorse-Input: {GROUP}")
+    repo.commit()
+    assert "guests" in repo.git("show", "HEAD:site/sw2.yaml")
+
+
+@pytest.mark.slow
+def test_a_document_that_will_be_held_is_named_before_the_signature(repo):
+    repo.checkout.write({"site/source.yaml": json.dumps(a_source("own"))})
+    repo.git("add", "site/source.yaml")
+    assert "without the verb trust" in repo.commit().err

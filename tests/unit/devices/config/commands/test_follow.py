@@ -1,0 +1,208 @@
+"""`gitops-ctl follow`, against a cluster whose objects change as a script says, in virtual time."""
+
+import json
+import subprocess
+from contextlib import asynccontextmanager
+from datetime import UTC, datetime
+from types import SimpleNamespace
+
+import pytest
+
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.cli.follow import command
+from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC
+from gitops_ctl.core.errors import Forbidden
+from tests.support.devices.config.nac_checkout import GROUP
+
+SOURCE_PATH, SYNC_PATH = GIT_SOURCE.path("net", "main"), SYNC.path("net", "main")
+
+
+def git(*arguments):
+    return subprocess.run(["git", *arguments], check=True, capture_output=True, text=True).stdout.strip()
+
+
+def build_ready(status, reason="Succeeded", generation=1):
+    return {"type": "Ready", "status": status, "reason": reason, "observedGeneration": generation}
+
+
+class Cluster:
+    """The client and its clock. Each sleep runs the next step of `script`; requests are answered with the first."""
+
+    def __init__(self, old):
+        self.clock, self.now_s, self.script, self.requested, self.is_read_only = self, 0.0, [], [], False
+        self.old, self.new = old, git("rev-parse", "HEAD")
+        specs = {
+            SOURCE_PATH: {"ref": {"branch": "main"}, "trust": {"root": {"commit": old}}},
+            SYNC_PATH: {"sourceRef": {"name": "main"}, "path": "site"},
+        }
+        metadata = {"namespace": "net", "name": "main", "generation": 1}
+        self.objects = {path: {"metadata": dict(metadata), "spec": spec, "status": {}} for path, spec in specs.items()}
+        self.accept(old)
+        for name in ("sw1", "sw2"):
+            self.set_device(name, "Applied", commit=old, generation=1)
+
+    def set_status(self, path, **status):
+        self.objects[path]["status"] |= status
+
+    def accept(self, commit):
+        ready = [build_ready("True")]
+        self.set_status(SOURCE_PATH, observed={"revision": commit}, accepted={"revision": commit}, conditions=ready)
+        self.set_status(SYNC_PATH, lastAttemptedRevision=commit, lastAppliedRevision=commit, conditions=ready)
+
+    def set_device(self, name, result="", *, commit="", generation=2, policy="revert", **grant):
+        status = {
+            "observedGeneration": generation,
+            "phase": "InSync" if result or policy == "report" else "Pending",
+            "conditions": [build_ready("True", generation=generation)],
+            "grant": {"generation": generation, "commit": commit or self.new, "state": "Waiting", **grant},
+            "outcome": {"generation": generation if result else 1, "result": result or "Applied"},
+        }
+        self.objects[IOSXE_CONFIG.path("net", name)] = {
+            "metadata": {"namespace": "net", "name": name, "generation": generation},
+            "spec": {"driftPolicy": policy, "deviceRef": {"name": name}},
+            "status": status,
+        }
+
+    def wall(self):
+        return datetime(2026, 1, 1, tzinfo=UTC)
+
+    def boot_s(self):
+        return self.now_s
+
+    async def sleep(self, seconds):
+        self.now_s += seconds
+        if self.script:
+            self.script.pop(0)()
+        for path in self.requested:
+            token = self.objects[path]["metadata"]["annotations"][ANNOTATION_REQUESTED_AT]
+            self.set_status(path, lastHandledReconcileAt=token)
+
+    async def find(self, path):
+        return json.loads(json.dumps(self.objects.get(path)))
+
+    get = find
+
+    async def list_all(self, path):
+        kind = path.rpartition("/")[2]
+        return SimpleNamespace(items=[obj for name, obj in self.objects.items() if f"/{kind}/" in name])
+
+    async def patch_merge(self, path, body, **_options):
+        if self.is_read_only:
+            raise Forbidden("may only read")
+        self.requested.append(path)
+        self.objects[path]["metadata"] |= body["metadata"]
+        return self.objects[path]
+
+
+@pytest.fixture
+def cluster(resolved, monkeypatch):
+    old = git("rev-parse", "HEAD")
+    resolved.edit(GROUP, "users", "staff")
+    resolved.resolve()
+    resolved.commit()
+    made = Cluster(old)
+
+    @asynccontextmanager
+    async def connect(_target):
+        yield made
+
+    monkeypatch.setattr(command, "connect", connect)
+    return made
+
+
+def follow(checkout, *arguments):
+    """Return the exit code, the result, and the stage or reason of each object."""
+    done = checkout.run("follow", "--timeout", "60", "-o", "json", *arguments)
+    steps = (*done.json["objects"], *done.json["devices"])
+    return (
+        done.code,
+        done.json["result"],
+        [step["reason"] if step["stage"] == "Blocked" else step["stage"] for step in steps],
+    )
+
+
+def test_each_stage_and_each_long_wait_is_printed_once_until_the_commit_has_landed(resolved, cluster):
+    cluster.script = [
+        lambda: cluster.accept(cluster.new),
+        lambda: cluster.set_device("sw1", "Applied"),
+        lambda: cluster.set_device("sw2", reason="CanaryPending"),
+        *[lambda: None] * 40,
+        lambda: cluster.set_device("sw2", "Applied"),
+    ]
+    done = resolved.run("follow")
+    stages = [" ".join(line.split()[:3]) for line in done.out.splitlines() if line.startswith("sw")]
+    assert stages == ["sw1: Applied", "sw2: Waiting (CanaryPending)", "sw2: Applied"]
+    assert (done.code, cluster.requested) == (0, [SOURCE_PATH, SYNC_PATH])
+
+
+def test_the_success_of_an_older_commit_or_generation_is_not_taken(resolved, cluster):
+    cluster.accept(cluster.new)
+    cluster.set_device("sw2", reason="PlanPending")
+    assert follow(resolved) == (3, "TimedOut", ["Accepted", "Applied", "Waiting", "Waiting"])
+
+
+def test_a_commit_that_is_not_pushed_is_told_after_a_fetch_and_never_guessed(resolved, cluster):
+    assert follow(resolved) == (1, "Stopped", ["NotPushed"])
+    cluster.is_read_only = True
+    assert follow(resolved) == (3, "TimedOut", ["Waiting"])
+
+
+def test_a_rejected_commit_does_not_land_even_after_its_recovery(resolved, cluster):
+    rejected = cluster.new
+    conditions = [build_ready("False", "Unsigned")]
+    cluster.set_status(
+        SOURCE_PATH, observed={"revision": rejected}, rejected={"commit": rejected}, conditions=conditions
+    )
+    assert follow(resolved) == (1, "Stopped", ["Unsigned"])
+    resolved.write({"README.md": "recovery"})
+    resolved.commit()
+    cluster.accept(recovery := git("rev-parse", "HEAD"))
+    record = {"commit": recovery, "base": cluster.old, "reason": "Unsigned"}
+    cluster.set_status(SOURCE_PATH, rejected={}, accepted={"revision": recovery, "recoveries": [record]})
+    assert follow(resolved, rejected) == (1, "Stopped", ["Unsigned"])
+    assert follow(resolved) == (3, "TimedOut", ["Accepted", "Applied", "Waiting", "Waiting"])
+
+
+def test_a_rollback_and_the_halt_after_it_fail(resolved, cluster):
+    cluster.accept(cluster.new)
+    cluster.set_device("sw1", "RolledBack")
+    cluster.set_device("sw2", state="Halted", reason="CommitFailed")
+    assert follow(resolved) == (1, "Stopped", ["Accepted", "Applied", "RolledBack", "Halted"])
+
+
+def test_a_device_that_needs_a_person_fails_unless_that_clears_at_once(resolved, cluster):
+    cluster.accept(cluster.new)
+    cluster.set_device("sw1", "Applied")
+    cluster.set_device("sw2", reason="ConsentRequired")
+    assert follow(resolved) == (1, "Stopped", ["Accepted", "Applied", "Applied", "ConsentRequired"])
+    cluster.script = [lambda: None, lambda: cluster.set_device("sw2", "Applied")]
+    assert follow(resolved)[:2] == (0, "Landed")
+
+
+def test_a_device_that_is_only_compared_is_no_success(resolved, cluster):
+    cluster.accept(cluster.new)
+    cluster.set_device("sw1", "Applied")
+    cluster.set_device("sw2", policy="report", state="ReadOnly", reason="ReportOnly")
+    assert follow(resolved) == (2, "NotWritten", ["Accepted", "Applied", "Applied", "Compared"])
+
+
+@pytest.mark.parametrize(("file", "expected"), [("site/sw1.yaml", (1, "Stopped")), ("site/other.yaml", (0, "Landed"))])
+def test_only_a_held_object_of_this_commit_stops_it(resolved, cluster, file, expected):
+    cluster.accept(cluster.new)
+    held = [{"object": "X", "reason": "ApplyRefused", "file": file}]
+    conditions = [build_ready("False", "ObjectsHeld")]
+    cluster.set_status(SYNC_PATH, lastAppliedRevision=cluster.old, held=held, conditions=conditions)
+    cluster.set_device("sw2", "Applied")
+    if file != "site/sw1.yaml":
+        cluster.set_device("sw1", "Applied")
+    assert follow(resolved)[:2] == expected
+
+
+def test_a_stale_commit_does_not_land_and_a_range_covers_earlier_commits(resolved, cluster):
+    resolved.edit(GROUP, "staff", "guests")
+    resolved.commit()
+    cluster.accept(git("rev-parse", "HEAD"))
+    assert follow(resolved) == (1, "Stale", ["Accepted"])
+    cluster.set_device("sw1", "Failed")
+    cluster.set_device("sw2", "Applied")
+    assert follow(resolved, "HEAD~2..") == (1, "Stopped", ["Accepted", "Applied", "Failed", "Applied"])

@@ -1,0 +1,104 @@
+"""How far a commit got on a device, and which IOSXEConfigs it changed."""
+
+import pytest
+import yaml
+
+from gitops_ctl.cli.history import open_checkout
+from gitops_ctl.cli.nac.commit_specs import load_changed_specs
+from gitops_ctl.devices.config.explain.progress import Stage, assess_progress, list_commits, summarize_progress
+from tests.support.api.documents import a_condition
+from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.devices.config.configs import MOMENT, a_config, an_outcome
+
+EARLIER, COMMIT, LATER = "a" * 40, "b" * 40, "c" * 40
+
+
+def build(grant="Granted Completed", *, origin=COMMIT, policy="revert", ready="InSync", halt=None, **status):
+    state, reason = grant.split()
+    return {
+        **a_config(metadata={"generation": 1}, driftPolicy=policy),
+        "status": {
+            "observedGeneration": 1,
+            "phase": "InSync",
+            "conditions": [a_condition(reason=ready)],
+            "grant": {"generation": 1, "state": state, "reason": reason, "commit": origin, "halt": halt},
+            **status,
+        },
+    }
+
+
+def write(result, **members):
+    return {**an_outcome(result), "commit": COMMIT, "trigger": "Change", **members}
+
+
+LOST = write("RolledBack", reason="ManagementPathLost")
+REPORT = {"grant": "ReadOnly ReportOnly", "policy": "report"}
+CASES = {
+    "not applied by the Sync": (build(origin=EARLIER, outcome=an_outcome("Applied")), Stage.WAITING, ""),
+    "outcome of an older spec": (
+        build("Waiting CanaryPending", outcome=an_outcome("Applied", 0)),
+        Stage.WAITING,
+        "CanaryPending",
+    ),
+    "writing": (build("Granted Canary", phase="Applying", ready="Committing"), Stage.WRITING, "Committing"),
+    "not read back": (
+        build(outcome=write("Applied"), phase="Verifying", ready="Verifying"),
+        Stage.WRITING,
+        "Verifying",
+    ),
+    "applied": (build(outcome=write("Applied")), Stage.APPLIED, ""),
+    "already there": (build(outcome=write("Unchanged")), Stage.UNCHANGED, ""),
+    "not saved": (build(outcome=write("Applied"), unsaved=True, ready="SaveFailed"), Stage.BLOCKED, "SaveFailed"),
+    "unverified": (build(outcome=write("Applied"), ready="ValueUnverified"), Stage.UNVERIFIED, "ValueUnverified"),
+    "rolled back": (build(outcome=LOST), Stage.ROLLED_BACK, "ManagementPathLost"),
+    "halted": (build("Halted CommitFailed"), Stage.HALTED, "CommitFailed"),
+    "consent": (build("Waiting ConsentRequired"), Stage.BLOCKED, "ConsentRequired"),
+    "unreachable": (build(outcome=write("Blocked", reason="DeviceUnreachable")), Stage.BLOCKED, "DeviceUnreachable"),
+    "locked": (build("Waiting DeviceBlocked", outcome=write("Blocked", reason="LockHeld")), Stage.WAITING, "LockHeld"),
+    "edited in the cluster": (build("Denied NotDeclared", origin=None), Stage.BLOCKED, "NotDeclared"),
+    "paused": (build("ReadOnly Paused", policy="pause"), Stage.PAUSED, "Paused"),
+    "compared": (build(**REPORT, phase="Drifted", ready="DriftDetected"), Stage.COMPARED, "DriftDetected"),
+    "not compared yet": (build(**REPORT, observedGeneration=0), Stage.WAITING, ""),
+    "not comparable": (build(**REPORT, phase="Pending", ready="DeviceUnreachable"), Stage.BLOCKED, "DeviceUnreachable"),
+    "reverted after its rollback": (build(origin=LATER, history=[LOST]), Stage.ROLLED_BACK, "ManagementPathLost"),
+    "retried": (build(origin=LATER, history=[write("Applied"), LOST]), Stage.APPLIED, ""),
+    "failed repair": (
+        build(origin=LATER, history=[write("Failed", trigger="Drift"), write("Applied")]),
+        Stage.APPLIED,
+        "",
+    ),
+    "reverted while halted": (build(origin=LATER, halt={"commit": COMMIT, "at": MOMENT}), Stage.HALTED, "CommitFailed"),
+    "replaced": (build(origin=LATER, outcome=an_outcome("Applied")), Stage.SUPERSEDED, ""),
+}
+
+
+@pytest.mark.parametrize(("config", "stage", "reason"), CASES.values(), ids=CASES)
+def test_the_status_tells_how_far_a_commit_got(config, stage, reason):
+    progress = assess_progress(config, commits={COMMIT}, later={LATER})
+    assert (progress.device, progress.stage, progress.reason) == ("access-1", stage, reason)
+
+
+def test_a_consent_follows_the_spec_of_the_earlier_commit():
+    config = build(origin=EARLIER, outcome=an_outcome("Applied"))
+    assert assess_progress(config, commits={COMMIT}, keeps_spec=True).stage is Stage.APPLIED
+
+
+def test_the_worst_stage_stands_for_a_commit():
+    configs = [CASES[name][0] for name in ("applied", "halted", "reverted after its rollback", "writing")]
+    assert summarize_progress(assess_progress(config, commits={COMMIT}) for config in configs) is Stage.ROLLED_BACK
+    assert list_commits(configs[2]) == {COMMIT, LATER}
+
+
+def test_only_the_objects_that_differ_are_loaded(tmp_path):
+    repo, consent = RepoBuilder(tmp_path / "repo"), {"annotations": {"example.net/note": "x"}}
+    first = repo.commit({"all.yaml": yaml.safe_dump_all(map(a_config, "abcd")), "README.md": "IOSXEConfig"})
+    files = {
+        "all.yaml": yaml.safe_dump_all([a_config("a", vlan=30), a_config("b", metadata=consent)]),
+        "moved.yaml": yaml.safe_dump(a_config("c")),
+    }
+    second = repo.commit(files)
+    with open_checkout(repo.path) as checkout:
+        assert len(load_changed_specs(checkout.store, "", first).after) == 4
+        changed = load_changed_specs(checkout.store, first, second)
+    assert [[spec.name for spec in specs] for specs in (changed.before, changed.after)] == [list("abd"), list("ab")]
+    assert [name.name for name in changed.kept] == ["b"]

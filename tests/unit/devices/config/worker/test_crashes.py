@@ -1,0 +1,164 @@
+"""A kill at every request to the switch and every write to the cluster, followed by a restart."""
+
+import json
+import re
+
+import pytest
+
+from gitops_ctl.devices.config.worker.writer import LEASE_MARGIN_S
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
+from tests.support.devices.config.worker import CONFIGS, EVENTS, build_vlans, run_with_worker
+
+OPT_IN = {"allowUnconfirmedWrites": True}
+NEW = {
+    **build_vlans(20, 30, name="new"),
+    "ntp": {"authentication_keys": [{"number": 1, "mode": "md5", "key": SECRET_PLACEHOLDER}]},
+}
+SPEC = {
+    "secretRefs": [{"pointer": "/ntp/authentication_keys/0/key", "name": "passwords", "key": "ntp"}],
+    "cli": [{"name": "alias", "content": "alias exec c show clock"}],
+}
+
+
+async def prepare_change(rig):
+    """Leave the switch with an owned configuration and a foreign VLAN, and a change waiting for its grant."""
+    rig.set_vlan(99, "foreign")
+    await rig.store_secret(ntp="tulip-one")
+    await rig.declare(build_vlans(10, 20), grant=OPT_IN)
+    await rig.wait_for_reason("InSync")
+    await rig.declare(NEW, grant=False, **SPEC)
+    await rig.wait_for_reason("GrantPending")
+    rig.points.clear()
+    return rig.read_xml()
+
+
+async def write_undisturbed(rig):
+    await prepare_change(rig)
+    await rig.grant(**OPT_IN)
+    await rig.wait_for_reason("InSync")
+    return rig.points, rig.read_xml()
+
+
+def kill_at(rig, point):
+    rig.on_point = lambda reached: rig.kill() if reached == point and rig.switch.has_pending_commit() else None
+
+
+@pytest.mark.parametrize(
+    ("capabilities", "away_s"),
+    [
+        pytest.param(CONFIRMED_COMMIT, 1, id="confirmed-commit"),
+        pytest.param(CONFIRMED_COMMIT, 200, id="back-after-the-timer", marks=pytest.mark.soak),
+        pytest.param(WRITABLE_RUNNING, 1, id="writable-running"),
+    ],
+)
+def test_after_a_kill_at_any_step_the_device_has_the_old_or_the_new_configuration(tmp_path, capabilities, away_s):
+    points, new = run_with_worker(tmp_path / "whole", write_undisturbed, capabilities=capabilities)
+
+    async def scenario(rig, index):
+        old = await prepare_change(rig)
+        rig.on_point = lambda _point: rig.kill() if len(rig.points) == index + 1 else None
+        await rig.grant(**OPT_IN)
+        await rig.clock.sleep(1)
+        assert rig.is_killed
+        assert rig.read_xml() in (old, new)
+        await rig.restart(after_s=away_s)
+        status = await rig.wait_for(lambda status: status["phase"] in ("InSync", "Failed"), within_s=200)
+        result = status["outcome"]["result"], status["outcome"]["reason"]
+        assert rig.read_xml() == rig.read_xml("startup") == (old if result[0] == "RolledBack" else new), result
+        assert (rig.switch.has_pending_commit(), await rig.read_holder(), "attempt" in status) == (False, None, False)
+        assert len(rig.switch.cli_blocks) <= 1
+        assert "tulip" not in rig.collect_output()
+        shown = json.dumps([rig.logs, (await rig.admin.list_all(EVENTS)).items], default=str)
+        assert not [result for result in re.findall(r"persistId\W+([\w-]+)", str(rig.written)) if result in shown]
+        # Ownership has survived: with nothing in Git, exactly the foreign VLAN stays.
+        await rig.declare({}, grant=OPT_IN)
+        await rig.wait_for_reason("InSync")
+        assert (rig.read_vlans(), "tulip" in rig.read_xml()) == ({99: "foreign"}, False)
+        return result
+
+    # A kill before a request leaves the same state as one after the request that precedes it.
+    effects = ("edit-config", "commit", "config-ios-cli-rpc", "save-config", "iosxeconfigs", "leases", "lock", "unlock")
+    results = {
+        run_with_worker(tmp_path / str(index), lambda rig, index=index: scenario(rig, index), capabilities=capabilities)
+        for index, point in enumerate(points)
+        if point.removeprefix("after ") in effects
+    }
+    expected = {("Applied", "Applied"), ("Failed", "CliOutcomeUnknown")}
+    assert results == expected | ({("RolledBack", "NotConfirmed")} if capabilities is CONFIRMED_COMMIT else set())
+
+
+def test_a_restarted_worker_ends_the_write_first_although_the_spec_has_changed(tmp_path):
+    async def scenario(rig):
+        kill_at(rig, "after commit")
+        await rig.declare(build_vlans(10))
+        await rig.clock.sleep(2)
+        rig.on_point = lambda _point: None
+        await rig.declare(build_vlans(20), driftPolicy="pause")
+        await rig.restart()
+        status = await rig.wait_for_reason("Paused")
+        assert (rig.switch.has_pending_commit(), await rig.read_holder(), "attempt" in status) == (False, None, False)
+        assert (status["outcome"]["generation"], rig.read_vlans()) == (1, {10: "users-10"})
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_write_runs_to_its_end_when_its_object_is_deleted(tmp_path):
+    async def scenario(rig):
+        rig.on_point = lambda point: rig.delete_now() if point == "after edit-config" else None
+        await rig.declare(build_vlans(10))
+        await rig.clock.sleep(5)
+        assert await rig.admin.find(f"{CONFIGS}/access-1") is None
+        assert (rig.switch.has_pending_commit(), await rig.read_holder()) == (False, None)
+        assert rig.read_vlans("startup") == {10: "users-10"}
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_the_lease_of_a_dead_write_whose_object_is_gone_outlasts_the_timer_and_then_expires(tmp_path):
+    async def scenario(rig):
+        kill_at(rig, "after commit")
+        await rig.declare(build_vlans(10))
+        await rig.clock.sleep(2)
+        await rig.admin.delete(f"{CONFIGS}/access-1")
+        await rig.restart()
+        await rig.clock.sleep(130)
+        assert (rig.read_vlans(), (await rig.read_holder()).startswith("device-write/")) == ({}, True)
+        await rig.clock.sleep(LEASE_MARGIN_S)
+        assert await rig.read_holder() is None
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_device_that_stays_away_after_a_commit_fails_frees_the_lease_and_is_settled_when_it_returns(tmp_path):
+    async def scenario(rig):
+        def vanish(point):
+            if point == "after commit":
+                rig.is_away = True
+                rig.switch.end_sessions()
+
+        rig.on_point = vanish
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for(lambda status: status["phase"] == "Failed", within_s=400)
+        assert (status["outcome"]["result"], "attempt" in status, await rig.read_holder()) == ("Failed", True, None)
+        rig.points.clear()
+        await rig.clock.sleep(900)
+        assert set(rig.points) == {"before connect"}
+        rig.is_away = False
+        status = await rig.wait_for(lambda status: "attempt" not in status, within_s=300)
+        assert ([entry["result"] for entry in status["history"]], rig.read_vlans()) == (["RolledBack"], {})
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_step_that_only_a_newer_version_knows_is_reported_and_left_alone(tmp_path):
+    async def scenario(rig):
+        kill_at(rig, "after commit")
+        await rig.declare(build_vlans(10))
+        await rig.clock.sleep(2)
+        attempt = (await rig.read_status())["attempt"].replace("Committing", "Staging")
+        rig.patch_now({"status": {"attempt": attempt}})
+        await rig.restart()
+        assert (await rig.wait_for_reason("AttemptUnreadable"))["attempt"] == attempt
+
+    run_with_worker(tmp_path, scenario)

@@ -1,0 +1,288 @@
+"""Policies, grants, drift and ownership, against a simulated switch."""
+
+import pytest
+
+from gitops_ctl.devices.config.worker.status import FREE_REPAIRS
+from gitops_ctl.lab.simulators.iosxe.state import new_device, new_member
+from gitops_ctl.lab.simulators.iosxe.switch import Fault
+from tests.support.devices.config.worker import COMMIT, CONFIGS, build_vlans, find_condition, run_with_worker
+
+NTP = {"ntp": {"update_calendar": True}}
+
+
+def test_a_granted_change_is_written_saved_and_reported(tmp_path):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10, 20))
+        status = await rig.wait_for_reason("InSync")
+        assert rig.read_vlans() == rig.read_vlans("startup") == {10: "users-10", 20: "users-20"}
+        assert (status["phase"], find_condition(status).status) == ("InSync", "True")
+        assert (status["outcome"]["result"], status["lastAppliedCommit"]) == ("Applied", COMMIT)
+        assert (status["transactionMode"], status["deviceRelease"]) == ("ConfirmedCommit", "17.18")
+        assert status["families"] == [{"name": "vlan", "state": "InSync", "changes": 0}]
+        (entry,) = status["history"]
+        assert (entry["trigger"], entry["signer"], entry["counts"]["create"]) == ("Change", "author", 2)
+        assert "attempt" not in status
+        assert await rig.read_holder() is None
+        assert await rig.list_event_reasons() == ["Applied"]
+        rig.metrics.refresh_configs()
+        metrics = rig.metrics.render().decode()
+        assert 'gitops_ctl_device_worker_configs{phase="InSync"} 1.0' in metrics
+        assert 'config_write_seconds_count{result="Applied",trigger="Change"} 1.0' in metrics
+        assert not [entry for entry in rig.logs if entry["log_level"] == "warning"], "the device has no gNOI"
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_an_unchanged_device_costs_one_read_per_interval_and_no_write(tmp_path):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10), driftDetectInterval="100s")
+        before = await rig.wait_for_reason("InSync")
+        rig.points.clear()
+        await rig.clock.sleep(300)
+        assert rig.points == ["before connect", "before get-config", "after get-config"] * 3
+        await rig.clock.sleep(3600)
+        assert rig.points.count("after iosxeconfigs") == 1
+        assert (await rig.read_status())["lastDeviceCheck"] > before["lastDeviceCheck"]
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_plan_waits_for_its_grant_without_reading_the_device_again(tmp_path):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10), grant=False)
+        status = await rig.wait_for_reason("GrantPending")
+        assert (status["plan"]["counts"]["create"], status["families"][0]["state"]) == (1, "Pending")
+        reads = len(rig.switch.requests)
+        await rig.grant(state="Halted", reason="CommitFailed")
+        status = await rig.wait_for_reason("CommitFailed")
+        assert find_condition(status, "Stalled").status == "True"
+        assert len(rig.switch.requests) == reads
+        await rig.grant()
+        await rig.wait_for_reason("InSync", within_s=3)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_grant_that_is_withdrawn_while_the_device_is_locked_stops_the_write(tmp_path):
+    async def scenario(rig):
+        def withdraw(point):
+            if point == "after lock":
+                rig.patch_now({"status": {"grant": {"state": "Halted", "reason": "CommitFailed"}}})
+
+        rig.on_point = withdraw
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for_reason("CommitFailed")
+        assert (rig.count_writes(), await rig.read_holder(), status.get("ownership")) == (0, None, None)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_report_shows_drift_and_neither_writes_nor_owns(tmp_path):
+    async def scenario(rig):
+        rig.set_vlan(1, "by-hand")
+        await rig.declare(build_vlans(*range(1, 61)), driftPolicy="report")
+        status = await rig.wait_for_reason("DriftDetected")
+        assert (status["phase"], find_condition(status).status) == ("Drifted", "True")
+        assert (status["drift"]["total"], len(status["drift"]["entries"])) == (60, 50)
+        first = status["drift"]["entries"][0]
+        assert (first["pointer"], first["desired"], first["observed"]) == ("/vlan/vlans/0/name", "users-1", "by-hand")
+        await rig.clock.sleep(900)
+        assert await rig.list_event_reasons() == ["DriftDetected"]
+        await rig.declare(build_vlans(1, name="by"), driftPolicy="report")
+        rig.set_vlan(1, "by-1")
+        status = await rig.wait_for_reason("InSync")
+        assert (rig.count_writes(), status.get("ownership"), status.get("outcome")) == (0, None, None)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_pause_makes_no_contact(tmp_path):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10), driftPolicy="pause")
+        await rig.wait_for_reason("Paused")
+        await rig.request()
+        await rig.clock.sleep(900)
+        assert "before connect" not in rig.points
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_read_only_worker_plans_and_never_writes(tmp_path):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for_reason("WorkerReadOnly")
+        assert (status["outcome"]["result"], status["drift"]["total"]) == ("Blocked", 1)
+        assert (rig.count_writes(), rig.points.count("before leases")) == (0, 0)
+
+    run_with_worker(tmp_path, scenario, read_only=True)
+
+
+def test_drift_is_reported_before_it_is_reverted(tmp_path):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10))
+        await rig.wait_for_reason("InSync")
+        rig.set_vlan(10, "by-hand")
+        rig.set_vlan(99, "foreign")
+        rig.points.clear()
+        rig.written.clear()
+        await rig.request()
+        status = await rig.wait_for_reason("InSync")
+        assert rig.read_vlans() == {10: "users-10", 99: "foreign"}
+        assert rig.points.index("after events") < rig.points.index("before edit-config")
+        assert b'"observed":"by-hand"' in rig.written[0]
+        assert await rig.list_event_reasons() == ["Applied", "DriftDetected", "DriftRepaired"]
+        assert (status["history"][0]["trigger"], status["drift"]["repairs"]) == ("Drift", 1)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_repeated_repair_backs_off_and_recovers_after_a_quiet_period(tmp_path):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10), driftDetectInterval="30s")
+        await rig.wait_for_reason("InSync")
+        for repairs in range(1, FREE_REPAIRS + 1):
+            rig.set_vlan(10, "by-script")
+            await rig.wait_for(lambda status, count=repairs: status["drift"]["repairs"] == count, within_s=35)
+        rig.set_vlan(10, "by-script")
+        status = await rig.wait_for_reason("RepairBackoff", within_s=35)
+        assert (status["phase"], rig.read_vlans()) == ("Drifted", {10: "by-script"})
+        await rig.wait_for_reason("InSync", within_s=90)
+        assert "RepairBackoff" in await rig.list_event_reasons()
+        await rig.clock.sleep(4000)
+        assert (await rig.read_status())["drift"]["repairs"] == 0
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_matching_device_is_adopted_under_a_grant_and_loses_what_leaves_git(tmp_path):
+    async def scenario(rig):
+        for number in (10, 20, 30):
+            rig.set_vlan(number, f"users-{number}")
+        await rig.declare(build_vlans(10, 20), grant=False)
+        assert "ownership" not in await rig.wait_for_reason("GrantPending")
+        await rig.grant()
+        status = await rig.wait_for_reason("InSync")
+        assert (status["outcome"]["result"], rig.count_writes(), status.get("history", [])) == ("Unchanged", 0, [])
+        await rig.declare(build_vlans(10))
+        await rig.wait_for_reason("InSync")
+        assert set(rig.read_vlans()) == {10, 30}
+        await rig.admin.delete(f"{CONFIGS}/access-1")
+        await rig.clock.sleep(600)
+        assert set(rig.read_vlans()) == {10, 30}
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_key_that_moves_to_another_object_stays_on_the_device(tmp_path):
+    async def scenario(rig):
+        await rig.declare({**build_vlans(10), **NTP})
+        await rig.wait_for_reason("InSync")
+        writes = rig.count_writes()
+        await rig.declare(build_vlans(10), name="vlans", grant=False)
+        await rig.declare(NTP, grant=False)
+        await rig.grant(siblingKeys=["vlan"])
+        await rig.wait_for_reason("InSync")
+        await rig.grant(name="vlans")
+        await rig.wait_for_reason("InSync", name="vlans")
+        assert rig.count_writes() == writes
+        await rig.declare({}, name="vlans")
+        await rig.wait_for_reason("InSync", name="vlans")
+        assert rig.read_vlans() == {}
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_guarantee_02_an_object_that_git_does_not_declare_cancels_no_removal(tmp_path):
+    async def scenario(rig):
+        await rig.declare({**build_vlans(10), **NTP})
+        await rig.wait_for_reason("InSync")
+        await rig.declare(build_vlans(20), name="trial", grant=False)
+        await rig.declare(NTP)
+        await rig.wait_for_reason("InSync")
+        assert rig.read_vlans() == {}
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_refusal_names_its_place_and_is_sent_again_only_on_request(tmp_path):
+    async def scenario(rig):
+        rig.switch.inject(Fault("refuse", on="edit-config", bad_command="name users-20", parser_response="Invalid"))
+        await rig.declare(build_vlans(10, 20))
+        status = await rig.wait_for_reason("EditRefused")
+        assert (status["phase"], find_condition(status, "Stalled").status) == ("Failed", "True")
+        assert (status["outcome"]["result"], status["outcome"]["pointer"]) == ("Failed", "/vlan/vlans/1/name")
+        assert status["families"][0]["state"] == "ApplyError"
+        await rig.restart()
+        await rig.clock.sleep(1800)
+        assert (rig.count_writes(), rig.read_vlans(), await rig.read_holder()) == (1, {}, None)
+        assert await rig.list_event_reasons() == ["ApplyFailed"]
+        await rig.request()
+        status = await rig.wait_for_reason("InSync")
+        assert [entry["result"] for entry in status["history"]] == ["Applied", "Failed"]
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_invalid_data_names_its_place_and_reaches_no_device(tmp_path):
+    async def scenario(rig):
+        await rig.declare({"vlan": {"vlans": [{"id": 10, "nmae": "users"}]}})
+        status = await rig.wait_for_reason("ConfigurationInvalid")
+        assert find_condition(status).message.startswith("/vlan/vlans/0/nmae")
+        assert (status["outcome"]["result"], list(rig.switch.requests)) == ("Failed", [])
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_an_unreachable_device_gives_up_its_slot_and_is_retried_with_backoff(tmp_path):
+    async def scenario(rig):
+        rig.is_away = True
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for_reason("DeviceUnreachable")
+        assert status["outcome"]["result"] == "Blocked"
+        await rig.grant(state="Waiting", reason="DeviceBlocked")
+        await rig.clock.sleep(100)
+        assert rig.points.count("before connect") == 6
+        rig.is_away = False
+        assert "outcome" not in await rig.wait_for_reason("DeviceBlocked", within_s=60)
+        await rig.grant()
+        await rig.wait_for_reason("InSync")
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_another_chassis_at_the_address_is_not_written_to(tmp_path):
+    async def scenario(rig):
+        rig.switch.operational = new_device("FOC-2")
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for_reason("PhysicalIdentityMismatch")
+        assert (status["outcome"]["result"], rig.count_writes()) == ("Blocked", 0)
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize(
+    "inventory", [{"members": [new_member("FOC-0", number=2)]}, {"serial": ""}], ids=["stack", "no serial number"]
+)
+def test_a_stack_and_a_device_without_serial_number_are_written_to(tmp_path, inventory):
+    async def scenario(rig):
+        rig.switch.operational |= inventory
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for_reason("InSync")
+        assert status["outcome"]["result"] == "Applied"
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_failed_save_is_retried_and_write_startup_can_be_turned_off(tmp_path):
+    async def scenario(rig):
+        rig.switch.inject(Fault("refuse", on="save-config", times=2))
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for_reason("SaveFailed")
+        assert (status["unsaved"], status["outcome"]["result"]) == (True, "Applied")
+        status = await rig.wait_for_reason("InSync")
+        assert (set(rig.read_vlans("startup")), status.get("unsaved"), len(status["history"])) == ({10}, None, 1)
+        await rig.declare(build_vlans(10, 20), writeStartup=False)
+        status = await rig.wait_for_reason("InSync")
+        assert (set(rig.read_vlans("startup")), status["unsaved"]) == ({10}, True)
+
+    run_with_worker(tmp_path, scenario)

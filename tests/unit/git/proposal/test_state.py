@@ -1,0 +1,36 @@
+"""A reconcile uses the cached Proposal or the result of the last write, whichever is newer."""
+
+import pytest
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.git.proposal.state import ProposalState
+from gitops_ctl.kube.runtime.expectations import DEADLINE_S
+from tests.support.git.proposal.harness import ManualClock
+
+
+def proposal(version: str, *, uid: str = "1") -> JsonObject:
+    return {"metadata": {"uid": uid, "resourceVersion": version}}
+
+
+@pytest.fixture
+def memory() -> ProposalState:
+    """Return a state whose last write has just returned version 10."""
+    result = ProposalState()
+    result.record_write(proposal("10"), ManualClock())
+    return result
+
+
+def test_a_cache_that_is_behind_our_write_is_not_believed_for_a_while(memory: ProposalState) -> None:
+    now_s = memory.written_s
+    assert memory.select_newest(proposal("9"), now_s=now_s + DEADLINE_S - 1) == proposal("10")
+    assert memory.select_newest(proposal("11"), now_s=now_s) == proposal("11")
+    assert memory.select_newest(proposal("2", uid="2"), now_s=now_s) == proposal("2", uid="2")
+
+
+def test_a_server_that_was_restored_from_before_our_write_is_believed_in_the_end(memory: ProposalState) -> None:
+    assert memory.select_newest(proposal("5"), now_s=memory.written_s + DEADLINE_S) == proposal("5")
+
+
+def test_without_a_write_the_cache_is_believed() -> None:
+    result = ProposalState(stored=proposal("10"))
+    assert result.select_newest(proposal("9"), now_s=0.0) == proposal("9")

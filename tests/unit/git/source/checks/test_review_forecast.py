@@ -1,0 +1,75 @@
+"""The pull request check predicts what becomes of a squash, and of the commits of a bot."""
+
+from pathlib import Path
+
+import pytest
+
+from gitops_ctl.git.source.checks.check import check_pull
+from gitops_ctl.git.source.checks.messages import build_check_status, format_comment
+from gitops_ctl.git.source.checks.model import ReviewForecast, decode_request, encode_request
+from gitops_ctl.trust.verify.reviews import PullInspection, Review, ReviewEvidence
+from tests.support.git.source.checks import CheckHarness
+from tests.support.trust.rollouts import rollout
+from tests.support.trust.scenario import DEFAULT_RULES, NOW, POLICY_PATH, config_map, person, ssh_line, usual_team
+
+A, R = "clusters/a.yaml", "clusters/r.yaml"
+CHANGE = {A: config_map("a", v="2")}
+
+
+def make_bench(directory: Path, **merges: object) -> CheckHarness:
+    team = usual_team()
+    return CheckHarness.make(
+        directory,
+        roles={"author": ["ann"], "approver": ["ann", "bob"], "admin": ["adm"]},
+        people=[person(name, team[name], forgeAccounts=[name]) for name in ("ann", "bob", "adm")],
+        rules=(*DEFAULT_RULES, {"paths": ["clusters/**"], "verbs": ["plan", "approve"], "roles": ["approver"]}),
+        merges={"forgeKeys": [{"ssh": ssh_line(team["forge"])}], **merges},
+    )
+
+
+def test_unsigned_commits_need_only_a_reviewed_squash(tmp_path: Path) -> None:
+    bench = make_bench(tmp_path, allowSquash=True, requireReviews=0)
+    head = bench.head(CHANGE)
+    report = check_pull(bench.order(head, opened_by="bob#2"))
+    assert report.forecast == ReviewForecast(is_squash=True, reviews=1, roles=(), authors=("bob",), blockers=())
+    assert build_check_status(report)[1].endswith("1 commit would be rejected in a merge commit")
+    assert "A squash needs 1 approval" in format_comment(report, head=head, base_branch="main")
+
+
+@pytest.mark.parametrize(
+    ("files", "blocker"),
+    [
+        (CHANGE, "nobody who can review it has edit"),
+        ({"other.txt": "x"}, "no rule grants edit on other.txt"),
+        ({POLICY_PATH: "{}"}, "merges.allowVerbs does not list trust"),
+        ({"clusters/b.yaml": config_map("b", v="ours")}, "clusters/b.yaml does not merge cleanly"),
+    ],
+    ids=["only the opener has the verb", "no rule", "gated verb", "conflict"],
+)
+def test_a_squash_that_no_review_can_save_is_announced(tmp_path: Path, files: dict[str, str], blocker: str) -> None:
+    bench = make_bench(tmp_path, allowSquash=True)
+    head = bench.head(files, signer=bench.team["ann"])
+    bench.accept({"clusters/b.yaml": config_map("b", v="theirs")})
+    report = check_pull(bench.order(head, opened_by="ann#1"))
+    assert report.forecast is not None
+    assert report.forecast.blockers[0].startswith(blocker)
+    assert build_check_status(report)[1].endswith("a squash would be rejected")
+    assert blocker in format_comment(report, head=head, base_branch="main")
+
+
+@pytest.mark.parametrize("is_allowed", [True, False])
+def test_the_commit_of_a_bot_is_for_the_reviewers_or_names_the_opt_in(tmp_path: Path, is_allowed: bool) -> None:
+    bench = make_bench(tmp_path, allowForgeCommits=is_allowed)
+    report = check_pull(bench.order(bench.head(CHANGE, signer=bench.team["forge"])))
+    assert (report.adopted, report.forecast is not None) == (is_allowed, is_allowed)
+    assert ["merges.allowForgeCommits" in commit.hint for commit in report.refused] == ([] if is_allowed else [True])
+
+
+def test_the_stored_evidence_tells_who_wrote_a_squashed_plan(tmp_path: Path) -> None:
+    bench = make_bench(tmp_path, allowSquash=True)
+    squash = bench.accept({R: rollout(plan={"a": 1})}, by="forge")
+    head = bench.head({R: rollout(plan={"a": 1}, approval={"hash": "x"})}, signer=bench.team["ann"])
+    evidence = ReviewEvidence(squash, head, (Review("bob", 2, head, True, NOW),), 7, PullInspection("ann#1", ("ann",)))
+    assert check_pull(bench.order(head)).refused == ()
+    (refused,) = check_pull(decode_request(encode_request(bench.order(head, reviews=(evidence,))))).refused
+    assert "ann, bob introduced what it authorizes" in refused.message

@@ -1,0 +1,378 @@
+"""The GitSource controller with an in-memory API server: pins, changed objects and shared clones."""
+
+import asyncio
+import shutil
+from collections.abc import AsyncIterator
+from functools import cache
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from gitops_ctl.api.gitops.kinds import GitSource
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION
+from gitops_ctl.api.schemas.crd import build_crd
+from gitops_ctl.cli.commands.status import summarize_object
+from gitops_ctl.cli.kinds import GIT_SOURCE
+from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.repository.clones.cache import CloneCache
+from gitops_ctl.core.repository.clones.gc import collect_garbage
+from gitops_ctl.core.repository.clones.layout import list_pack_files
+from gitops_ctl.core.repository.remote.fetch import FetchRequest, RemoteTip
+from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.source.controller import GitSourceController, GitSourceOptions
+from gitops_ctl.git.source.resolved_files import FindStaleFiles, StaleReport, StaleRequest
+from gitops_ctl.git.source.state import MAX_SLOW_PER_NAMESPACE, MAX_SLOW_TOTAL, SLOW_S, has_slot
+from gitops_ctl.git.source.verify import has_commits
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.trust.provenance import AcceptedRevisions
+from tests.doubles.apiserver.api import ApiServer, Snapshot
+from tests.doubles.apiserver.direct import direct_client
+from tests.doubles.peer_crds import install
+from tests.support.cluster.controllers import ShiftedClock
+from tests.support.core.repository.repositories import RepoBuilder
+from tests.support.git.proposal.harness import BareRemoteReader, LocalGit
+from tests.support.sync.harness import until
+from tests.support.trust.scenario import POLICY_PATH, Team, config_map
+
+SOURCES = f"/apis/{API_VERSION}/namespaces/lab/gitsources"
+HANGS = "https://hangs.example.net/network.git"
+SLOW = "https://slow.example.net/network.git"
+ELSEWHERE = {"root": {"commit": "1" * 40, "policyDigest": "sha256:" + "0" * 64}}
+
+
+class Servers(LocalGit):
+    """A server that may be unreachable. `HANGS` never responds; `SLOW` fails slowly once per branch, then hangs."""
+
+    def __init__(self, clock: ShiftedClock) -> None:
+        super().__init__()
+        self.clock = clock
+        self.is_away = False
+        self.hanging = 0
+        self._failed: set[str] = set()
+
+    async def resolve(self, request: FetchRequest) -> RemoteTip:
+        if request.url.host.startswith("slow") and request.ref.name not in self._failed:
+            self._failed.add(request.ref.name)
+            self.clock.ahead_s += SLOW_S
+            raise Unavailable("too late")
+        if request.url.scheme == "https":
+            self.hanging += 1
+            try:
+                await asyncio.Event().wait()
+            finally:
+                self.hanging -= 1
+        if self.is_away:
+            raise Unavailable("away")
+        return RemoteTip(BareRemoteReader(request).tip(), None)
+
+    async def collect(self, request: FetchRequest, *, keep: tuple[str, ...], into: Path) -> None:
+        collect_garbage(request.repository, keep=keep, into=into)
+
+
+class Lab:
+    """A repository, the GitSource `network` that follows it, and the controller."""
+
+    def __init__(self, client: KubeClient, directory: Path, *, team: Team, clock: ShiftedClock) -> None:
+        self.client, self.team, self.git, self.cache = client, team, Servers(clock), directory / "cache"
+        self.repo = RepoBuilder(directory / "repo")
+        self.root = self.repo.commit({POLICY_PATH: team.policy()})
+        self.revisions = AcceptedRevisions()
+        self.find_stale_files: FindStaleFiles | None = None
+        self._numbers = count()
+        self._running: list[asyncio.Task[None]] = []
+
+    async def restart(self) -> None:
+        await self.end()
+        self.revisions = AcceptedRevisions()
+        controller = GitSourceController(
+            self.client,
+            git=self.git,
+            clones=CloneCache(self.cache),
+            revisions=self.revisions,
+            events=EventRecorder(self.client, instance="tests"),
+            documents=DocumentCache(),
+            http=HttpxClient(clock=self.client.clock),
+            options=GitSourceOptions(allow_file=True, find_stale_files=self.find_stale_files),
+        )
+        self._running = [asyncio.create_task(controller.run())]
+
+    async def end(self) -> None:
+        for task in self._running:
+            task.cancel()
+        await asyncio.gather(*self._running, return_exceptions=True)
+
+    def commit(self, *, is_signed: bool = True) -> str:
+        files = {"clusters/a.yaml": config_map("a", x=str(next(self._numbers)))}
+        return self.repo.commit(files, signer=self.team["ann"] if is_signed else None)
+
+    def reset(self, commit: str) -> None:
+        self.repo.git("reset", "--quiet", "--hard", commit)
+
+    def pin(self, commit: str) -> dict[str, Any]:
+        return {"root": {"commit": commit, "policyDigest": digest_bytes(self.team.policy().encode())}}
+
+    async def create(self, name: str = "network", **more: Any) -> None:
+        url = f"file://{self.repo.git_dir}"
+        spec = {"url": url, "ref": {"branch": "main"}, "interval": "1h", "trust": self.pin(self.root), **more}
+        body: Any = {"apiVersion": API_VERSION, "kind": "GitSource", "metadata": {"name": name}, "spec": spec}
+        await self.client.create(SOURCES, body)
+
+    async def change(self, name: str = "network", **spec: Any) -> None:
+        await self.client.patch_merge(f"{SOURCES}/{name}", {"spec": spec})
+
+    async def look(self, name: str = "network", **spec: Any) -> Any:
+        """Return the status after reconciling this change, with conditions by type."""
+        value = str(next(self._numbers))
+        patch: Any = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: value}}, "spec": spec}
+        await self.client.patch_merge(f"{SOURCES}/{name}", patch)
+
+        async def answered() -> Any:
+            status: Any = (await self.client.get(f"{SOURCES}/{name}")).get("status", {})
+            return status if status.get("lastHandledReconcileAt") == value else None
+
+        status = await until(answered, what="the request is answered")
+        return {**status, **{each["type"]: each for each in status["conditions"]}}
+
+    async def until_hanging(self, number: int) -> None:
+        async def there() -> bool:
+            return self.git.hanging == number
+
+        await until(there, what=f"{number} hang")
+
+    @property
+    def in_force(self) -> str:
+        result = self.revisions.get(NamespacedName("lab", "network"))
+        return result.commit if result is not None and result.effects_allowed else ""
+
+    @property
+    def generations(self) -> list[Path]:
+        return list(self.cache.glob("*/generation-*"))
+
+
+@cache
+def first_store() -> Snapshot:
+    api = ApiServer(seed=7, lag=0)
+    crd: Any = build_crd(GitSource)
+    install(api, [crd])
+    return api.snapshot()
+
+
+@pytest.fixture(scope="module")
+def team(tmp_path_factory: pytest.TempPathFactory) -> Team:
+    return Team(tmp_path_factory.mktemp("keys"))
+
+
+@pytest.fixture
+async def lab(tmp_path: Path, team: Team) -> AsyncIterator[Lab]:
+    api, clock = ApiServer(seed=8, lag=0), ShiftedClock()
+    api.restore(first_store())
+    async with direct_client(api, component="tests", clock=clock) as client:
+        await client.create("/api/v1/namespaces", {"metadata": {"name": "lab"}})
+        made = Lab(client, tmp_path, team=team, clock=clock)
+        await made.create()
+        await made.restart()
+        await made.look()
+        yield made
+        await made.end()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_rewritten", [False, True], ids=["a root in the history", "a root for a rewrite"])
+async def test_X01_no_force_push_takes_a_revocation_back_after_a_new_root(lab: Lab, is_rewritten: bool) -> None:
+    if is_rewritten:
+        lab.commit()
+        await lab.look()
+        lab.reset(lab.root)
+    root, stolen = lab.commit(), lab.commit()
+    entry = {"fingerprint": lab.team["ann"].fingerprint, "from": "2020-01-01T00:00:00Z"}
+    revoking = lab.repo.commit({POLICY_PATH: lab.team.policy(revoked=[entry])}, signer=lab.team["adm"])
+    await lab.look()
+    assert (await lab.look(trust=lab.pin(root)))["Ready"]["reason"] == "RevokedSigner"
+    await lab.restart()
+    lab.reset(stolen)
+    status = await lab.look()
+    assert (status["Ready"]["reason"], status["accepted"]["revision"], lab.in_force) == (
+        "HistoryRewritten",
+        revoking,
+        "",
+    )
+
+
+@pytest.mark.parametrize("is_suspended", [True, False], ids=["suspended", "away"])
+async def test_G01_a_pin_for_a_rewind_waits_for_the_server_and_is_used_once(lab: Lab, is_suspended: bool) -> None:
+    older, newer = lab.commit(), lab.commit()
+    await lab.look()
+    lab.reset(older)
+    lab.git.is_away = True
+    await lab.look(trust=lab.pin(older), suspend=is_suspended)
+    assert lab.in_force == newer
+    await lab.restart()
+    lab.git.is_away = False
+    status = await lab.look(suspend=False)
+    assert (lab.in_force, status["accepted"]["root"], status["accepted"].get("usedPin")) == (older, older, None)
+
+
+async def test_X11_taking_trust_away_and_putting_it_back_is_no_new_pin(lab: Lab) -> None:
+    older, newer = lab.commit(), lab.commit()
+    await lab.look()
+    lab.reset(older)
+    await lab.look(trust=None)
+    assert "in force" not in (await lab.look(suspend=True))["Ready"]["message"]
+    assert lab.in_force == ""
+    await lab.look(trust=lab.pin(lab.root))
+    assert lab.in_force == newer, "handed over again without a poll"
+    assert (await lab.look(suspend=False))["Ready"]["reason"] == "HistoryRewritten"
+
+
+@pytest.mark.parametrize("is_suspended", [True, False], ids=["suspended", "away"])
+async def test_a_rejected_tip_stays_rejected_over_a_restart_without_a_poll(lab: Lab, is_suspended: bool) -> None:
+    lab.commit(is_signed=False)
+    before = await lab.look()
+    lab.git.is_away = True
+    await lab.look(suspend=is_suspended)
+    await lab.restart()
+    after = await lab.look()
+    assert (after["rejected"], after["Verified"]["message"]) == (before["rejected"], before["Verified"]["message"])
+    assert (after["Verified"]["status"], lab.in_force) == ("False", lab.root)
+
+
+async def test_X01_a_new_root_stops_effects_before_any_server_answers(lab: Lab) -> None:
+    await lab.change(url=HANGS, trust=ELSEWHERE)
+    await lab.until_hanging(1)
+    assert lab.in_force == ""
+    status = await lab.look(url=SLOW)
+    assert (lab.in_force, "stays in force" in status["Ready"]["message"]) == ("", False)
+
+
+async def test_a_source_that_is_made_again_during_a_reconcile_inherits_nothing(lab: Lab) -> None:
+    (copy,) = lab.generations
+    await lab.change(url=HANGS)
+    await lab.until_hanging(1)
+    assert lab.in_force == lab.root, "another address alone stops nothing"
+    await lab.client.delete(f"{SOURCES}/network")
+    await lab.create(url=SLOW)
+    await lab.until_hanging(0)
+    assert (lab.in_force, copy.exists()) == ("", False)
+
+
+async def test_guarantee_10_sources_that_hang_hold_up_none_that_failed_quickly_or_was_changed(lab: Lab) -> None:
+    for number in range(MAX_SLOW_PER_NAMESPACE + 1):
+        await lab.create(f"slow-{number}", url=SLOW, ref={"branch": f"b{number}"}, suspend=True)
+        # A change during the first reconcile would make the next one fetch without resolving the ref.
+        await lab.look(f"slow-{number}")
+        await lab.look(f"slow-{number}", suspend=False)
+    for number in range(MAX_SLOW_PER_NAMESPACE + 1):
+        patch: Any = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "again"}}}
+        await lab.client.patch_merge(f"{SOURCES}/slow-{number}", patch)
+    await lab.until_hanging(MAX_SLOW_PER_NAMESPACE)
+    lab.git.is_away = True
+    await lab.look()
+    lab.git.is_away = False
+    assert (await lab.look())["Ready"]["status"] == "True"
+    assert lab.git.hanging == MAX_SLOW_PER_NAMESPACE
+    cured = await lab.look(f"slow-{MAX_SLOW_PER_NAMESPACE}", url=f"file://{lab.repo.git_dir}", ref={"branch": "main"})
+    assert cured["Ready"]["status"] == "True"
+
+
+def test_guarantee_10_one_tenant_never_holds_every_slot_and_all_never_hold_every_worker() -> None:
+    assert has_slot("other", taken=["lab"] * MAX_SLOW_PER_NAMESPACE)
+    assert not has_slot("other", taken=map(str, range(MAX_SLOW_TOTAL)))
+    assert GitSourceOptions().workers > MAX_SLOW_TOTAL
+
+
+async def test_G11_a_collection_keeps_what_another_source_accepted_and_leaves_no_old_clone(
+    lab: Lab, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    await lab.create("second")
+    accepted = lab.commit()
+    await lab.look()
+    lab.reset(lab.root)
+    await lab.look()
+    (old,) = lab.generations
+    with monkeypatch.context() as patched:
+        patched.setattr("gitops_ctl.core.repository.clones.cache.is_gc_due", lambda path: path == old)
+        await lab.look("second", interval="2h")
+    await lab.look()
+    (new,) = lab.generations
+    assert (new != old, has_commits(new, accepted), lab.in_force) == (True, True, accepted)
+
+
+async def test_a_lost_clone_is_fetched_again_although_the_tip_is_the_same(lab: Lab) -> None:
+    (copy,) = lab.generations
+    shutil.rmtree(lab.cache)
+    await lab.look()
+    assert has_commits(copy, lab.root)
+
+
+async def test_a_clone_whose_source_went_while_no_manager_ran_is_removed(lab: Lab) -> None:
+    await lab.end()
+    await lab.client.delete(f"{SOURCES}/network")
+    await lab.restart()
+
+    async def is_gone() -> bool:
+        return not any(lab.cache.iterdir())
+
+    await until(is_gone, what="the copy is removed")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("then", ["nothing", "a push", "a restart"])
+async def test_G17_a_clone_that_lost_a_pack_is_fetched_again_once(lab: Lab, then: str) -> None:
+    (old,) = lab.generations
+    (oldest,) = list_pack_files(old)
+    lab.commit()
+    await lab.look()
+    lost = oldest.with_name("lost")
+    oldest.rename(lost)
+    oldest.with_suffix(".idx").unlink()
+    if then == "a push":
+        lab.commit()
+    if then == "a restart":
+        await lab.restart()
+    await lab.look()
+    await lab.look()
+    (new,) = lab.generations
+    assert not lost.exists()
+    status = await lab.look()
+    assert (status["Ready"]["status"], lab.in_force, lab.generations) == ("True", lab.repo.head(), [new])
+    assert has_commits(new, lab.root)
+
+
+async def test_stale_resolved_files_are_reported_and_hold_up_nothing(lab: Lab):
+    requests: list[StaleRequest] = []
+    reports: asyncio.Queue[StaleReport | None] = asyncio.Queue()
+
+    async def find(request: StaleRequest) -> StaleReport | None:
+        requests.append(request)
+        return await reports.get()
+
+    async def answer(report: StaleReport | None, reason: str) -> tuple[object, object]:
+        async def read() -> Any:
+            obj: Any = await lab.client.get(f"{SOURCES}/network")
+            return obj if reason in [condition["reason"] for condition in obj["status"]["conditions"]] else None
+
+        reports.put_nowait(report)
+        summary = summarize_object(GIT_SOURCE, await until(read, what=reason))
+        return summary["ready"], summary["reason"]
+
+    lab.find_stale_files = find
+    await lab.restart()
+    assert "ResolvedFilesStale" not in await lab.look()
+    resolved = "{apiVersion: v1, kind: ConfigMap, metadata: {name: r, annotations: {config.cisco.vk/nac-source: ..}}}"
+    first = lab.repo.commit({"clusters/r.yaml": resolved}, signer=lab.team["ann"])
+    assert ((await lab.look())["ResolvedFilesStale"]["reason"], lab.in_force) == ("CheckingResolvedFiles", first)
+    assert await answer(None, "ResolvedFilesUnchecked") == ("Unknown", "ResolvedFilesUnchecked")
+    await lab.look()
+    assert await answer(StaleReport(("stale",), "kept"), "ResolvedFilesStale") == ("False", "ResolvedFilesStale")
+    second = lab.commit()
+    await lab.look()
+    assert await answer(StaleReport(()), "UpToDate") == ("True", "Succeeded")
+    await lab.restart()
+    assert (await lab.look())["ResolvedFilesStale"]["status"] == "False"
+    assert [(request.commit, request.cache) for request in requests] == [(first, ""), (first, ""), (second, "kept")]

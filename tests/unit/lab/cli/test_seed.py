@@ -1,0 +1,20 @@
+import pytest
+
+from gitops_ctl.devices.config.mapping.engine import render_configuration
+from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.config.mapping.secret_types import find_mistyped_secrets
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.lab.devices.seed import invent_secrets
+
+
+@pytest.mark.parametrize(
+    ("leaf", "kind"), [*(("secret", kind) for kind in "0589"), *(("password", kind) for kind in "67")]
+)
+def test_a_made_up_secret_has_the_form_of_its_type(leaf, kind):
+    configuration = {"aaa": {"usernames": [{"name": "admin", leaf: SECRET_PLACEHOLDER, f"{leaf}_encryption": kind}]}}
+
+    values = invent_secrets(configuration, {f"/aaa/usernames/0/{leaf}": "values/KEY"}, Profile())
+
+    desired = render_configuration(configuration, secrets=values)
+    assert len(desired.secret_leaves) == 1
+    assert list(find_mistyped_secrets(desired)) == []

@@ -1,0 +1,283 @@
+"""Flux Kustomizations and HelmReleases become Syncs, with the real Kustomize and Helm."""
+
+import pytest
+import yaml
+
+from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.sync.migrate.pins import choose_version
+from tests.support.sync.migrate.checkouts import (
+    CHARTS,
+    MigrationBench,
+    build_config_map,
+    build_kustomization,
+    build_object,
+    build_release,
+    find_line,
+    list_places,
+    pack_chart,
+)
+
+ENTRY = "clusters/lab/all.yaml"
+
+
+def test_a_kustomization_keeps_its_settings_and_names_what_is_dropped(bench: MigrationBench) -> None:
+    patch = {"patch": "- {op: add, path: /data/added, value: x}\n", "target": {"kind": "ConfigMap"}}
+    check = {"apiVersion": "example.net/v1", "kind": "Probe", "current": "status.phase == 'status'"}
+    settings = {
+        "prune": True,
+        "wait": True,
+        "interval": "48h",
+        "targetNamespace": "shop",
+        "patches": [patch],
+        "postBuild": {"substitute": {"SIZE": "3"}, "substituteFrom": [{"kind": "ConfigMap", "name": "settings"}]},
+        "healthCheckExprs": [check],
+        "decryption": {"provider": "sops", "secretRef": {"name": "age"}},
+        "futureField": 1,
+    }
+    bench.write(
+        {
+            ENTRY: build_kustomization("apps", "./apps", **settings),
+            "clusters/lab/settings.yaml": build_config_map("settings", namespace="flux-system"),
+            "apps/map.yaml": build_config_map("map", data={"key": "${key}-${SIZE}"}),
+        }
+    )
+
+    migration = bench.migrate()
+
+    assert bench.read_specs()["apps"] == {
+        "sourceRef": {"name": "main"},
+        "serviceAccountName": "gitops-ctl-sync",
+        "path": "apps",
+        "targetNamespace": "shop",
+        "prune": {"enabled": True},
+        "wait": True,
+        "interval": "24h",
+        "takeOverFrom": ["kustomize-controller"],
+        "healthChecks": [{"group": "example.net", "kind": "Probe", "current": "object.status.phase == 'status'"}],
+        "decryption": {"secretRef": {"name": "age"}},
+        "render": {
+            "kustomize": {"namespace": "shop", "patches": [patch]},
+            "substitute": {"variables": {"SIZE": "3"}, "files": ["clusters/lab/settings.yaml"], "undefined": "Empty"},
+        },
+    }
+    assert list_places(migration, "dropped") == {find_line(bench, ENTRY, text) for text in ("futureField", "48h")}
+
+
+def test_a_release_gets_its_patched_values_a_pin_and_the_dependents_of_its_kustomization(bench: MigrationBench) -> None:
+    values = {"host": "${HOST}", "removed": None}
+    bench.write(
+        {
+            ENTRY: [
+                build_kustomization("base", "base", wait=True, postBuild={"substitute": {"HOST": "example.net"}}),
+                build_kustomization("later", "later", dependsOn=[{"name": "base"}]),
+            ],
+            "base/kustomization.yaml": {
+                "resources": ["release.yaml"],
+                "namespace": "shop",
+                "configMapGenerator": [
+                    {"name": "more", "files": ["values.yaml"], "options": {"disableNameSuffixHash": True}}
+                ],
+            },
+            "base/values.yaml": "size: 2\n",
+            "base/release.yaml": build_release(
+                version="1.x", targetNamespace="web", values=values, valuesFrom=[{"kind": "ConfigMap", "name": "more"}]
+            ),
+            "later/map.yaml": build_config_map("map"),
+        }
+    )
+
+    bench.migrate()
+
+    specs = bench.read_specs()
+    helm = specs["shop-web-chart"]["render"]["helm"]
+    pin = {"repository": CHARTS, "name": "web", "version": "1.3.0", "digest": digest_bytes(pack_chart("1.3.0"))}
+    assert (helm["chart"], helm["releaseName"], helm["valuesFiles"]) == (pin, "web-web", ["base/values.yaml"])
+    assert yaml.safe_load(helm["valuesYaml"]) == {"host": "example.net", "removed": None}
+    assert specs["later"]["dependsOn"] == ["base", "shop-web-chart"]
+    assert specs["base"]["render"]["exclude"] == [{"group": f"{name}.toolkit.fluxcd.io"} for name in ("helm", "source")]
+
+
+@pytest.mark.slow
+def test_an_unpinned_chart_is_pending_until_it_is_reachable_and_then_keeps_its_pin(bench: MigrationBench) -> None:
+    bench.write({ENTRY: build_kustomization("apps", "apps"), "apps/release.yaml": build_release(version="1.x")})
+
+    offline = bench.migrate(offline=True)
+    assert (bench.requests, bench.read_specs()) == ([], {})
+    assert list_places(offline, "blocked") == {find_line(bench, "apps/release.yaml", "helm.toolkit")}
+
+    online = bench.migrate()
+    assert [(change.path.rpartition("/")[2], change.action) for change in online.files if "chart" in change.path] == [
+        ("shop-web-chart.yaml", "create"),
+        ("shop-web-chart.yaml.pending", "delete"),
+    ]
+    bench.versions.append("1.4.0")
+    assert {change.action for change in bench.migrate().files} == {"same"}
+
+
+def test_what_needs_a_secret_of_the_cluster_is_blocked_and_nothing_beside_it(bench: MigrationBench) -> None:
+    post_build = {"substituteFrom": [{"kind": "Secret", "name": "in-cluster"}]}
+    bench.write(
+        {
+            ENTRY: build_kustomization("apps", "apps", postBuild=post_build),
+            "apps/map.yaml": build_config_map("map"),
+            "apps/variable.yaml": build_release("variable", values={"host": "${DOMAIN}"}),
+            "apps/values.yaml": build_release("values", valuesFrom=[{"kind": "Secret", "name": "in-cluster"}]),
+            "apps/plain.yaml": build_release("plain"),
+        }
+    )
+
+    migration = bench.migrate()
+
+    assert set(bench.read_specs()) == {"apps", "shop-plain-chart"}
+    assert {file for file, _ in list_places(migration, "blocked")} == {"apps/variable.yaml", "apps/values.yaml"}
+
+
+def test_hooks_run_for_a_release_that_runs_them_and_are_ordinary_objects_in_a_kustomization(
+    bench: MigrationBench,
+) -> None:
+    hooks = [
+        build_config_map(event, metadata={"annotations": {"helm.sh/hook": event}})
+        for event in ("pre-upgrade", "pre-delete", "test")
+    ]
+    chart = {"spec": {"chart": "chart", "sourceRef": {"kind": "GitRepository", "name": "flux-system"}}}
+    off = {step: {"disableHooks": True} for step in ("install", "upgrade")}
+    releases = [
+        build_object(
+            "helm.toolkit.fluxcd.io/v2", "HelmRelease", name, namespace="flux-system", spec={"chart": chart, **spec}
+        )
+        for name, spec in (("with", {}), ("without", off))
+    ]
+    bench.write({ENTRY: [build_kustomization("plain", "chart/templates"), *releases]})
+    bench.write({"chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n"})
+    bench.write({"chart/templates/all.yaml": [*hooks, build_config_map("map")]})
+
+    (cluster,) = bench.migrate().clusters
+
+    modes = {name: spec["render"].get("hooks") for name, spec in bench.read_specs().items()}
+    assert modes == {"plain": None, "with-chart": "Run", "without-chart": "Skip"}
+    assert [len(draft.objects or ()) for draft in cluster.drafts] == [4, 2, 1]
+    assert [(item.severity, item.object.rpartition("/")[2]) for item in cluster.findings] == [
+        ("todo", "with"),
+        ("dropped", "with"),
+    ]
+
+
+def test_a_variable_from_outside_git_can_be_given(bench: MigrationBench) -> None:
+    post_build = {"substituteFrom": [{"kind": "Secret", "name": "in-cluster"}]}
+    bench.write(
+        {
+            ENTRY: build_kustomization("apps", "apps", postBuild=post_build),
+            "apps/map.yaml": build_config_map("map", data={"host": "${DOMAIN}"}),
+            "apps/release.yaml": build_release(values={"host": "${DOMAIN}"}),
+        }
+    )
+
+    bench.migrate(variables={"DOMAIN": "example.net", "UNUSED": "1"})
+
+    specs = bench.read_specs()
+    assert specs["apps"]["render"]["substitute"]["variables"] == {"DOMAIN": "example.net"}
+    assert specs["shop-web-chart"]["render"]["helm"]["values"] == {"host": "example.net"}
+
+
+def test_an_encrypted_secret_is_carried_over_but_its_values_are_no_variables(bench: MigrationBench) -> None:
+    encrypted = "ENC[AES256_GCM,data:AAAA,iv:AAAA,tag:AAAA,type:str]"
+    sops = {"age": [{"recipient": "age1example", "enc": "none"}], "mac": encrypted, "version": "3.9.0"}
+    secret = build_object("v1", "Secret", "vars", namespace="flux-system", stringData={"DOMAIN": encrypted}, sops=sops)
+    post_build = {"substituteFrom": [{"kind": "Secret", "name": "vars", "optional": True}]}
+    decryption = {"provider": "sops", "secretRef": {"name": "age"}}
+    bench.write(
+        {
+            ENTRY: [
+                build_kustomization("apps", "apps", postBuild=post_build),
+                build_kustomization("secrets", "secrets", decryption=decryption),
+            ],
+            "secrets/vars.sops.yaml": secret,
+            "apps/map.yaml": build_config_map("map", data={"host": "${DOMAIN}"}),
+        }
+    )
+
+    migration = bench.migrate()
+
+    assert {draft.name: draft.is_blocked for draft in migration.clusters[0].drafts} == {"apps": True, "secrets": False}
+
+
+def test_a_sync_that_waits_for_a_blocked_one_is_reported(bench: MigrationBench) -> None:
+    later = build_kustomization("later", "later", dependsOn=[{"name": "base"}])
+    bench.write(
+        {
+            ENTRY: [build_kustomization("base", "base", wait=True), later],
+            "base/release.yaml": build_release(),
+            "later/map.yaml": build_config_map("map"),
+        }
+    )
+    assert list_places(bench.migrate(offline=True), "todo") == {find_line(bench, ENTRY, "dependsOn")}
+
+
+@pytest.mark.parametrize("is_hashed", [True, False])
+def test_an_encrypted_secret_whose_name_hash_changes_is_reported(bench: MigrationBench, is_hashed: bool) -> None:
+    generator = {"name": "login", "envs": ["login.env"], "options": {"disableNameSuffixHash": not is_hashed}}
+    encrypted = "ENC[AES256_GCM,data:AA==,iv:AA==,tag:AA==,type:str]"
+    bench.write(
+        {
+            ENTRY: build_kustomization("apps", "apps", decryption={"provider": "sops"}),
+            "apps/kustomization.yaml": {"namespace": "shop", "secretGenerator": [generator]},
+            "apps/login.env": f"USER={encrypted}\nsops_mac={encrypted}\n",
+        }
+    )
+    assert len(list_places(bench.migrate(), "todo") - {find_line(bench, ENTRY, "decryption")}) == is_hashed
+
+
+def test_each_cluster_is_found_and_flux_itself_is_left_out(bench: MigrationBench) -> None:
+    labels = {"labels": {"app.kubernetes.io/part-of": "flux", "app.kubernetes.io/instance": "flux-system"}}
+    for name in ("lab", "production"):
+        bench.write(
+            {
+                f"clusters/{name}/flux-system/sync.yaml": build_kustomization("flux-system", f"./clusters/{name}"),
+                f"clusters/{name}/flux-system/components.yaml": build_config_map("controller", metadata=labels),
+                f"clusters/{name}/apps.yaml": build_kustomization("apps", "apps", serviceAccountName="tenant"),
+            }
+        )
+    once = {"annotations": {"kustomize.toolkit.fluxcd.io/ssa": "IfNotPresent"}}
+    bench.write({"apps/map.yaml": build_config_map("map", metadata=once), "unused/release.yaml": build_release()})
+
+    migration = bench.migrate()
+
+    assert {cluster.name: [draft.name for draft in cluster.drafts] for cluster in migration.clusters} == {
+        "lab": ["apps"],
+        "production": ["apps"],
+    }
+    spec = bench.read_specs()["apps"]
+    assert spec["serviceAccountName"] == "flux-system-tenant"
+    assert "gitops-ctl.dev/apply: IfNotPresent" in spec["render"]["kustomize"]["patches"][0]["patch"]
+    assert [item.file for item in migration.findings] == ["unused/release.yaml"]
+
+
+def test_a_source_that_is_out_of_reach_is_listed(bench: MigrationBench) -> None:
+    spec = {"url": "ssh://git@git.example.net/other/repository"}
+    other = build_object("source.toolkit.fluxcd.io/v1", "GitRepository", "other", namespace="flux-system", spec=spec)
+    objects = [
+        build_kustomization("git", "apps", sourceRef={"kind": "GitRepository", "name": "other"}),
+        build_kustomization("oci", "apps", sourceRef={"kind": "OCIRepository", "name": "other"}),
+        build_kustomization("outside", "../apps"),
+    ]
+    bench.write({ENTRY: [other, *objects], "apps/map.yaml": build_config_map("map")})
+
+    assert (len(list_places(bench.migrate(), "blocked")), bench.read_specs()) == (3, {})
+
+
+def test_a_tool_that_reads_the_whole_repository_has_nothing_hidden_from_it(bench: MigrationBench) -> None:
+    bench.write({"sync.yaml": build_kustomization("flux-system", "./"), "apps/map.yaml": build_config_map("map")})
+
+    bench.migrate()
+    again = bench.migrate()
+
+    assert {change.action for change in again.files} == {"same"}
+    assert [len(draft.objects or ()) for draft in again.clusters[0].drafts] == [1]
+
+
+@pytest.mark.parametrize(
+    ("constraint", "chosen"),
+    [("1.x", "v1.10.0"), (">=1.0.0, <1.5.0", "1.2.0"), ("*", "v1.10.0"), (">= 1.0.0-0", "2.0.0-rc.1"), ("3.x", "")],
+)
+def test_a_range_selects_the_version_that_helm_would(constraint: str, chosen: str) -> None:
+    assert choose_version(["1.2.0", "v1.10.0", "2.0.0-rc.1", "latest"], constraint) == chosen
