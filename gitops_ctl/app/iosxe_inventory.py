@@ -11,7 +11,7 @@ from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.cached import CachedDevice
 from gitops_ctl.devices.nodes.caches import TopologyCaches
-from gitops_ctl.devices.nodes.devices.plan.maintenance import is_open
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import is_open
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
 from gitops_ctl.trust.attribution.declared import OwnedObject, parse_owner

@@ -11,7 +11,7 @@ from unittest import mock
 
 import pytest
 
-from gitops_ctl.devices.nodes.devices.plan import handoff
+from gitops_ctl.devices.nodes.lifecycle.plan import handoff
 from tests.support.devices.nodes.simulation import (
     ACTIVATING_TURN,
     HANDOFF,

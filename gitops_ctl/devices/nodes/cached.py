@@ -20,8 +20,8 @@ from gitops_ctl.devices.model.apps import hosts_apps
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.jump_host import list_secret_names
-from gitops_ctl.devices.nodes.devices.plan.identity import IdentityClaim
-from gitops_ctl.devices.nodes.devices.plan.maintenance import get_holder, has_open_claim
+from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import get_holder, has_open_claim
 from gitops_ctl.devices.nodes.settlement import HOLDER_ROTATION
 from gitops_ctl.kube.runtime.cache import Cache
 

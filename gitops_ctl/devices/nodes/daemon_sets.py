@@ -16,7 +16,7 @@ from gitops_ctl.core.label_selector import OPERATORS, matches_expression
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
-from gitops_ctl.devices.nodes.devices.plan.taints import Taint
+from gitops_ctl.devices.nodes.lifecycle.plan.taints import Taint
 
 REASON: Final = "PodsOnDeviceNodes"
 REPEAT_S: Final = 1800.0

@@ -7,7 +7,7 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import HOLDER_APP
 from gitops_ctl.devices.model.json_fields import get_time
-from gitops_ctl.devices.nodes.devices.plan.maintenance import get_holder, has_open_claim, is_open
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import get_holder, has_open_claim, is_open
 
 HOLDER_ROTATION: Final = "worker-rotation"
 """The manager holds a namespace's mutation Leases under this name while it replaces the network worker."""

@@ -11,7 +11,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import HOLDER_APP
-from gitops_ctl.devices.nodes.devices.plan.maintenance import get_holder
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import get_holder
 from gitops_ctl.devices.nodes.settlement import (
     HOLDER_ROTATION,
     find_device_blocker,

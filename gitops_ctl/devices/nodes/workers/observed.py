@@ -5,7 +5,7 @@ from collections.abc import Collection
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.caches import TopologyCaches
-from gitops_ctl.devices.nodes.devices.plan.worker_revision import WorkerDeployment
+from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import WorkerDeployment
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, desired_digest, pod_labels, username
 

@@ -7,7 +7,7 @@ import yaml
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.devices.model.handoff import NODE_MARKER, REQUEST
-from gitops_ctl.devices.nodes.devices.plan.handoff import RELEASED
+from gitops_ctl.devices.nodes.lifecycle.plan.handoff import RELEASED
 from gitops_ctl.kube.resources import DEVICE, NODE
 from gitops_ctl.lab.demo.driver import require
 from gitops_ctl.lab.demo.repository import PLATFORM

@@ -11,7 +11,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import get_app_name, get_container_id
 from gitops_ctl.devices.model.handoff import NODE_MARKER, REQUEST, HandoffPhase, get_handoff_phase
-from gitops_ctl.devices.nodes.devices.plan.handoff import RELEASED, check_request, find_rollout_blocker
+from gitops_ctl.devices.nodes.lifecycle.plan.handoff import RELEASED, check_request, find_rollout_blocker
 from gitops_ctl.sync.health.kstatus import compute_health
 from gitops_ctl.sync.model import CURRENT
 from tests.support.api.rollouts import a_device

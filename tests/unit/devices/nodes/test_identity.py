@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.devices.nodes.devices.plan.identity import (
+from gitops_ctl.devices.nodes.lifecycle.plan.identity import (
     IdentityClaim,
     check_chassis,
     check_competing_claims,

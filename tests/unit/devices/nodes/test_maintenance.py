@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.nodes.devices.plan.maintenance import (
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import (
     MaintenanceInputs,
     MaintenanceStep,
     find_deletion_blocker,

@@ -8,7 +8,7 @@ import pytest
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.projection import Projection
-from gitops_ctl.devices.nodes.devices.plan.node import (
+from gitops_ctl.devices.nodes.lifecycle.plan.node import (
     DesiredNode,
     WorkerIdentity,
     build_node,
@@ -19,7 +19,7 @@ from gitops_ctl.devices.nodes.devices.plan.node import (
     is_projected,
     plan_node_patch,
 )
-from gitops_ctl.devices.nodes.devices.plan.taints import GUARD, MAINTENANCE
+from gitops_ctl.devices.nodes.lifecycle.plan.taints import GUARD, MAINTENANCE
 from gitops_ctl.devices.nodes.reasons import DeviceReason
 from tests.doubles.apiserver.patches import merge_patched
 from tests.support.devices.nodes.objects import DEVICE_UID, NODE_UID, NOW, bound, device, node

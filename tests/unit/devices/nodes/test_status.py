@@ -13,24 +13,24 @@ from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.health import conditions_hash, get_evidence_time
 from gitops_ctl.devices.model.identity import device_identity_hash
 from gitops_ctl.devices.model.node import decode_node
-from gitops_ctl.devices.nodes.devices.plan.conditions import TopologyState
-from gitops_ctl.devices.nodes.devices.plan.health import (
+from gitops_ctl.devices.nodes.lifecycle.plan.conditions import TopologyState
+from gitops_ctl.devices.nodes.lifecycle.plan.health import (
     EvidenceNeeds,
     get_freshness_limit,
     parse_evidence_needs,
     seconds_until_due,
 )
-from gitops_ctl.devices.nodes.devices.plan.identity import IdentityClaim
-from gitops_ctl.devices.nodes.devices.plan.maintenance import MaintenanceStep
-from gitops_ctl.devices.nodes.devices.plan.node import (
+from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import MaintenanceStep
+from gitops_ctl.devices.nodes.lifecycle.plan.node import (
     DesiredNode,
     WorkerIdentity,
     build_node,
     plan_node_patch,
     plan_projection,
 )
-from gitops_ctl.devices.nodes.devices.plan.worker_revision import RevisionProof
-from gitops_ctl.devices.nodes.devices.status import DeviceResult, build_status, build_status_patch
+from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import RevisionProof
+from gitops_ctl.devices.nodes.lifecycle.status import DeviceResult, build_status, build_status_patch
 from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
 from tests.doubles.apiserver.patches import merge_patched
 from tests.support.devices.nodes.objects import NODE_UID, NOW, device, policy

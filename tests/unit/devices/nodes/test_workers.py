@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
-from gitops_ctl.devices.nodes.devices.plan.worker_revision import (
+from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import (
     GnoiInputs,
     RevisionProof,
     WorkerDeployment,

@@ -21,8 +21,8 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.access.journal.records import ClaimKey, JournalClaim
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import mutation_lease_name
-from gitops_ctl.devices.nodes.devices.leases import DesiredLease, build_lease
-from gitops_ctl.devices.nodes.devices.plan.maintenance import MaintenanceInputs, get_upgrade_ref, plan_maintenance
+from gitops_ctl.devices.nodes.lifecycle.leases import DesiredLease, build_lease
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import MaintenanceInputs, get_upgrade_ref, plan_maintenance
 from gitops_ctl.devices.upgrades.evaluate.authorization import RolloutAuthorization
 from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScanner
 from gitops_ctl.devices.upgrades.reconciler import RolloutDependencies, RolloutReconciler

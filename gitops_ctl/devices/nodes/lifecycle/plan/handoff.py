@@ -12,7 +12,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import hosts_apps, is_device_clean, is_run_by_worker
 from gitops_ctl.devices.model.handoff import NODE_MARKER, RECORD, RECORDED_BY, REQUEST, HandoffPhase, get_request
 from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
-from gitops_ctl.devices.nodes.devices.plan.taints import GUARD, plan_taints
+from gitops_ctl.devices.nodes.lifecycle.plan.taints import GUARD, plan_taints
 from gitops_ctl.devices.nodes.reasons import DeviceReason
 from gitops_ctl.devices.nodes.settlement import find_device_blocker, find_upgrade_blocker, format_object
 from gitops_ctl.kube.merge_patch import build_merge_patch

@@ -14,17 +14,17 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
 from gitops_ctl.devices.model.network_gate import ExpectedProducer
-from gitops_ctl.devices.nodes.devices.plan.conditions import (
+from gitops_ctl.devices.nodes.lifecycle.plan.conditions import (
     TopologyState,
     compute_phase,
     get_stored_condition,
     identity_condition,
     topology_conditions,
 )
-from gitops_ctl.devices.nodes.devices.plan.health import SnapshotInputs, plan_snapshot, select_accepted_sample
-from gitops_ctl.devices.nodes.devices.plan.maintenance import MaintenanceStep
-from gitops_ctl.devices.nodes.devices.plan.node import is_bound, is_projected
-from gitops_ctl.devices.nodes.devices.plan.worker_revision import RevisionProof
+from gitops_ctl.devices.nodes.lifecycle.plan.health import SnapshotInputs, plan_snapshot, select_accepted_sample
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import MaintenanceStep
+from gitops_ctl.devices.nodes.lifecycle.plan.node import is_bound, is_projected
+from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import RevisionProof
 from gitops_ctl.kube.merge_patch import build_merge_patch
 
 OWNED_FIELDS: Final = (

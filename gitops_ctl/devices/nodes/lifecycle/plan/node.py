@@ -16,8 +16,8 @@ from gitops_ctl.devices.model.handoff import NODE_MARKER
 from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.model.projection import Projection, ProjectionProblem, projected_labels
-from gitops_ctl.devices.nodes.devices.plan.identity import get_node_name
-from gitops_ctl.devices.nodes.devices.plan.taints import (
+from gitops_ctl.devices.nodes.lifecycle.plan.identity import get_node_name
+from gitops_ctl.devices.nodes.lifecycle.plan.taints import (
     GUARD,
     MAINTENANCE,
     Taint,

@@ -22,17 +22,17 @@ from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.json_fields import get_str_map, get_time
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, matches_fleet
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
-from gitops_ctl.devices.nodes.devices import leases
-from gitops_ctl.devices.nodes.devices.handoff import DeviceHandoff, HandoffStep
-from gitops_ctl.devices.nodes.devices.plan.conditions import TopologyState
-from gitops_ctl.devices.nodes.devices.plan.health import get_freshness_limit, seconds_until_due
-from gitops_ctl.devices.nodes.devices.plan.identity import (
+from gitops_ctl.devices.nodes.lifecycle import leases
+from gitops_ctl.devices.nodes.lifecycle.handoff import DeviceHandoff, HandoffStep
+from gitops_ctl.devices.nodes.lifecycle.plan.conditions import TopologyState
+from gitops_ctl.devices.nodes.lifecycle.plan.health import get_freshness_limit, seconds_until_due
+from gitops_ctl.devices.nodes.lifecycle.plan.identity import (
     IdentityClaim,
     check_competing_claims,
     check_declaration,
     get_node_name,
 )
-from gitops_ctl.devices.nodes.devices.plan.maintenance import (
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import (
     MaintenanceInputs,
     MaintenanceStep,
     find_deletion_blocker,
@@ -40,7 +40,7 @@ from gitops_ctl.devices.nodes.devices.plan.maintenance import (
     is_open,
     plan_maintenance,
 )
-from gitops_ctl.devices.nodes.devices.plan.node import (
+from gitops_ctl.devices.nodes.lifecycle.plan.node import (
     DesiredNode,
     build_node,
     check_ownership,
@@ -48,8 +48,8 @@ from gitops_ctl.devices.nodes.devices.plan.node import (
     plan_node_patch,
     plan_projection,
 )
-from gitops_ctl.devices.nodes.devices.plan.taints import MAINTENANCE, has_taint
-from gitops_ctl.devices.nodes.devices.plan.worker_revision import (
+from gitops_ctl.devices.nodes.lifecycle.plan.taints import MAINTENANCE, has_taint
+from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import (
     GnoiInputs,
     WorkerDeployment,
     desired_revision,
@@ -58,7 +58,7 @@ from gitops_ctl.devices.nodes.devices.plan.worker_revision import (
     prove_network_revision,
     validate_gnoi_spec,
 )
-from gitops_ctl.devices.nodes.devices.status import (
+from gitops_ctl.devices.nodes.lifecycle.status import (
     DeviceResult,
     build_status,
     build_status_patch,

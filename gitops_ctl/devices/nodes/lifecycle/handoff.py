@@ -15,9 +15,9 @@ from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import RECORD, HandoffPhase, get_handoff_phase, get_request
 from gitops_ctl.devices.model.identity import device_key
-from gitops_ctl.devices.nodes.devices.plan import handoff as plan
-from gitops_ctl.devices.nodes.devices.plan.identity import get_node_name
-from gitops_ctl.devices.nodes.devices.plan.node import is_guarded
+from gitops_ctl.devices.nodes.lifecycle.plan import handoff as plan
+from gitops_ctl.devices.nodes.lifecycle.plan.identity import get_node_name
+from gitops_ctl.devices.nodes.lifecycle.plan.node import is_guarded
 from gitops_ctl.devices.nodes.reasons import DeviceReason
 from gitops_ctl.devices.nodes.settlement import find_lease_blocker, is_mutation_lease
 from gitops_ctl.kube.client import KubeClient

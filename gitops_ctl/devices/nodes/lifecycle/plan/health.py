@@ -16,7 +16,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S, conditions_hash, freshness_limit
 from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.network_gate import ExpectedProducer, NetworkRules, check_sample
-from gitops_ctl.devices.nodes.devices.plan.identity import IdentityClaim
+from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
 
 _NO_RULES: Final = NetworkRules(require_complete=False)
 """Check only a sample's origin, age and format."""

@@ -18,7 +18,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
 from gitops_ctl.devices.model.worker_revision import get_device_secrets, worker_revision
-from gitops_ctl.devices.nodes.devices.plan.node import WorkerIdentity
+from gitops_ctl.devices.nodes.lifecycle.plan.node import WorkerIdentity
 from gitops_ctl.devices.nodes.reasons import DeviceReason
 from gitops_ctl.devices.nodes.workers.plan import Plane, get_template_digest, pod_labels
 

@@ -9,8 +9,8 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
 from gitops_ctl.devices.model.projection import Projection
-from gitops_ctl.devices.nodes.devices.plan.identity import check_chassis
-from gitops_ctl.devices.nodes.devices.plan.node import check_status_writer, is_bound, is_guarded, is_projected
+from gitops_ctl.devices.nodes.lifecycle.plan.identity import check_chassis
+from gitops_ctl.devices.nodes.lifecycle.plan.node import check_status_writer, is_bound, is_guarded, is_projected
 from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
 
 CONFLICTS: Final = (DeviceReason.LABELS_DISAGREE, DeviceReason.RECLASSIFICATION)
