@@ -221,6 +221,7 @@ class _Builder:
                 build_pull_sandbox(scheduling),
                 list_programs=self.rendering.list_programs,
                 remotes=str(self.rendering.deps.directory),
+                connect_budget=self.rendering.connect_budget,
             ),
             http=self.http,
             options=options,

@@ -19,6 +19,7 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_object
+from gitops_ctl.core.sandbox.memory_budget import MemoryBudget
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.sync.desired.loader import DocumentValidator
 from gitops_ctl.sync.desired.rendered import RenderedSet, RenderPending, build_guard
@@ -70,7 +71,9 @@ class _SyncJobs:
 class RenderJobs:
     """Starts one job for each Sync and revision, and keeps its result. Thread-safe."""
 
-    def __init__(self, deps: RenderDependencies, options: RenderOptions, *, loop: asyncio.AbstractEventLoop) -> None:
+    def __init__(
+        self, deps: RenderDependencies, options: RenderOptions, *, loop: asyncio.AbstractEventLoop, budget: MemoryBudget
+    ) -> None:
         self._deps, self._options, self._loop = deps, options, loop
         self._lock = threading.Lock()
         self._validator = DocumentValidator()
@@ -78,7 +81,7 @@ class RenderJobs:
         self._fast, self._all = threading.Semaphore(FAST_RENDERS), threading.Semaphore(MAX_RENDERS)
         self.located: dict[str, str] = {}
         """The programs that have been used, by name."""
-        programs = Programs(self._locate, options.limits)
+        programs = Programs(self._locate, options.limits, budget)
         self.renderer = Renderer(programs, documents=deps.documents, clock=deps.client.clock, admit=self._admit)
         self._accepted = AcceptedRenderer(self.renderer, documents=deps.documents, open_store=deps.reader.open_store)
 

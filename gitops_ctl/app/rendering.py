@@ -1,6 +1,7 @@
 """Connects the manager to the renderer, which is imported only when a Sync renders or decrypts."""
 
 import asyncio
+import socket
 from collections.abc import Mapping
 from threading import Lock
 from typing import TYPE_CHECKING
@@ -13,6 +14,7 @@ from gitops_ctl.trust.provenance import AcceptedRevision
 
 if TYPE_CHECKING:
     from gitops_ctl.app.render_jobs import RenderJobs
+    from gitops_ctl.core.sandbox.memory_budget import MemoryBudget
 
 
 class ManagerRendering:
@@ -23,14 +25,27 @@ class ManagerRendering:
         self.loop: asyncio.AbstractEventLoop | None = None
         self._lock = Lock()
         self.jobs: RenderJobs | None = None
+        self._budget: MemoryBudget | None = None
 
     def __call__(self, revision: AcceptedRevision, sync: Sync) -> RenderedSet:
         from gitops_ctl.app.render_jobs import RenderJobs  # noqa: PLC0415 - keeps the idle manager small
 
         assert self.loop is not None
+        budget = self._get_budget()
         with self._lock:
-            jobs = self.jobs = self.jobs or RenderJobs(self.deps, self._options, loop=self.loop)
+            jobs = self.jobs = self.jobs or RenderJobs(self.deps, self._options, loop=self.loop, budget=budget)
         return jobs(revision, sync)
+
+    def _get_budget(self) -> "MemoryBudget":
+        from gitops_ctl.core.sandbox.memory_budget import MemoryBudget  # noqa: PLC0415 - keeps the idle manager small
+
+        with self._lock:
+            self._budget = self._budget or MemoryBudget()
+            return self._budget
+
+    def connect_budget(self) -> socket.socket:
+        """Return a socket over which a child process shares the memory budget of the Syncs' renders."""
+        return self._get_budget().connect()
 
     def forget(self, key: NamespacedName) -> None:
         """Drop the output of a deleted Sync."""

@@ -87,7 +87,12 @@ def build_environment(home: Path) -> dict[str, str]:
 
 
 async def start_child(
-    module: str, *arguments: str, name: str, scratch: Path | None = None, capture_stderr: bool = True
+    module: str,
+    *arguments: str,
+    name: str,
+    scratch: Path | None = None,
+    capture_stderr: bool = True,
+    descriptors: tuple[int, ...] = (),
 ) -> Child:
     """Run `module` as a child with a new home directory.
 
@@ -97,6 +102,7 @@ async def start_child(
         name: appears in the name of the home directory.
         scratch: the parent of the home directory; by default the system's temporary directory.
         capture_stderr: if False, stderr is discarded.
+        descriptors: open files that the child inherits, under the same numbers.
 
     Raises:
         OSError: the process or directory cannot be created.
@@ -112,6 +118,7 @@ async def start_child(
             cwd=home,
             start_new_session=True,
             close_fds=True,
+            pass_fds=descriptors,
         )
     except BaseException:
         shutil.rmtree(home, ignore_errors=True)

@@ -1,11 +1,23 @@
 """One memory limit for several programs that run at the same time.
 
 A restricted Pod cannot create a cgroup, so each program's memory is sampled, and the largest has to give way.
+
+The programs of a pull request check are started by a child process, which alone can stop them. So the child sends its
+samples over a socket and gets the decision back: one line to enter (the priority), one per sample, an empty one to leave.
 """
 
+import socket
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, nullcontext
-from threading import Lock
+from contextlib import contextmanager, nullcontext, suppress
+from threading import Lock, Thread
+from typing import Final
+
+BUDGET_BYTES: Final = 640 * 2**20
+"""The memory of all runs together. Small ones fit beside one at its limit, and the manager beside all of them in 1 GiB."""
+
+_CONTINUE: Final = b"+"
+_GIVE_WAY: Final = b"-"
+_MAX_LINE: Final = 32
 
 
 class BudgetExceededError(Exception):
@@ -15,7 +27,7 @@ class BudgetExceededError(Exception):
 class MemoryBudget:
     """Tracks the memory of running programs. Thread-safe."""
 
-    def __init__(self, total_bytes: float) -> None:
+    def __init__(self, total_bytes: float = BUDGET_BYTES) -> None:
         self._total_bytes = total_bytes
         self._lock, self._priority = Lock(), Lock()
         self._used: dict[object, tuple[bool, int]] = {}
@@ -41,3 +53,43 @@ class MemoryBudget:
             finally:
                 with self._lock:
                     self._used.pop(key, None)
+
+    def connect(self) -> socket.socket:
+        """Return the socket for a `RemoteBudget`. What that uses is released when all copies of the socket are closed."""
+        ours, theirs = socket.socketpair()
+        Thread(target=self._serve, args=(ours,), name="memory budget", daemon=True).start()
+        return theirs
+
+    def _serve(self, connection: socket.socket) -> None:
+        with connection, connection.makefile("rb") as lines, suppress(OSError, ValueError):
+            while priority := lines.readline(_MAX_LINE):
+                with self.enter(has_priority=bool(int(priority))) as report:
+                    connection.sendall(_CONTINUE)
+                    while sample := lines.readline(_MAX_LINE).strip():
+                        try:
+                            report(int(sample))
+                        except BudgetExceededError:
+                            connection.sendall(_GIVE_WAY)
+                        else:
+                            connection.sendall(_CONTINUE)
+
+
+class RemoteBudget:
+    """The `MemoryBudget` of another process, for one program at a time. `descriptor` is the socket from `connect`."""
+
+    def __init__(self, descriptor: int) -> None:
+        self._connection = socket.socket(fileno=descriptor)
+
+    @contextmanager
+    def enter(self, *, has_priority: bool = False) -> Iterator[Callable[[int], None]]:
+        """See `MemoryBudget.enter`."""
+        self._send(int(has_priority))
+        try:
+            yield self._send
+        finally:
+            self._connection.sendall(b"\n")
+
+    def _send(self, number: int) -> None:
+        self._connection.sendall(b"%d\n" % number)
+        if self._connection.recv(1) != _CONTINUE:
+            raise BudgetExceededError

@@ -12,7 +12,7 @@ from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.sandbox.child import ChildOutput
 from gitops_ctl.core.sandbox.limits import ProgramLimits
-from gitops_ctl.core.sandbox.memory_budget import BudgetExceededError, MemoryBudget
+from gitops_ctl.core.sandbox.memory_budget import BudgetExceededError, MemoryBudget, RemoteBudget
 from gitops_ctl.core.sandbox.program import MemoryLimitError, OutputTooLargeError, run_program
 from gitops_ctl.sync.render.errors import build_render_error
 from gitops_ctl.sync.render.secret_values import redact_inputs
@@ -24,8 +24,6 @@ JSONNET: Final = "jsonnet"
 """A library, which runs in a child interpreter."""
 PROGRAM_DIRECTORY: Final = Path(sys.prefix) / "libexec" / "gitops-ctl"
 """Where the image has the programs."""
-BUDGET_BYTES: Final = 640 * 2**20
-"""The memory of all runs together. Small ones fit beside one at its limit, and the manager beside all of them in 1 GiB."""
 
 _MAX_MESSAGE: Final = 900
 _OUT_OF_MEMORY: Final = re.compile(
@@ -49,7 +47,7 @@ class Programs:
 
     locate: ProgramLocator = find_installed
     limits: ProgramLimits = field(default_factory=ProgramLimits)
-    budget: MemoryBudget = field(default_factory=lambda: MemoryBudget(BUDGET_BYTES))
+    budget: MemoryBudget | RemoteBudget = field(default_factory=MemoryBudget)
 
     def run(self, name: str, arguments: Sequence[str], *, root: Path) -> bytes:
         """Return the program's output.

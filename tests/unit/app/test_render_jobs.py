@@ -14,6 +14,7 @@ from gitops_ctl.app.render_jobs import RETRY_S, RenderJobs
 from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.sandbox.memory_budget import MemoryBudget
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.sync.desired.rendered import RenderPending
 from gitops_ctl.sync.explain.dry_run import build_checkout_revision
@@ -42,7 +43,7 @@ async def test_a_slow_failure_is_reported_and_stands_while_it_is_retried(
         reader=SimpleNamespace(open_store=open_store),
         directory=tmp_path,
     )
-    jobs = RenderJobs(deps, RenderOptions(), loop=asyncio.get_running_loop())
+    jobs = RenderJobs(deps, RenderOptions(), loop=asyncio.get_running_loop(), budget=MemoryBudget())
     request = build_checkout_revision(NamespacedName("lab", "network")), make_sync({"helm": {}})
 
     with pytest.raises(RenderPending) as pending:

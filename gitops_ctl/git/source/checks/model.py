@@ -40,6 +40,7 @@ class CheckRequest:
         opened_by: the account that opened the pull request, as `login#id`.
         reviews: the stored evidence, which tells who introduced a value of the base.
         programs, remotes: the manager's renderers by name, and its directory of remote inputs.
+        budget: the descriptor of a socket to the manager's memory budget for renders.
         live_configs: the namespace, name and cluster's object for each of `PullReport.enforced` of an earlier run.
     """
 
@@ -61,6 +62,7 @@ class CheckRequest:
     reviews: tuple[ReviewEvidence, ...] = ()
     programs: Mapping[str, str] = field(default_factory=dict)
     remotes: str = ""
+    budget: int | None = None
     live_configs: tuple[tuple[str, str, dict[str, Any] | None], ...] = ()
 
     @property

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.sandbox.memory_budget import RemoteBudget
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.rules.hooks import INSTALL_EVENTS, parse_hook
@@ -109,7 +110,8 @@ def compare_renders(
     directory = (
         Path(request.remotes, request.source[0]) if request.remotes and not request.is_fork else Path(os.devnull)
     )
-    renderer, remotes = Renderer(Programs(locate)), RemoteStore(directory, is_offline=True)
+    programs = Programs(locate) if request.budget is None else Programs(locate, budget=RemoteBudget(request.budget))
+    renderer, remotes = Renderer(programs), RemoteStore(directory, is_offline=True)
     old, new = (_Side(*side, renderer=renderer, remotes=remotes, source=request.source[1]) for side in (base, head))
     before, after = old.render_changed(new), new.render_changed(old)
     touched = [*_list_touched(before, after), *_list_due_hooks(before, after)]

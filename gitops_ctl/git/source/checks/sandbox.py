@@ -10,8 +10,10 @@ import asyncio
 import os
 import re
 import signal
+import socket
 import sys
 from collections.abc import Callable, Mapping
+from contextlib import nullcontext
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
@@ -57,6 +59,7 @@ class CheckSandbox:
         deadline_s: the wall and CPU time limit of one check.
         memory_bytes: the child's address space limit.
         list_programs, remotes: see `CheckRequest`.
+        connect_budget: returns a socket to the memory budget that the child's renders share with those of the Syncs.
     """
 
     module: str
@@ -65,6 +68,7 @@ class CheckSandbox:
     memory_bytes: int = MEMORY_BYTES
     list_programs: Callable[[], Mapping[str, str]] = dict
     remotes: str = ""
+    connect_budget: Callable[[], socket.socket] | None = None
 
     async def check(self, request: CheckRequest) -> PullReport:
         """Check a head and return the report.
@@ -74,10 +78,16 @@ class CheckSandbox:
             TransientError: FETCH_FAILED if the process or its directory cannot be created.
         """
         arguments = (str(int(self.deadline_s)), str(self.memory_bytes), self.settings)
-        with wrap_local_errors():
-            child = await start_child(self.module, *arguments, name="check", capture_stderr=False)
+        with wrap_local_errors(), (self.connect_budget or nullcontext)() as connection:
+            budget = connection.fileno() if connection else None
+            inherited = () if budget is None else (budget,)
+            child = await start_child(
+                self.module, *arguments, name="check", capture_stderr=False, descriptors=inherited
+            )
             try:
-                message = encode_request(replace(request, programs=self.list_programs(), remotes=self.remotes))
+                message = encode_request(
+                    replace(request, programs=self.list_programs(), remotes=self.remotes, budget=budget)
+                )
                 output = await child.run(message, timeout_s=self.deadline_s, max_bytes=MAX_REPORT_BYTES + 1)
             except TimeoutError:
                 return build_error_report(_limit_error(f"after {self.deadline_s:g} s", request))

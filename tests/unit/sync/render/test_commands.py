@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
 import yaml
@@ -10,6 +11,7 @@ import yaml
 from gitops_ctl.app.controllers import PULL_CHECK_MODULE
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.core.sandbox.memory_budget import MemoryBudget
 from gitops_ctl.git.source.checks.check import check_pull
 from gitops_ctl.git.source.checks.messages import format_comment
 from gitops_ctl.git.source.checks.sandbox import CheckSandbox
@@ -130,10 +132,14 @@ def list_programs() -> dict[str, str]:
 
 
 @pytest.mark.slow
-async def test_a_pull_request_lists_the_rendered_objects_that_it_changes(pulls: CheckHarness) -> None:
+async def test_a_pull_request_renders_within_the_budget_and_lists_what_it_changes(pulls: CheckHarness) -> None:
     files = {"values/web.yaml": "text: b\n", "base/kustomization.yaml": kustomization("map.yaml", namePrefix="new-")}
     head = pulls.head(files, signer=pulls.team["ann"])
-    report = await CheckSandbox(PULL_CHECK_MODULE, list_programs=list_programs).check(pulls.order(head))
+    budget = MemoryBudget(-1)  # every run has to give way, and is repeated with priority
+    sandbox = CheckSandbox(PULL_CHECK_MODULE, list_programs=list_programs, connect_budget=budget.connect)
+    with mock.patch.object(budget, "enter", wraps=budget.enter) as enter:
+        report = await sandbox.check(pulls.order(head))
+    assert [call.kwargs["has_priority"] for call in enter.call_args_list] == [False, True] * 4
     assert report.findings == ()
     touched = [(item.action, item.object.rpartition("/")[2]) for item in report.touched]
     assert touched == [("removed", "base-map"), ("added", "new-map"), ("changed", "web")]

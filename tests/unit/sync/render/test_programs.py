@@ -9,7 +9,7 @@ import pytest
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.sandbox.child import ChildOutput
 from gitops_ctl.core.sandbox.limits import ProgramLimits
-from gitops_ctl.core.sandbox.memory_budget import BudgetExceededError, MemoryBudget
+from gitops_ctl.core.sandbox.memory_budget import BudgetExceededError, MemoryBudget, RemoteBudget
 from gitops_ctl.server.programs.renderers import locate_renderer
 from gitops_ctl.sync.render import programs
 from gitops_ctl.sync.render.programs import HELM, Programs
@@ -36,6 +36,24 @@ def test_the_largest_program_without_priority_gives_way():
             with pytest.raises(BudgetExceededError):
                 large(30)
         small(30)
+
+
+def test_a_program_of_another_process_counts_until_that_process_ends():
+    budget = MemoryBudget(100)
+    remote = RemoteBudget(budget.connect().detach())
+    with budget.enter() as own:
+        own(60)
+        with pytest.raises(BudgetExceededError), remote.enter() as report:
+            report(70)
+        with budget.connect() as killed:
+            for line in (b"1\n", b"70\n"):
+                killed.sendall(line)
+                killed.recv(1)
+            with pytest.raises(BudgetExceededError):
+                own(60)
+        with remote.enter(has_priority=True):  # waits until the other's priority is released
+            own(60)
+    remote._connection.close()
 
 
 def test_two_renders_that_do_not_fit_together_both_succeed(tmp_path, monkeypatch):
