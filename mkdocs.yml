@@ -28,6 +28,8 @@ validation:
     not_found: warn
 not_in_nav: |
   /errors/*.md
+  /reference/kinds/*.md
+  /reference/cli/*.md
   /adr/*.md
 nav:
   - index.md
@@ -140,6 +142,7 @@ nav:
       - reference/scheduling.md
       - reference/model-deployments.md
       - Network as Code: reference/network-as-code.md
+      - reference/template-functions.md
       - Mapping tables: reference/mapping-tables.md
       - Device behaviors: reference/device-behaviors.md
       - Device lists: reference/device-lists.md
@@ -150,6 +153,7 @@ nav:
       - Nexus Dashboard: reference/nexus-dashboard.md
       - Local programs: reference/local-programs.md
       - Command line: reference/cli.md
+      - reference/chart-values.md
       - reference/reasons.md
       - Errors: reference/errors.md
       - Metrics and events: reference/telemetry.md

@@ -15,6 +15,7 @@ import yaml
 from gitops_ctl.cli.main import cli
 from tools.fault_tests import find_ids
 from tools.faults import load_catalogue
+from tools.generate_reference import MARK, find_stale
 
 ROOT = Path(__file__).parents[3]
 DOCS = ROOT / "docs"
@@ -78,6 +79,13 @@ def test_the_generated_pages_are_as_generated():
         check=False,
     )
     assert done.returncode == 0, done.stderr
+
+
+def test_a_changed_missing_or_orphaned_generated_page_is_stale(tmp_path):
+    for name, text in {"same": MARK, "changed": f"{MARK}edited", "orphaned": MARK, "hand-written": "# Title"}.items():
+        (tmp_path / f"{name}.md").write_text(text)
+    texts = {tmp_path / f"{name}.md": MARK for name in ("same", "changed", "missing")}
+    assert [path.stem for path in find_stale(texts, tmp_path)] == ["changed", "missing", "orphaned"]
 
 
 def words_of(line: str) -> list[str]:
