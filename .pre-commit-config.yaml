@@ -4,9 +4,9 @@ repos:
     rev: v6.0.0
     hooks:
       - id: end-of-file-fixer
-        exclude: ^(gitops_ctl/server/programs/modules|tools/peers)/
+        exclude: ^(gitops_ctl/(server|lab)/programs/modules|tools/peers)/
       - id: trailing-whitespace
-        exclude: ^(gitops_ctl/server/programs/modules|tools/peers)/|\.diff$
+        exclude: ^(gitops_ctl/(server|lab)/programs/modules|tools/peers)/|\.diff$
       - id: check-added-large-files
         args: [--maxkb=1024]
       - id: check-toml

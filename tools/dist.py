@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Any
 
 from gitops_ctl import __version__
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.conda import HELM_PACKAGES, KUSTOMIZE_PACKAGE, CondaPackage, install_package
-from gitops_ctl.server.progress import stderr_progress
 
 ROOT = Path(__file__).parents[1]
 UV = ROOT / ".uv/bin/uv"

@@ -23,8 +23,8 @@ from pathlib import Path
 
 from grpc_tools import protoc
 
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.golang import ensure_go
-from gitops_ctl.server.progress import stderr_progress
 
 ROOT = Path(__file__).parent.parent
 TARGET = ROOT / "gitops_ctl" / "api" / "proto"

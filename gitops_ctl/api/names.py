@@ -158,6 +158,12 @@ RESTORE_HOLDER: Final = "gitops-ctl-restore/"
 MOVED_HOLDER: Final = "gitops-ctl-moved"
 """The holder of the manager's Lease after `backup --move`."""
 
+MANAGER_ACCOUNT: Final = "gitops-ctl-manager"
+"""Name of the manager's ServiceAccount."""
+
+PRODUCT_MANAGER: Final = "gitops-ctl-install"
+"""Field manager of the installed manifests."""
+
 MANAGER_LEASE: Final = "gitops-ctl-manager"
 """Name of the manager's leader election Lease, by default in `SYSTEM_NAMESPACE`."""
 

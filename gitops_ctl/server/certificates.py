@@ -6,7 +6,6 @@ reissued at each start, and the supervisor starts anew before they expire. A CA 
 a client that has the old certificate accepts what the new one signs.
 """
 
-import os
 from base64 import b64encode
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime, timedelta
@@ -24,6 +23,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.system.private_file import write_private
 
 _Parsed = TypeVar("_Parsed")
 _Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
@@ -169,31 +169,6 @@ def write_ssh_key(path: Path) -> None:
     write_private(path.with_suffix(".pub"), public + b"\n")
     encoding, form = serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH
     write_private(path, key.private_bytes(encoding, form, serialization.NoEncryption()))
-
-
-def write_private(path: Path, data: bytes, *, durable: bool = False) -> None:
-    """Replace a file atomically, readable only by its owner. A `durable` one survives a power failure."""
-    path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-    temporary = path.with_name(f".{path.name}.{os.getpid()}")
-    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    try:
-        with os.fdopen(descriptor, "wb") as stream:
-            stream.write(data)
-        if durable:
-            _sync(temporary)
-        temporary.replace(path)
-    finally:
-        temporary.unlink(missing_ok=True)
-    if durable:
-        _sync(path.parent)
-
-
-def _sync(path: Path) -> None:
-    descriptor = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
 
 
 def _read(path: Path, parse: Callable[[bytes], _Parsed]) -> _Parsed:

@@ -7,14 +7,14 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.api.names import FIELD_MANAGER
+from gitops_ctl.api.names import FIELD_MANAGER, PRODUCT_MANAGER
+from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY
 from gitops_ctl.devices.model.policy.local_default import build_local_policy
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.server.manager import PRODUCT_MANAGER, force_apply
 from gitops_ctl.server.processes import ProcessSpec
 
 PLACEHOLDER: Final = "namespace-placeholder"
@@ -30,8 +30,6 @@ TOPOLOGY_VALUES: Final = {
     }
 }
 TOPOLOGY_FILE: Final = Path(__file__).with_name("managed-topology.yaml")
-DRAIN_VALUES: Final = {"managedTopology": {**TOPOLOGY_VALUES["managedTopology"], "drainNamespaces": [PLACEHOLDER]}}
-DRAIN_FILE: Final = Path(__file__).with_name("drain.yaml")
 
 
 def load_topology_objects(namespace: str) -> list[JsonObject]:

@@ -4,11 +4,12 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.api.names import PRODUCT_MANAGER
+from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.server.managed_topology import LOCAL_IMAGE_OPTION, PLACEHOLDER, load_rendered_objects
-from gitops_ctl.server.manager import PRODUCT_MANAGER, force_apply
 from gitops_ctl.server.processes import ProcessSpec
 
 CONTROLLER_VALUES: Final = {"networkControllers": {"namespaces": [PLACEHOLDER]}}

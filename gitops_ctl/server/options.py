@@ -9,9 +9,9 @@ import msgspec
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.server.certificates import write_private
+from gitops_ctl.core.system.ports import LOOPBACK, format_url
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.server.ports import LOOPBACK, format_url
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.system import UpRequest
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.server.cluster.control_plane import ControlPlane
-from gitops_ctl.server.git.gitea import GiteaServer
+from gitops_ctl.server.forge.gitea import GiteaServer
 from gitops_ctl.server.processes import ProcessExit
 from gitops_ctl.server.programs.binaries import Binaries
 from gitops_ctl.server.state import SystemDirectory, SystemState

@@ -202,3 +202,36 @@ class ProcessGroup:
 async def _watch(spec: ProcessSpec, process: asyncio.subprocess.Process) -> ProcessExit:
     status = await process.wait()
     return ProcessExit(spec.name, status, spec.log, read_log_tail(spec.log))
+
+
+class RestartingProcess:
+    """Keeps one process running, restarting it with backoff, until `stop`."""
+
+    def __init__(
+        self, spec: ProcessSpec, *, clock: Clock, on_change: Callable[[int, ProcessExit | None], None]
+    ) -> None:
+        """`on_change` receives each new process id and the previous exit. It is retried after an OSError."""
+        self._spec = spec
+        self._clock = clock
+        self._on_change = on_change
+        self._processes = ProcessGroup()
+        self._monitor_task: asyncio.Task[None] | None = None
+
+    @property
+    def statuses(self) -> Mapping[str, ProcessStatus]:
+        return self._processes.statuses
+
+    async def start(self) -> None:
+        """Start the process and monitor it."""
+        await self._processes.spawn(self._spec)
+        self._report(None)
+        monitor = self._processes.keep_running(clock=self._clock, on_restart=self._report)
+        self._monitor_task = asyncio.create_task(monitor, name=f"keep {self._spec.name}")
+
+    async def stop(self, *, graceful: bool = True) -> None:
+        """Stop the process if it was started. If `graceful`, it gets its grace period."""
+        await cancel_task(self._monitor_task)
+        await self._processes.stop(graceful=graceful)
+
+    def _report(self, before: ProcessExit | None) -> None:
+        self._on_change(self._processes.pids[self._spec.name], before)

@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.server.managed_topology import enable_topology, install_topology
-from gitops_ctl.server.manager import RestartingProcess, build_client, build_manager_process, install_product
+from gitops_ctl.server.manager import build_client, build_manager_process, install_product
 from gitops_ctl.server.network_controllers import enable_controllers, install_controllers
-from gitops_ctl.server.processes import ProcessExit, ProcessStatus
+from gitops_ctl.server.processes import ProcessExit, ProcessStatus, RestartingProcess
 from gitops_ctl.server.service.people import install_roles
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers.controller import ControllerWorkerRunner

@@ -31,7 +31,7 @@ from typing import IO, Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
-from gitops_ctl.server.certificates import write_private
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.processes import ProcessStatus
 
 SERVER_DIRECTORY: Final = Path("/var/lib/gitops-ctl")

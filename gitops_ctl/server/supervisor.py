@@ -25,7 +25,7 @@ from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.cluster.kwok import Kwok
-from gitops_ctl.server.git.gitea import GiteaProgram
+from gitops_ctl.server.forge.gitea import GiteaProgram
 from gitops_ctl.server.processes import cancel_task, read_log_tail
 from gitops_ctl.server.programs.binaries import Binaries
 from gitops_ctl.server.state import SystemDirectory, SystemState

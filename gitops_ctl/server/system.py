@@ -16,6 +16,7 @@ from pathlib import Path
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, TerminalError
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.cluster.kind import (
@@ -27,9 +28,8 @@ from gitops_ctl.server.cluster.kind import (
     get_engine_name,
 )
 from gitops_ctl.server.cluster.kwok import MAX_NODES_WITHOUT_KWOK, find_kwok
-from gitops_ctl.server.git.gitea import GiteaDirectory, find_gitea
+from gitops_ctl.server.forge.gitea import GiteaDirectory, find_gitea
 from gitops_ctl.server.programs.binaries import find_asset_binaries, find_binaries
-from gitops_ctl.server.progress import Progress
 from gitops_ctl.server.state import SystemDirectory, SystemState
 from gitops_ctl.server.supervisor import SupervisorJob, start_supervisor, stop_supervisor, supervise
 

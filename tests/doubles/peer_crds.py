@@ -12,8 +12,8 @@ from typing import Any
 
 import yaml
 
-from gitops_ctl.server.cluster.kueue import KUEUE_CRDS
-from gitops_ctl.server.cluster.nfd import NFD_CRDS
+from gitops_ctl.lab.programs.kueue import KUEUE_CRDS
+from gitops_ctl.lab.programs.nfd import NFD_CRDS
 from gitops_ctl.server.programs.manifests import fetch_module_files
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.request import Request

@@ -16,8 +16,8 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.server.git.gitea import OWNER, GiteaDirectory
-from gitops_ctl.server.git.gitea_client import GiteaClient
+from gitops_ctl.server.forge.gitea import OWNER, GiteaDirectory
+from gitops_ctl.server.forge.gitea_client import GiteaClient
 from gitops_ctl.server.state import SystemDirectory
 from tests.support.core.repository.keys import SshKey
 from tests.support.runner.cli import CommandResult, run_cli

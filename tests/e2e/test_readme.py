@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.server.git.server import find_git
+from gitops_ctl.lab.git.server import find_git
 from tests.support.clusters.kube_proxy.demo import assert_printed
 from tests.support.runner.processes import processes_of, until
 

@@ -12,10 +12,10 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
-from gitops_ctl.server.ports import pick_ports
 from tests.support.api.network_controllers import a_controller
 from tests.support.cluster.server import NAMESPACE, Server, run_server
 from tests.support.runner.processes import is_running, until

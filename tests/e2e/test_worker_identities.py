@@ -25,8 +25,8 @@ from gitops_ctl.lab.demo.rollout.repository import FIRST, NAMESPACE, TEAM, list_
 from gitops_ctl.lab.simulators.switches import SimulatedFleet
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.managed_topology import install_topology
-from gitops_ctl.server.manager import RestartingProcess, install_product
-from gitops_ctl.server.processes import ProcessSpec
+from gitops_ctl.server.manager import install_product
+from gitops_ctl.server.processes import ProcessSpec, RestartingProcess
 from gitops_ctl.server.workers.device import wait_for_worker_pod
 from tests.support.cluster.control_plane import AuditLog
 from tests.support.devices.upgrades.demo_site import ONCE, PAIR, PREPARING, Site, planned_site

@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from gitops_ctl.core.system.file_lock import lock_path
-from gitops_ctl.server.git.server import GitLogin, GitServer
+from gitops_ctl.lab.git.server import GitLogin, GitServer
 from tests.support.core.repository.servers import Authority
 from tests.support.pods.cluster import PodCluster, read_commands
 from tests.support.pods.repository import Repository

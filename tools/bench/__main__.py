@@ -20,8 +20,8 @@ from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 
+from gitops_ctl.core.progress import open_progress
 from gitops_ctl.server.programs.binaries import find_binaries
-from gitops_ctl.server.progress import open_progress
 from tools.bench import steady_state
 from tools.bench.authorization import measure_authorization
 from tools.bench.check import measure_check, measure_second_up, measure_startup

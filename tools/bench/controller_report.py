@@ -13,6 +13,7 @@ from typing import Any
 
 import aiohttp
 
+from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.controllers.names import build_worker_name
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import DEPLOYMENT, NETWORK_CONTROLLER_CONFIG
@@ -23,7 +24,6 @@ from gitops_ctl.lab.simulators.controllers.catalyst_center.server import Catalys
 from gitops_ctl.lab.simulators.controllers.server import LoggedRequest
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.server.managed_topology import LOCAL_IMAGE_OPTION
-from gitops_ctl.server.manager import force_apply
 from gitops_ctl.server.network_controllers import install_controllers
 from gitops_ctl.server.processes import ProcessGroup
 from gitops_ctl.server.workers.controller import build_worker_process

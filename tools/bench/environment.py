@@ -15,28 +15,22 @@ from pathlib import Path
 from typing import Any
 
 import gitops_ctl
-from gitops_ctl.api.names import API_VERSION, POLICY_PATH, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import API_VERSION, MANAGER_ACCOUNT, POLICY_PATH, PRODUCT_MANAGER, SYSTEM_NAMESPACE
 from gitops_ctl.app.bootstrap.install import Tenant, build_tenant_objects
+from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.progress import open_progress
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.lab.git.checkout import DemoCheckout
+from gitops_ctl.lab.git.server import GitLogin, GitServer
 from gitops_ctl.server.certificates import CertificateAuthority
 from gitops_ctl.server.cluster.control_plane import ControlPlane, ControlPlaneOptions, issue_kubeconfig
-from gitops_ctl.server.git.checkout import DemoCheckout
-from gitops_ctl.server.git.server import GitLogin, GitServer
-from gitops_ctl.server.manager import (
-    MANAGER_ACCOUNT,
-    PRODUCT_MANAGER,
-    force_apply,
-    load_product_objects,
-    wait_until_established,
-)
-from gitops_ctl.server.ports import pick_ports
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, read_log_tail
 from gitops_ctl.server.programs.binaries import find_binaries
-from gitops_ctl.server.progress import open_progress
 from gitops_ctl.sync.model import OwnerId
 from tools.bench.process import Audit
 

@@ -17,9 +17,9 @@ from typing import Any
 import aiohttp
 
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
-from gitops_ctl.server.ports import pick_ports
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, read_log_tail
 from tools.bench.devices import FRESHNESS_S, Site, collection
 from tools.bench.figures import Figure, Report, Target

@@ -10,17 +10,17 @@ import time
 from base64 import b64encode
 from typing import Any
 
-from gitops_ctl.api.names import API_VERSION, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import API_VERSION, MANAGER_ACCOUNT, SYSTEM_NAMESPACE
+from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.progress import open_progress
 from gitops_ctl.documents.edit.editor import YamlEdit
 from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposal
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.server.git.gitea import BOT, OWNER, GiteaServer, find_gitea
-from gitops_ctl.server.git.gitea_client import GiteaClient
-from gitops_ctl.server.manager import MANAGER_ACCOUNT, force_apply
-from gitops_ctl.server.progress import open_progress
+from gitops_ctl.server.forge.gitea import BOT, OWNER, GiteaServer, find_gitea
+from gitops_ctl.server.forge.gitea_client import GiteaClient
 from tools.bench.environment import NAMESPACE, BenchEnvironment
 from tools.bench.figures import Figure, Report, Target
 

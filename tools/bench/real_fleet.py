@@ -15,11 +15,12 @@ from typing import Any
 
 import aiohttp
 
+from gitops_ctl.api.names import PRODUCT_MANAGER
+from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.model.names import HOSTNAME
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.server.manager import PRODUCT_MANAGER, force_apply
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, read_log_tail
 from gitops_ctl.server.workers.device import WorkerHost, wait_for_worker_pod, write_token_kubeconfig
 from tests.support.devices.nodes.fake_workers import FakeDeviceWorkers

@@ -14,6 +14,7 @@ from typing import Any
 
 import yaml
 
+from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.clusters.scheduling.names import WORKER_NAMESPACE
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue
@@ -23,9 +24,8 @@ from gitops_ctl.clusters.scheduling.selectors import get_labels
 from gitops_ctl.clusters.scheduling.validation.queues import build_initial_apply
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.server.cluster.kueue import KUEUE_CRDS
-from gitops_ctl.server.cluster.nfd import NFD_CRDS
-from gitops_ctl.server.manager import force_apply
+from gitops_ctl.lab.programs.kueue import KUEUE_CRDS
+from gitops_ctl.lab.programs.nfd import NFD_CRDS
 from gitops_ctl.server.programs.manifests import fetch_module_files
 from tools.bench.cold_apply import bare_loop
 from tools.bench.environment import MANAGER_AGENT, BenchEnvironment

@@ -16,9 +16,9 @@ from typing import Literal, Self
 from lxml import etree
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
 from gitops_ctl.devices.access.netconf.client import NetconfLimits, NetconfReply, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.devices.access.netconf.session import PinnedSession, silence_library_logs
-from gitops_ctl.server.ports import LOOPBACK, pick_ports
 from tools.conformance.yang_copies import YangModules
 
 BASE_NAMESPACE = "urn:ietf:params:xml:ns:netconf:base:1.0"

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import gitops_ctl
 from gitops_ctl.api.schemas.generate import render_files
+from gitops_ctl.core.progress import open_progress
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.server.processes import build_child_argv
-from gitops_ctl.server.progress import open_progress
 from gitops_ctl.sync.render.programs import HELM, KUSTOMIZE, find_installed
 
 _SOURCE = Path(__file__).parents[2] / "gitops_ctl"

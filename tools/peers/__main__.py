@@ -12,18 +12,18 @@ import time
 
 from gitops_ctl.cli.output import report_error
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.server.cluster.kueue import KUEUE_CRDS
+from gitops_ctl.core.progress import Progress, open_progress
+from gitops_ctl.lab.programs.kueue import KUEUE, KUEUE_CRDS
+from gitops_ctl.lab.programs.nfd import NFD, NFD_CRDS
 from gitops_ctl.server.cluster.kwok import STAGES
-from gitops_ctl.server.cluster.nfd import NFD_CRDS
-from gitops_ctl.server.git.gitea import find_gitea
+from gitops_ctl.server.forge.gitea import find_gitea
 from gitops_ctl.server.processes import build_child_argv
 from gitops_ctl.server.programs.binaries import PROGRAMS, find_binaries
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.conda import HELM_PACKAGES, KUSTOMIZE_PACKAGE, install_package, is_supported_platform
 from gitops_ctl.server.programs.manifests import fetch_module_files
-from gitops_ctl.server.programs.recipes import KUEUE, KWOK, NFD
-from gitops_ctl.server.progress import Progress, open_progress
+from gitops_ctl.server.programs.recipes import KWOK
 from tools.peers.beside import run_beside
 from tools.peers.descriptions import GITHUB, load_description
 from tools.peers.kueue_manager import KUEUE_MANAGER, KUEUE_WEBHOOKS

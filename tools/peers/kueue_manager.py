@@ -12,12 +12,11 @@ from typing import Any, Final
 
 import yaml
 
-from gitops_ctl.server.cluster.kueue import KUEUE_CRDS
+from gitops_ctl.core.progress import Progress
+from gitops_ctl.lab.programs.kueue import KUEUE, KUEUE_CRDS
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
-from gitops_ctl.server.programs.recipes import KUEUE
-from gitops_ctl.server.progress import Progress
 
 KUEUE_MANAGER: Final = replace(KUEUE, programs={"kueue": "sigs.k8s.io/kueue/cmd/kueue"}, memory_bytes=2 * 1024**3)
 KUEUE_WEBHOOKS: Final = ModuleFiles(

@@ -3,8 +3,8 @@
 import asyncio
 from pathlib import Path
 
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.conda import CondaPackage, install_package
-from gitops_ctl.server.progress import stderr_progress
 
 OPENTOFU = CondaPackage(
     "opentofu-1.11.5-ha770c72_0.conda",

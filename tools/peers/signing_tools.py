@@ -9,10 +9,10 @@ import re
 import shutil
 from pathlib import Path
 
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.conda import CondaPackage, install_package
-from gitops_ctl.server.progress import Progress
 
 PACKAGES = (
     CondaPackage(

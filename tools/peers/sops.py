@@ -5,8 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from pathlib import Path
 
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.conda import CondaPackage, install_package
-from gitops_ctl.server.progress import stderr_progress
 
 SOPS = CondaPackage(
     "go-sops-3.13.1-hfc2019e_1.conda",

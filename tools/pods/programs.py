@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.binaries import CONTROL_PLANE_PACKAGES
 from gitops_ctl.server.programs.conda import HELM_PACKAGES, KUSTOMIZE_PACKAGE, CondaPackage, install_package
-from gitops_ctl.server.progress import stderr_progress
 from tools.peers.signing_tools import install_signing_tools
 from tools.peers.sops import SOPS
 

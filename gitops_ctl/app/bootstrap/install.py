@@ -8,14 +8,14 @@ from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from gitops_ctl.api.names import API_VERSION, GROUP, POLICY_PATH, RBAC_GROUP, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import API_VERSION, GROUP, MANAGER_ACCOUNT, POLICY_PATH, RBAC_GROUP, SYSTEM_NAMESPACE
+from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.errors import Conflict, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.retry import ConflictRetry, retry_on_conflict
-from gitops_ctl.server.manager import MANAGER_ACCOUNT, force_apply
 from gitops_ctl.sync.drift.diff import Difference, format_differences
 from gitops_ctl.sync.explain.model import list_differences
 

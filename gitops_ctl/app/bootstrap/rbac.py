@@ -9,11 +9,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.api.names import GROUP, RBAC_GROUP, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import GROUP, MANAGER_ACCOUNT, RBAC_GROUP, SYSTEM_NAMESPACE
+from gitops_ctl.app.bootstrap.manifests import load_product_objects
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.resources import Resource
-from gitops_ctl.server.manager import MANAGER_ACCOUNT, load_product_objects
 from gitops_ctl.sync.live.cluster import NEVER_WATCHED
 
 LABEL_RBAC_NAMESPACE: Final = f"{GROUP}/rights-of-namespace"

@@ -19,7 +19,7 @@ from click.core import ParameterSource
 from gitops_ctl.api import patterns
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import GROUP, POLICY_PATH
+from gitops_ctl.api.names import GROUP, POLICY_PATH, PRODUCT_MANAGER
 from gitops_ctl.app.bootstrap.grant import plan_grant
 from gitops_ctl.app.bootstrap.install import (
     TENANT_MANAGER,
@@ -34,6 +34,7 @@ from gitops_ctl.app.bootstrap.install import (
     plan_change,
     with_image,
 )
+from gitops_ctl.app.bootstrap.manifests import load_product_objects, wait_until_established
 from gitops_ctl.app.bootstrap.rbac import Resources
 from gitops_ctl.app.bootstrap.root_summary import RemoteBranch, RootSummary, fetch_root_summary
 from gitops_ctl.app.bootstrap.update import (
@@ -66,7 +67,6 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
-from gitops_ctl.server.manager import PRODUCT_MANAGER, load_product_objects, wait_until_established
 from gitops_ctl.server.state import SystemDirectory, default_directory
 
 

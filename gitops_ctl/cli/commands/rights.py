@@ -9,7 +9,7 @@ import yaml
 
 from gitops_ctl.api.gitops.kinds import parse_sync
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import RBAC_GROUP, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import MANAGER_ACCOUNT, RBAC_GROUP, SYSTEM_NAMESPACE
 from gitops_ctl.app.bootstrap.rbac import (
     LABEL_RBAC_NAMESPACE,
     ROLE_KINDS,
@@ -30,7 +30,6 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import NAMESPACE, Resource
-from gitops_ctl.server.manager import MANAGER_ACCOUNT
 from gitops_ctl.sync.inventory.store import load_recorded_ids
 from gitops_ctl.sync.model import OwnerId
 

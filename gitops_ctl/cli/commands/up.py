@@ -17,12 +17,11 @@ from gitops_ctl.cli.system_options import override_options, system_options, vali
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.lab.devices.control import stop_labs
-from gitops_ctl.server.demos import stop_demos
-from gitops_ctl.server.git.gitea import GiteaDirectory
+from gitops_ctl.core.progress import open_progress
+from gitops_ctl.server.forge.gitea import GiteaDirectory
+from gitops_ctl.server.lab_processes import stop_demos, stop_labs
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.programs.binaries import list_assets_warnings
-from gitops_ctl.server.progress import open_progress
 from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory
 from gitops_ctl.server.system import Provider, bring_up, require_no_server, run_in_foreground, take_down, uses_kind
 

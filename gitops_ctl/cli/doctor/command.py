@@ -18,11 +18,11 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, outp
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Forbidden, GitopsError, Unavailable
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.system.ports import LOOPBACK, format_url
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.server import health
 from gitops_ctl.server.options import SystemOptions
-from gitops_ctl.server.ports import LOOPBACK, format_url
 from gitops_ctl.server.state import SystemDirectory, find_system
 
 Findings = Mapping[str, Sequence[Finding]]

@@ -7,6 +7,7 @@ from typing import Final
 from gitops_ctl.api.names import MANAGER_LEASE
 from gitops_ctl.api.schemas.compat import require_fields
 from gitops_ctl.app.bootstrap.install import ADMISSION
+from gitops_ctl.app.bootstrap.manifests import load_product_objects
 from gitops_ctl.app.crds import REQUIRED_CRDS
 from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation, format_subject
 from gitops_ctl.cli.manager_hint import describe_manager_absence
@@ -17,7 +18,6 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.nodes.admission_check import load_shipped_policies
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.merge_patch import covers
-from gitops_ctl.server.manager import load_product_objects
 
 OLDEST_KUBERNETES: Final = (1, 30)
 _MAX_CLOCK_LEAD_S: Final = 60.0

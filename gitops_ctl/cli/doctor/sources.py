@@ -2,6 +2,7 @@
 
 from collections.abc import AsyncIterator
 
+from gitops_ctl.api.names import MANAGER_ACCOUNT
 from gitops_ctl.app.bootstrap.install import ADMISSION
 from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation, format_subject
 from gitops_ctl.cli.kinds import get_ready_condition
@@ -9,7 +10,6 @@ from gitops_ctl.cli.reasons.catalog import find_action
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.reviews import is_allowed
-from gitops_ctl.server.manager import MANAGER_ACCOUNT
 
 _ACCOUNT_LISTS = ("syncAccounts", "tenantAccounts", "inheritedAccounts")
 

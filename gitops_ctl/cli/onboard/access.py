@@ -15,12 +15,12 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.host_key import HostKey
 from gitops_ctl.core.json_value import get_bool, get_str
+from gitops_ctl.core.progress import open_progress
 from gitops_ctl.devices.access.credentials import Login, SshEndpoint, parse_login
 from gitops_ctl.devices.access.netconf.session import NetconfLimits
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
 from gitops_ctl.devices.model.jump_host import get_jump_secret
 from gitops_ctl.documents.nac.device import build_object_name
-from gitops_ctl.server.progress import open_progress
 
 _PARALLEL: Final = 32
 _PARALLEL_THROUGH_JUMP_HOST: Final = 8

@@ -10,10 +10,10 @@ from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, get_ready_condition
 from gitops_ctl.cli.onboard.model import Comparison, OnboardedDevice
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.plan.notes import list_plan_notes
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.server.progress import Progress
 
 _POLL_S: Final = 0.25
 _SETTLE_S: Final = 20.0

@@ -12,10 +12,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, GitopsError, TerminalError
 from gitops_ctl.core.host_key import KEY_TYPES, HostKey, find_pinned_keys
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.devices.access.credentials import SSH_PORT, SshEndpoint
 from gitops_ctl.devices.access.netconf.session import NetconfLimits, silence_library_logs
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
-from gitops_ctl.server.progress import Progress
 
 _ANY_KEY: Final = tuple(HostKey(kind, b"") for kind in KEY_TYPES)
 _PATTERN_MARKS: Final = ("|1|", "*", "?")

@@ -4,9 +4,10 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Final
 
-from gitops_ctl.api.names import GROUP, POLICY_PATH
+from gitops_ctl.api.names import GROUP, POLICY_PATH, PRODUCT_MANAGER
 from gitops_ctl.app.bootstrap.grant import plan_grant
 from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant, apply_change, plan_change, with_image
+from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
 from gitops_ctl.app.bootstrap.rbac import Resources
 from gitops_ctl.app.bootstrap.update import build_desired_objects
 from gitops_ctl.cli.history import Checkout
@@ -21,7 +22,6 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG
 from gitops_ctl.server.managed_topology import apply_topology_objects
-from gitops_ctl.server.manager import PRODUCT_MANAGER, force_apply, load_product_objects, wait_until_established
 
 _TOPOLOGY_ARGUMENTS: Final = (
     "--managed-topology",

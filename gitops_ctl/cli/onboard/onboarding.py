@@ -32,10 +32,10 @@ from gitops_ctl.cli.onboard.system import LiveState, choose_system
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.documents.nac.files import DirectoryFiles
-from gitops_ctl.server.progress import open_progress
 
 _LOCAL_INTERVAL: Final = "5s"
 """A fetch from the same machine costs almost nothing."""

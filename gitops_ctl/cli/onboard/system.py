@@ -14,11 +14,11 @@ from gitops_ctl.cli.checkout_cluster import CheckoutCluster, read_checkout_clust
 from gitops_ctl.cli.connection import ClusterTarget, connect, load_cluster_config
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.progress import open_progress
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.kubeconfig import read_current_context
 from gitops_ctl.kube.resources import ROLE, SECRET
 from gitops_ctl.server.options import SystemOptions
-from gitops_ctl.server.progress import open_progress
 from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory
 from gitops_ctl.server.system import Provider, bring_up, take_down
 

@@ -15,7 +15,7 @@ from gitops_ctl.cli.policy_template import NamedKey, read_git_signing_key, read_
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config, run_git
-from gitops_ctl.server.certificates import write_private
+from gitops_ctl.core.system.private_file import write_private
 
 
 def get_own_key_path() -> Path:

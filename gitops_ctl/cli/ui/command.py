@@ -19,7 +19,7 @@ from gitops_ctl.cli.ui.team import TeamSessions
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.server.ports import LOOPBACK
+from gitops_ctl.core.system.ports import LOOPBACK
 
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 

@@ -30,8 +30,8 @@ from gitops_ctl.cli.ui.reader import ClusterState, ViewOptions, ViewReader
 from gitops_ctl.cli.ui.team import TeamSessions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused, TransientError, Unavailable
+from gitops_ctl.core.system.ports import LOOPBACK
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.server.ports import LOOPBACK
 
 STATE_DEADLINE_S: Final = 30.0
 _HOST_NAMES: Final = (LOOPBACK, "localhost", "[::1]")

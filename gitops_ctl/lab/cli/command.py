@@ -21,9 +21,10 @@ from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.lab.cli.rehearsal import format_keep_command, plan_rehearsal, require_nothing_to_keep, start_rehearsal
 from gitops_ctl.lab.cli.show import print_configuration
-from gitops_ctl.lab.devices.control import start_switches, stop_lab
+from gitops_ctl.lab.devices.control import start_switches
 from gitops_ctl.lab.devices.example import EXAMPLE_PASSWORD, build_example_switches
-from gitops_ctl.lab.devices.state import LAB_KINDS, LabDirectory, LabPlan, LabSwitch
+from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
+from gitops_ctl.server.lab_processes import LAB_KINDS, stop_lab
 
 
 class _LabGroup(DefaultGroup):

@@ -32,6 +32,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
+from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.git_cli import read_git_config, run_git
 from gitops_ctl.devices.access.lab_clients import LAB_ADDRESS
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
@@ -41,10 +42,10 @@ from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
 from gitops_ctl.devices.model.jump_host import list_secret_names
 from gitops_ctl.lab.cli.observed import ObservedDevice, fetch_observed
 from gitops_ctl.lab.cli.show import build_login
-from gitops_ctl.lab.devices.control import start_switches, stop_lab
+from gitops_ctl.lab.devices.control import start_switches
 from gitops_ctl.lab.devices.seed import invent_secrets, render_seed
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
-from gitops_ctl.server.progress import open_progress
+from gitops_ctl.server.lab_processes import stop_lab
 from gitops_ctl.server.system import Provider, UpRequest, bring_up
 
 _NEWEST_RELEASE: Final = "17.18"

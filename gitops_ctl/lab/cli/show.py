@@ -19,7 +19,8 @@ from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_r
 from gitops_ctl.devices.config.mapping.native_xml import build_native, parse_native
 from gitops_ctl.devices.config.mapping.profile import Profile
 from gitops_ctl.documents.nac.device import build_object_name
-from gitops_ctl.lab.devices.state import LAB_KINDS, LabDirectory, LabPlan, LabSwitch
+from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
+from gitops_ctl.server.lab_processes import LAB_KINDS
 
 
 def build_login(directory: LabDirectory, plan: LabPlan) -> dict[str, bytes]:

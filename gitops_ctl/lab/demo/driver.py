@@ -15,7 +15,7 @@ from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.lab.demo.environment import DEMO_MANAGER, DemoCluster, DemoEnvironment
 from gitops_ctl.lab.demo.repository import DemoRepository
-from gitops_ctl.server.git.checkout import run_kubectl
+from gitops_ctl.lab.git.checkout import run_kubectl
 
 Predicate = Callable[[], Awaitable[bool]]
 _DEADLINE_S: Final = 180.0

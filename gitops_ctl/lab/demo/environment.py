@@ -9,18 +9,18 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, TerminalError
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.progress import open_progress
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.server.demos import get_demo_lock
-from gitops_ctl.server.manager import force_apply
+from gitops_ctl.server.lab_processes import get_demo_lock
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec
-from gitops_ctl.server.progress import open_progress
 from gitops_ctl.server.state import SystemDirectory, SystemState, get_state_home, hold_lock
 from gitops_ctl.server.supervisor import stop_supervisor
 from gitops_ctl.server.system import Provider, UpRequest, bring_up

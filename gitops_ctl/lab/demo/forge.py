@@ -10,10 +10,10 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get
 from gitops_ctl.lab.demo.driver import DemoDriver, poll_until, require
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_secret
 from gitops_ctl.lab.demo.repository import DemoRepository, Team
-from gitops_ctl.server.git.checkout import DemoCheckout, Person
-from gitops_ctl.server.git.gitea import BOT, DOMAIN, OWNER, GiteaDirectory
-from gitops_ctl.server.git.gitea_client import GiteaClient
-from gitops_ctl.server.git.server import GitLogin
+from gitops_ctl.lab.git.checkout import DemoCheckout, Person
+from gitops_ctl.lab.git.server import GitLogin
+from gitops_ctl.server.forge.gitea import BOT, DOMAIN, OWNER, GiteaDirectory
+from gitops_ctl.server.forge.gitea_client import GiteaClient
 
 _PROPOSER: Final = "gitops-ctl"
 _COMMENT: Final = re.compile(r"<!--.*?-->\n?")

@@ -10,9 +10,10 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.devices.access.lab_clients import LAB_USERNAME
 from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
-from gitops_ctl.lab.devices.state import LAB_KINDS, LabDirectory, LabSwitch
+from gitops_ctl.lab.devices.state import LabDirectory, LabSwitch
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import (
@@ -22,7 +23,7 @@ from gitops_ctl.lab.simulators.iosxe.switch import (
     WRITABLE_RUNNING,
     SimulatedSwitch,
 )
-from gitops_ctl.server.certificates import write_private
+from gitops_ctl.server.lab_processes import LAB_KINDS
 from gitops_ctl.server.state import hold_lock
 
 _CAPABILITIES: Final = {

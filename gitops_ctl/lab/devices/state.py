@@ -11,13 +11,9 @@ checkout/    rehearsal only: the clone that this system follows
 import json
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field
-from typing import Final, Literal, TypeAlias
 
-from gitops_ctl.server.certificates import write_private
-from gitops_ctl.server.state import SystemDirectory, find_lock_holder, get_state_home
-
-LabKind: TypeAlias = Literal["example", "rehearsal"]
-LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example")
+from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.server.lab_processes import LabKind, LabProcesses
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,23 +49,15 @@ class LabPlan:
     source: str = ""
 
 
-class LabDirectory:
+class LabDirectory(LabProcesses):
     """Provides access to the files of one lab."""
 
     def __init__(self, kind: LabKind) -> None:
-        self.kind = kind
-        self.path = get_state_home() / "lab" / kind
-        self.lock = self.path / "lock"
-        self.log = self.path / "switches.log"
+        super().__init__(kind)
         self.ports_file = self.path / "ports.json"
         self.known_hosts = self.path / "known_hosts"
         self.checkout = self.path / "checkout"
-        self.system = SystemDirectory(self.path / "system")
         self._plan = self.path / "lab.json"
-
-    def find_server(self) -> int | None:
-        """Return the id of the process that serves the switches, if it runs."""
-        return find_lock_holder(self.lock)
 
     def read_plan(self) -> LabPlan | None:
         with suppress(OSError, ValueError, TypeError, KeyError):

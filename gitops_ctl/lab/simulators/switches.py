@@ -23,8 +23,9 @@ from typing import Final
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, TerminalError
-from gitops_ctl.server.certificates import CertificateAuthority, write_private, write_ssh_key
-from gitops_ctl.server.ports import LOOPBACK, pick_ports
+from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
+from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.server.certificates import CertificateAuthority, write_ssh_key
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec
 
 _START_S: Final = 60.0

@@ -21,8 +21,9 @@ import yaml
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
-from gitops_ctl.server.certificates import CertificateAuthority, write_private
-from gitops_ctl.server.ports import LOOPBACK, pick_ports
+from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
+from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.server.certificates import CertificateAuthority
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec
 
 VERSION: Final = "v1.14.0"

@@ -22,16 +22,12 @@ from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.server.certificates import (
-    CertificateAuthority,
-    ensure_service_account_key,
-    write_kubeconfig,
-    write_private,
-)
+from gitops_ctl.core.system.ports import LOOPBACK, format_url, pick_ports
+from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.server.certificates import CertificateAuthority, ensure_service_account_key, write_kubeconfig
 from gitops_ctl.server.cluster.encryption import ensure_encryption_config
 from gitops_ctl.server.cluster.kwok import Kwok, build_kwok_argv, build_node
 from gitops_ctl.server.cluster.store import QUOTA_BYTES, SNAPSHOT_ENTRIES
-from gitops_ctl.server.ports import LOOPBACK, format_url, pick_ports
 from gitops_ctl.server.processes import (
     GO_GC_ENVIRONMENT,
     ProcessExit,

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Conflict, NotFound, TransientError
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.kube.resources import SECRET
-from gitops_ctl.server.certificates import write_private
 from gitops_ctl.server.cluster.store import Store
 from gitops_ctl.server.state import SystemDirectory
 

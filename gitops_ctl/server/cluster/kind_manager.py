@@ -9,16 +9,16 @@ from typing import Final, NoReturn
 
 import yaml
 
-from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.api.names import MANAGER_ACCOUNT, SYSTEM_NAMESPACE
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
-from gitops_ctl.server.certificates import write_private
 from gitops_ctl.server.cluster.kind import build_kind_state
-from gitops_ctl.server.manager import MANAGER_ACCOUNT, RestartingProcess, build_manager_spec, install_product
-from gitops_ctl.server.processes import ProcessExit
+from gitops_ctl.server.manager import build_manager_spec, install_product
+from gitops_ctl.server.processes import ProcessExit, RestartingProcess
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.tokens import request_token
 

@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.server.certificates import write_private
+from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
 from gitops_ctl.server.programs.recipes import KWOK
-from gitops_ctl.server.progress import Progress
 
 MAX_NODES_WITHOUT_KWOK = 16
 """Up to this many Nodes `simulators.kubelet` is enough, and kwok need not be compiled."""

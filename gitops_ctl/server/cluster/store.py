@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
-from gitops_ctl.server.ports import LOOPBACK, format_url
+from gitops_ctl.core.system.ports import LOOPBACK, format_url
 from gitops_ctl.server.state import SystemDirectory
 
 if TYPE_CHECKING:

@@ -10,10 +10,10 @@ from typing import Final
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.download import PinnedFile, download_file
-from gitops_ctl.server.progress import Progress
 
 _MEGABYTE: Final = 1_000_000
 _POLL_S: Final = 0.2

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.conda import (
     ETCD_PACKAGE,
@@ -19,7 +20,6 @@ from gitops_ctl.server.programs.conda import (
 )
 from gitops_ctl.server.programs.golang import find_go
 from gitops_ctl.server.programs.recipes import CONTROL_PLANE
-from gitops_ctl.server.progress import Progress
 from gitops_ctl.server.state import SystemDirectory
 
 PROGRAMS = tuple(program for recipe in CONTROL_PLANE for program in recipe.programs)

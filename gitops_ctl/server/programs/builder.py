@@ -22,11 +22,11 @@ from typing import IO
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.golang import GoTool, build_program, ensure_go, inspect_go
 from gitops_ctl.server.programs.recipes import Recipe
-from gitops_ctl.server.progress import Progress
-from gitops_ctl.server.resources import get_free_memory, require_disk, require_memory
+from gitops_ctl.server.programs.resources import get_free_memory, require_disk, require_memory
 
 _POLL_S = 0.5
 

@@ -25,10 +25,10 @@ import yaml
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.json_value import get_list, get_str
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.server.programs.archives import install_archive
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.download import PinnedFile
-from gitops_ctl.server.progress import Progress
 
 if sys.version_info >= (3, 14):
     from compression import zstd

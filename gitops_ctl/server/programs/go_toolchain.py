@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.server.programs.archives import install_archive
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.download import PinnedFile
-from gitops_ctl.server.progress import Progress
 
 _DEFAULT_PROXY: Final = "https://proxy.golang.org"
 

@@ -11,9 +11,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.golang import ensure_go, run_go
-from gitops_ctl.server.progress import stderr_progress
 
 
 @dataclass(frozen=True, slots=True)

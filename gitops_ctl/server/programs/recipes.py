@@ -4,7 +4,7 @@ Each directory under `modules/` pins one project with its own go.mod and go.sum,
 to agree. `-mod=readonly` rejects any module whose checksum is not listed there.
 
 Compiling client-go takes minutes. kwok and Kubernetes therefore pin the same versions of it and of its dependencies, as
-do Kueue and Node Feature Discovery, so that Go's build cache serves the second of each pair.
+do the lab's Kueue and Node Feature Discovery, so that Go's build cache serves the second of each pair.
 """
 
 import hashlib
@@ -31,7 +31,7 @@ class Recipe:
     """How to build the programs of one module.
 
     Attributes:
-        name: directory under `modules/`.
+        name: its directory under `modules`.
         module: import path of the required module, whose version is the recipe's version.
         programs: main package by program name.
         version_variables: packages whose gitVersion is set to the version, as in the upstream build.
@@ -53,10 +53,11 @@ class Recipe:
     needs_c: bool = False
     disk_bytes: int = 2 * _GIB
     memory_bytes: int = _GIB
+    modules: Path = _MODULES
 
     @property
     def directory(self) -> Path:
-        return _MODULES / self.name
+        return self.modules / self.name
 
     @property
     def version(self) -> str:
@@ -127,18 +128,6 @@ GITEA = Recipe(
     memory_bytes=2 * _GIB,
 )
 
-NFD = Recipe(
-    name="nfd",
-    module="sigs.k8s.io/node-feature-discovery",
-    programs={"nfd-master": "sigs.k8s.io/node-feature-discovery/cmd/nfd-master"},
-    disk_bytes=3 * _GIB,
-)
-KUEUE = Recipe(
-    name="kueue",
-    module="sigs.k8s.io/kueue",
-    programs={"minimalkueue": "sigs.k8s.io/kueue/test/performance/scheduler/minimalkueue"},
-    disk_bytes=3 * _GIB,
-)
 
 # For platforms without a pinned package. A test holds them to the versions of the packages.
 KUSTOMIZE_RECIPE = Recipe(

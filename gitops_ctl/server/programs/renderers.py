@@ -8,10 +8,10 @@ import shutil
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.conda import HELM_PACKAGES, KUSTOMIZE_PACKAGE, install_package, is_supported_platform
 from gitops_ctl.server.programs.recipes import HELM_RECIPE, KUSTOMIZE_RECIPE
-from gitops_ctl.server.progress import stderr_progress
 from gitops_ctl.sync.render.programs import HELM, KUSTOMIZE, PROGRAM_DIRECTORY, find_installed
 
 PACKAGES: Final = {KUSTOMIZE: KUSTOMIZE_PACKAGE, HELM: HELM_PACKAGES[4]}

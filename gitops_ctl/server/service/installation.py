@@ -17,12 +17,12 @@ from typing import Final
 import gitops_ctl
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, TerminalError
-from gitops_ctl.server.certificates import write_private
+from gitops_ctl.core.progress import stderr_progress
+from gitops_ctl.core.system.ports import format_url
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.options import SystemOptions
-from gitops_ctl.server.ports import format_url
 from gitops_ctl.server.programs.binaries import ASSETS_VARIABLE, PROGRAMS, find_binaries
 from gitops_ctl.server.programs.cache import get_programs_cache
-from gitops_ctl.server.progress import stderr_progress
 from gitops_ctl.server.service.systemd import JOURNAL_HINT, SERVICE, run_command
 from gitops_ctl.server.state import SERVER_DIRECTORY, SERVER_UNIT, SystemDirectory
 

@@ -11,14 +11,14 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.api.names import GROUP, RBAC_GROUP
+from gitops_ctl.api.names import GROUP, PRODUCT_MANAGER, RBAC_GROUP
+from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, SERVICE_ACCOUNT
-from gitops_ctl.server.manager import PRODUCT_MANAGER, force_apply
 from gitops_ctl.server.tokens import request_token
 
 PEOPLE_NAMESPACE: Final = "gitops-ctl-people"

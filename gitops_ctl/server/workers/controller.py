@@ -22,8 +22,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import POD
-from gitops_ctl.server.manager import RestartingProcess
-from gitops_ctl.server.processes import ProcessSpec
+from gitops_ctl.server.processes import ProcessSpec, RestartingProcess
 from gitops_ctl.server.state import RUNTIME_VARIABLE, SystemDirectory
 from gitops_ctl.server.workers.device import WorkerPod, is_running, parse_pod, write_pod_kubeconfig
 from gitops_ctl.server.workers.runner import BUSY_POLL_S, RENEW_S, WorkerRunner

@@ -15,9 +15,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.devices.model.names import WORKER_TEMPLATE_DIGEST
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.server.certificates import build_kubeconfig, write_private
+from gitops_ctl.server.certificates import build_kubeconfig
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.server.manager import build_client
 from gitops_ctl.server.processes import ProcessSpec

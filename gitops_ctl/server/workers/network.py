@@ -11,8 +11,7 @@ from typing import Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.server.manager import RestartingProcess
-from gitops_ctl.server.processes import PYTHON_MALLOC_ENVIRONMENT
+from gitops_ctl.server.processes import PYTHON_MALLOC_ENVIRONMENT, RestartingProcess
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers.device import (
     WorkerHost,

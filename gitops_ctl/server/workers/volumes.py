@@ -12,9 +12,9 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP, SECRET
-from gitops_ctl.server.certificates import write_private
 
 _DATA: Final = "..data"
 

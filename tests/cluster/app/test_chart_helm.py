@@ -16,9 +16,9 @@ import yaml
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.programs.conda import HELM_PACKAGES, install_package
-from gitops_ctl.server.progress import stderr_progress
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import SupervisorJob, start_supervisor, stop_supervisor
 from tests.support.api.documents import a_sync

@@ -11,7 +11,7 @@ from typing import Any
 import aiohttp
 import pytest
 
-from gitops_ctl.server.ports import pick_ports
+from gitops_ctl.core.system.ports import pick_ports
 from tests.support.cluster.controllers import AUTHOR, SOURCE, config_map, people  # noqa: F401
 from tests.support.cluster.manager_process import PASSWORD, USER, Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.core.repository.keys import SshKey

@@ -17,6 +17,8 @@ from gitops_ctl.cli.connection import ClusterTarget, connect
 from gitops_ctl.cli.kinds import parse_object_ref
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Forbidden, GitopsError
+from gitops_ctl.core.progress import stderr_progress
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.kube.errors import Unauthenticated
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, GIT_SOURCE, IOSXE_CONFIG, SECRET, SYNC
 from gitops_ctl.server.certificates import CertificateAuthority, read_validity
@@ -25,11 +27,9 @@ from gitops_ctl.server.cluster.store import open_store
 from gitops_ctl.server.health import find_problems
 from gitops_ctl.server.manager import build_client
 from gitops_ctl.server.options import SystemOptions
-from gitops_ctl.server.ports import pick_ports
 from gitops_ctl.server.process_system import ProcessSystem
 from gitops_ctl.server.processes import cancel_task
 from gitops_ctl.server.programs.binaries import Binaries, find_binaries
-from gitops_ctl.server.progress import stderr_progress
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import SupervisorJob
 from tests.support.devices.config.nac_checkout import build_config

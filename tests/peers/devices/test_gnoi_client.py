@@ -10,6 +10,7 @@ import pytest
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, InternalError
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.devices.access.credentials import Login
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
 from gitops_ctl.devices.access.gnoi.client import StandbyState, StandbySupervisor, open_gnoi_session
@@ -19,7 +20,6 @@ from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected
 from gitops_ctl.devices.model.receipt import matches_target
 from gitops_ctl.lab.simulators.gnoi.package import Package, write_package
-from gitops_ctl.server.ports import pick_ports
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_images import FileContent, order_of, terms
 from tests.support.devices.access.gnoi_peer import NEW, OLD, Switch, a_switch, until

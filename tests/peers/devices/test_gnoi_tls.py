@@ -9,11 +9,11 @@ import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.devices.access.gnoi.channel import GnoiTlsRefused, GnoiUnavailable
 from gitops_ctl.devices.access.gnoi.client import open_gnoi_session
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.tls_probe import TlsReason, probe_tls
-from gitops_ctl.server.ports import pick_ports
 from tests.support.core.repository.servers import silent_port
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_peer import OLD, a_switch

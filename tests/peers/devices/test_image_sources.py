@@ -14,13 +14,13 @@ import pytest
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, Unavailable
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.core.url_policy import AddressRules, ImageEndpoint, parse_image_url
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.images.credentials import parse_image_login
 from gitops_ctl.devices.access.images.sources import ImageSources, resolve_host
 from gitops_ctl.devices.access.images.spool import DownloadOpener, ImageSpec, ImageSpool
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
-from gitops_ctl.server.ports import pick_ports
 from tests.support.clusters.scheduling.inventory_server import Inventory, answer, inventory_service
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import Authority, SshGitServer, silent_port

@@ -27,13 +27,13 @@ from gitops_ctl.cli.onboard.host_keys import scan_host_keys
 from gitops_ctl.cli.onboard.model import AccessOptions, OnboardedDevice
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, ReplyLost, Unavailable
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.devices.access.credentials import parse_device_endpoint
 from gitops_ctl.devices.access.netconf import ssh
 from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
-from gitops_ctl.server.ports import pick_ports
 from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import _wait_for_port, silent_port

@@ -13,7 +13,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.loader import DocumentKey
 from gitops_ctl.git.source.forge_reviews import ReviewReading
 from gitops_ctl.git.source.verify_with_reviews import ReviewedResult
-from gitops_ctl.server.git.gitea import BOT
+from gitops_ctl.server.forge.gitea import BOT
 from gitops_ctl.trust.chain import RefusedCommit
 from gitops_ctl.trust.changes.kind_verbs import ROLLOUT
 from tests.support.git.forge.gitea import GiteaHandle

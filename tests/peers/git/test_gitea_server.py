@@ -13,8 +13,8 @@ import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import TerminalError
-from gitops_ctl.server.git.gitea import GiteaProgram, GiteaServer, find_gitea
-from gitops_ctl.server.progress import LineProgress
+from gitops_ctl.core.progress import LineProgress
+from gitops_ctl.server.forge.gitea import GiteaProgram, GiteaServer, find_gitea
 from tests.support.runner.processes import is_running, processes_of, until
 
 pytestmark = pytest.mark.peers
@@ -90,7 +90,7 @@ def test_its_hooks_still_keep_the_refs_of_pull_requests_to_itself(gitea):
 def test_it_ends_when_its_parent_is_killed(gitea_program, tmp_path):
     code = (
         "import asyncio, sys\nfrom pathlib import Path\nfrom gitops_ctl.core.clock import SystemClock\n"
-        "from gitops_ctl.server.git.gitea import GiteaProgram, GiteaServer\n"
+        "from gitops_ctl.server.forge.gitea import GiteaProgram, GiteaServer\n"
         "async def main():\n"
         "    server = GiteaServer(GiteaProgram(Path(sys.argv[1]), Path(sys.argv[2])), Path(sys.argv[3]), clock=SystemClock())\n"
         "    await server.start()\n"

@@ -9,18 +9,14 @@ import pyrage
 import yaml
 
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.app.bootstrap.manifests import load_product_objects, wait_until_established
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import GIT_SOURCE, SYNC
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.managed_topology import enable_topology
-from gitops_ctl.server.manager import (
-    RestartingProcess,
-    build_manager_process,
-    load_product_objects,
-    wait_until_established,
-)
-from gitops_ctl.server.processes import ProcessSpec
+from gitops_ctl.server.manager import build_manager_process
+from gitops_ctl.server.processes import ProcessSpec, RestartingProcess
 from gitops_ctl.server.system import take_down
 from gitops_ctl.server.workers.network import NetworkWorkerRunner
 from tests.support.cluster.controllers import ADMIN, PLATFORM, make_keys, policy_text

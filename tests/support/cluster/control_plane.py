@@ -23,9 +23,9 @@ from typing import Any, Protocol
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions, build_client_context, issue_kubeconfig
 from gitops_ctl.server.programs.binaries import Binaries, build_binaries, find_binaries
-from gitops_ctl.server.progress import LineProgress
 from gitops_ctl.server.state import SystemDirectory, SystemState
 from gitops_ctl.server.supervisor import SupervisorJob, start_supervisor
 

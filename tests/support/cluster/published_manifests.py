@@ -6,8 +6,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.golang import ensure_go
-from gitops_ctl.server.progress import stderr_progress
 
 KUEUE = "sigs.k8s.io/kueue@v0.17.0"
 NFD = "sigs.k8s.io/node-feature-discovery@v0.19.0"

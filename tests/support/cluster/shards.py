@@ -15,14 +15,13 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION, PRODUCT_MANAGER, SYSTEM_NAMESPACE
 from gitops_ctl.app.sharding.leases import FLEET_LEASE, format_shard_lease
 from gitops_ctl.app.sharding.plan import get_shard
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import GIT_SOURCE, LEASE, SYNC
-from gitops_ctl.server.manager import PRODUCT_MANAGER
 from tests.support.cluster.controllers import PLATFORM
 from tests.support.cluster.manager_process import GROUPS, USER, Managed, ManagerProcess, put_all
 from tests.support.core.repository.repositories import RepoBuilder

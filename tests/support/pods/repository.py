@@ -8,7 +8,7 @@ from typing import Any
 
 import yaml
 
-from gitops_ctl.server.git.server import GitServer
+from gitops_ctl.lab.git.server import GitServer
 from tests.support.pods.cluster import PodCluster, is_ready, poll
 from tools.pods.commands import ROOT
 

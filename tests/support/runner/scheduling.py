@@ -26,15 +26,15 @@ import pytest
 from xdist.scheduler import LoadFileScheduling
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.progress import LineProgress, stderr_progress
 from gitops_ctl.core.system.file_lock import lock_path
-from gitops_ctl.server.cluster.kueue import find_kueue
+from gitops_ctl.lab.programs.kueue import KUEUE, find_kueue
+from gitops_ctl.lab.programs.nfd import NFD, find_nfd
 from gitops_ctl.server.cluster.kwok import find_kwok
-from gitops_ctl.server.cluster.nfd import find_nfd
-from gitops_ctl.server.git.gitea import build_gitea, find_gitea
+from gitops_ctl.server.forge.gitea import build_gitea, find_gitea
 from gitops_ctl.server.programs.binaries import build_binaries, find_binaries
 from gitops_ctl.server.programs.builder import ProgramBuilder
-from gitops_ctl.server.programs.recipes import KUBERNETES, KUEUE, KWOK, NFD
-from gitops_ctl.server.progress import LineProgress, stderr_progress
+from gitops_ctl.server.programs.recipes import KUBERNETES, KWOK
 from gitops_ctl.server.state import SystemDirectory
 from tests.support.runner.tiers import QUICK, prefers_newest, uses
 from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager

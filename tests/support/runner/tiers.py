@@ -19,8 +19,8 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.conda import is_supported_platform
-from gitops_ctl.server.progress import stderr_progress
 from tools.peers.signing_tools import install_signing_tools
 
 QUICK, SLOW, NEWEST = "quick", "slow", "newest"

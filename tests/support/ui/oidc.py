@@ -18,8 +18,8 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import padding, rsa
 from yarl import URL
 
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.server.programs.conda import CondaPackage, install_package
-from gitops_ctl.server.progress import stderr_progress
 
 OAUTH2_PROXY = CondaPackage(
     "oauth2-proxy-7.15.1-ha8f183a_0.conda",

@@ -9,7 +9,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.server.git.gitea import GiteaDirectory, GiteaProgram, _render_config
+from gitops_ctl.server.forge.gitea import GiteaDirectory, GiteaProgram, _render_config
 from gitops_ctl.server.programs.binaries import Binaries
 from gitops_ctl.server.state import SystemDirectory, SystemState
 from gitops_ctl.server.supervisor import SupervisorJob

@@ -10,9 +10,8 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.server.certificates import write_private
-from gitops_ctl.server.manager import RestartingProcess
-from gitops_ctl.server.processes import ProcessExit, ProcessGroup, ProcessSpec
+from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.server.processes import ProcessExit, ProcessGroup, ProcessSpec, RestartingProcess
 from tests.support.runner.processes import is_running
 
 FULL = OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))

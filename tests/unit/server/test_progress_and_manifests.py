@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.server.programs import golang
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
-from gitops_ctl.server.progress import LineProgress
 from tests.support.runner.fake_go import FakeGo
 
 
@@ -41,7 +41,7 @@ def test_lines_come_when_the_text_changes_and_otherwise_at_intervals() -> None:
 @pytest.mark.parametrize("terminal", [True, False], ids=["terminal", "pipe"])
 def test_a_bar_is_drawn_on_a_terminal_only(terminal: bool) -> None:
     script = (
-        "import sys; from gitops_ctl.server.progress import open_progress\n"
+        "import sys; from gitops_ctl.core.progress import open_progress\n"
         "with open_progress(sys.stderr) as progress: progress.update('compiling', done=3, total=9)"
     )
     reader, writer = pty.openpty() if terminal else os.pipe()

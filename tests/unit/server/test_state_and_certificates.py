@@ -13,12 +13,12 @@ from cryptography import x509
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.server.certificates import CertificateAuthority, ensure_service_account_key
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
-from gitops_ctl.server.ports import pick_ports
 from gitops_ctl.server.programs.binaries import PROGRAMS, find_asset_binaries
 from gitops_ctl.server.programs.cache import get_programs_cache
-from gitops_ctl.server.resources import get_free_memory, require_memory
+from gitops_ctl.server.programs.resources import get_free_memory, require_memory
 from gitops_ctl.server.state import SystemDirectory, SystemState, default_directory, get_state_home
 
 

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.app.bootstrap.manifests import load_product_objects
 from gitops_ctl.core.json_value import get_int
-from gitops_ctl.server.manager import load_product_objects
 from gitops_ctl.server.programs.renderers import PACKAGES, RECIPES, locate_renderer
 from tools.image import check, shrink
 

@@ -15,6 +15,12 @@ from gitops_ctl.lab.demo.cni.repository import (
     list_example_machines,
     write_cluster,
 )
+from gitops_ctl.lab.demo.cni.worker import (
+    build_worker_objects,
+    build_worker_process,
+    get_worker_user,
+    mount_credentials,
+)
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment
 from gitops_ctl.lab.demo.forge import ForgeDriver, ForgeRepository, create_forge_repository
 from gitops_ctl.lab.simulators.helm_pods import HelmPodRunner
@@ -28,12 +34,6 @@ from gitops_ctl.lab.simulators.target_cluster import (
     deploy_cilium,
 )
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions, issue_kubeconfig
-from gitops_ctl.server.workers.cluster import (
-    build_worker_objects,
-    build_worker_process,
-    get_worker_user,
-    mount_credentials,
-)
 
 _OPERATIONS: Final = f"/apis/{ICHOR_GROUP}/{VERSION}/namespaces/{NAMESPACE}/talosoperations"
 _TARGET_USER: Final = "cluster-worker"

@@ -22,8 +22,8 @@ from gitops_ctl.lab.demo.rollout.workload import ProbeWorkload
 from gitops_ctl.lab.simulators.switches import SimulatedFleet, SwitchSpec
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.managed_topology import enable_topology, install_topology
-from gitops_ctl.server.manager import RestartingProcess, build_manager_process, install_product
-from gitops_ctl.server.processes import ProcessSpec
+from gitops_ctl.server.manager import build_manager_process, install_product
+from gitops_ctl.server.processes import ProcessSpec, RestartingProcess
 from gitops_ctl.server.workers.device import WorkerHost, wait_for_worker_pod, write_pod_kubeconfig
 
 FAILING: Final = "access-a2"

@@ -14,8 +14,9 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import TAINT_KEY
 from gitops_ctl.kube.resources import POD, Resource
 from gitops_ctl.kube.runtime.informer import Informer
+from gitops_ctl.lab.demo.chart_objects import DRAIN_FILE
 from gitops_ctl.lab.demo.environment import DemoCluster
-from gitops_ctl.server.managed_topology import DRAIN_FILE, load_rendered_objects
+from gitops_ctl.server.managed_topology import load_rendered_objects
 
 HOSTS: Final = ("access-a1", "access-b1")
 NAMESPACE: Final = "probes"

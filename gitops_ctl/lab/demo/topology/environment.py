@@ -13,6 +13,7 @@ from typing import Final
 
 import yaml
 
+from gitops_ctl.api.names import PRODUCT_MANAGER
 from gitops_ctl.cli.scheduling.inputs import SOURCES, kueue_path
 from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_API_VERSION, NODE_NAME
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
@@ -21,8 +22,10 @@ from gitops_ctl.core.conditions import Condition, is_true, merge_conditions
 from gitops_ctl.core.errors import Conflict, NotFound, TerminalError, TransientError
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.progress import open_progress
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.lab.demo.chart_objects import MODEL_FILE
 from gitops_ctl.lab.demo.driver import DemoDriver
 from gitops_ctl.lab.demo.environment import DEMO_MANAGER, DemoCluster, DemoEnvironment
 from gitops_ctl.lab.demo.repository import DemoRepository, create_plain_repository
@@ -31,14 +34,12 @@ from gitops_ctl.lab.demo.topology.repository import (
     TEAM,
     write_hall,
 )
+from gitops_ctl.lab.programs.kueue import KUEUE_CRDS, build_kueue_process, find_kueue
+from gitops_ctl.lab.programs.nfd import NFD_CRDS, NFD_NAMESPACE, build_nfd_process, find_nfd
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.server.cluster.kueue import KUEUE_CRDS, build_kueue_process, find_kueue
-from gitops_ctl.server.cluster.nfd import NFD_CRDS, NFD_NAMESPACE, build_nfd_process, find_nfd
 from gitops_ctl.server.managed_topology import load_rendered_objects
-from gitops_ctl.server.manager import PRODUCT_MANAGER, build_manager_process, install_product
-from gitops_ctl.server.model_deployments import MODEL_FILE
+from gitops_ctl.server.manager import build_manager_process, install_product
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
-from gitops_ctl.server.progress import open_progress
 
 QUEUE: Final = "epyc"
 TRAINING: Final = "training"

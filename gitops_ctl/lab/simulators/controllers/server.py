@@ -16,8 +16,8 @@ from aiohttp import web
 from aiohttp.typedefs import Handler
 
 from gitops_ctl.core.clock import Clock, SystemClock
+from gitops_ctl.core.system.ports import LOOPBACK
 from gitops_ctl.server.certificates import CertificateAuthority
-from gitops_ctl.server.ports import LOOPBACK
 
 _MAX_REQUEST_BYTES: Final = 16 << 20
 

@@ -26,6 +26,7 @@ from gitops_ctl.clusters.talos.machine_config import config_hash, set_kube_proxy
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
@@ -40,7 +41,6 @@ from gitops_ctl.lab.simulators.target_cluster import (
 )
 from gitops_ctl.server.cluster.kwok import Kwok, find_kwok
 from gitops_ctl.server.programs.binaries import find_binaries
-from gitops_ctl.server.progress import stderr_progress
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import SupervisorJob, start_supervisor
 from tests.support.cluster.control_plane import _RUNNER, AuditLog, ControlPlaneHandle

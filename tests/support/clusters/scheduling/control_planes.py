@@ -17,14 +17,14 @@ import pytest
 import yaml
 
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.progress import stderr_progress
+from gitops_ctl.lab.programs.kueue import KUEUE_CRDS, build_kueue_process
+from gitops_ctl.lab.programs.nfd import NFD_CRDS, NFD_NAMESPACE, build_nfd_process
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.server.cluster.kueue import KUEUE_CRDS, build_kueue_process
 from gitops_ctl.server.cluster.kwok import Kwok
-from gitops_ctl.server.cluster.nfd import NFD_CRDS, NFD_NAMESPACE, build_nfd_process
 from gitops_ctl.server.processes import ProcessSpec, build_child_argv, read_log_tail, signal_group
 from gitops_ctl.server.programs.binaries import find_binaries
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
-from gitops_ctl.server.progress import stderr_progress
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import SupervisorJob, start_supervisor, stop_supervisor
 from tests.support.cluster.control_plane import ControlPlaneHandle

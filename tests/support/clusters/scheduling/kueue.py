@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.server.cluster.kueue import find_kueue
-from gitops_ctl.server.progress import stderr_progress
+from gitops_ctl.core.progress import stderr_progress
+from gitops_ctl.lab.programs.kueue import find_kueue
 from tests.doubles.kueue_objects import condition, set_condition
 from tools.peers.kueue_manager import find_kueue_manager
 

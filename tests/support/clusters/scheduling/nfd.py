@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.server.cluster.nfd import find_nfd
-from gitops_ctl.server.progress import stderr_progress
+from gitops_ctl.core.progress import stderr_progress
+from gitops_ctl.lab.programs.nfd import find_nfd
 
 
 @pytest.fixture(scope="session")

@@ -9,7 +9,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any
 
-from gitops_ctl.server.ports import pick_ports
+from gitops_ctl.core.system.ports import pick_ports
 from tests.support.clusters.talos.pki import TalosPki
 from tests.support.runner.forks import Forked
 from tests.support.runner.processes import until

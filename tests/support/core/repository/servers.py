@@ -27,7 +27,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from gitops_ctl.server.ports import pick_ports
+from gitops_ctl.core.system.ports import pick_ports
 from tests.support.core.repository.keys import SshKey
 
 START_TIMEOUT_S = 20.0

@@ -12,12 +12,12 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any
 
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.devices.access.credentials import Login
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget, TlsMaterial
 from gitops_ctl.lab.simulators.gnoi.server import GnoiServer
 from gitops_ctl.lab.simulators.gnoi.switch import add_gnoi_state
 from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, new_device
-from gitops_ctl.server.ports import pick_ports
 from tests.support.devices.access.gnoi_pki import GnoiPki
 from tools.peers.gnoi.public_target import PublicTarget
 

@@ -10,9 +10,9 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any, Self
 
+from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.devices.access.netconf.client import NetconfLimits, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, new_device
-from gitops_ctl.server.ports import pick_ports
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.servers import _wait_for_port
 

@@ -25,8 +25,7 @@ from gitops_ctl.lab.demo.rollout.environment import (
 from gitops_ctl.lab.demo.rollout.repository import FIRST, NAMESPACE, Release, list_example_switches, render_rollout
 from gitops_ctl.lab.demo.rollout.scenario import RolloutScenario
 from gitops_ctl.lab.simulators.iosxe.state import DeviceFile
-from gitops_ctl.server.manager import RestartingProcess
-from gitops_ctl.server.processes import ProcessExit, ProcessSpec
+from gitops_ctl.server.processes import ProcessExit, ProcessSpec, RestartingProcess
 from gitops_ctl.server.supervisor import stop_supervisor
 
 ONCE = ["Install", "Activate", "Commit"]

@@ -31,9 +31,9 @@ from typing import Any, TypeVar
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.server.git.gitea import BOT, OWNER, GiteaServer, build_gitea, find_gitea
-from gitops_ctl.server.git.server import build_git_environment
-from gitops_ctl.server.progress import LineProgress
+from gitops_ctl.core.progress import LineProgress
+from gitops_ctl.lab.git.server import build_git_environment
+from gitops_ctl.server.forge.gitea import BOT, OWNER, GiteaServer, build_gitea, find_gitea
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.runner.processes import until
 from tests.support.runner.tiers import prefers_newest

@@ -17,7 +17,7 @@ from gitops_ctl.git.forge.http import HttpxClient
 from gitops_ctl.git.source.forge_reviews import ReadReviews, build_reader_factory
 from gitops_ctl.git.source.verify import VerificationResult
 from gitops_ctl.git.source.verify_with_reviews import ReviewedResult, verify_with_reviews
-from gitops_ctl.server.git.gitea import BOT
+from gitops_ctl.server.forge.gitea import BOT
 from gitops_ctl.trust.attribution.build import build_provenance
 from gitops_ctl.trust.chain import RangeRequest, judge_range
 from gitops_ctl.trust.provenance import Provenance

@@ -9,7 +9,7 @@ from collections import Counter
 from typing import Any
 
 from gitops_ctl.core.http import HttpClient
-from gitops_ctl.server.git.gitea import BOT
+from gitops_ctl.server.forge.gitea import BOT
 from tests.support.core.repository.keys import SshKey
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.git.forge import gitlab

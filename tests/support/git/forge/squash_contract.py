@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.server.git.gitea import OWNER
+from gitops_ctl.server.forge.gitea import OWNER
 from gitops_ctl.trust.verify.adoption import PULL_LOOKUP_GRACE
 from tests.support.git.forge.merges import APPROVER, AUTHOR, SECOND
 from tests.support.git.forge.pulls import PullDriver

@@ -25,7 +25,7 @@ from gitops_ctl.git.source.reconciler import GitSourceReconciler
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.kube.runtime.events import EventRecorder
-from gitops_ctl.server.git.gitea import BOT, OWNER
+from gitops_ctl.server.forge.gitea import BOT, OWNER
 from gitops_ctl.trust.provenance import AcceptedRevisions, FieldOrigin
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.direct import direct_client

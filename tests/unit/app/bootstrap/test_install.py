@@ -8,10 +8,10 @@ import yaml
 
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.app.bootstrap.install import PlannedChange, Tenant, build_git_source, build_sync, build_tenant_objects
+from gitops_ctl.app.bootstrap.manifests import load_product_objects
 from gitops_ctl.cli.commands.bootstrap import _parse_options
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.server.manager import load_product_objects
 from gitops_ctl.sync.drift.diff import Difference
 
 TENANT = Tenant(

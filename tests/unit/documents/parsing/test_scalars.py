@@ -12,10 +12,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.parsing.scalars import NotJsonError, parse_plain_scalar
 from gitops_ctl.server.programs.binaries import find_binaries
-from gitops_ctl.server.progress import LineProgress
 from tests.support.documents.builders import document
 from tests.support.runner.hypothesis_profiles import examples
 

@@ -9,7 +9,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, RateLimited
 from gitops_ctl.core.repository.remote.fetch import FetchRequest, FetchResult
 from gitops_ctl.git.source import restore
-from gitops_ctl.server.git.gitea import OWNER
+from gitops_ctl.server.forge.gitea import OWNER
 from gitops_ctl.trust.verify.adoption import PULL_LOOKUP_GRACE
 from tests.support.git.forge.github import FakeGithub
 from tests.support.git.forge.merges import APPROVER, AUTHOR, SECOND

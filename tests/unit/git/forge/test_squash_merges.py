@@ -9,7 +9,7 @@ from gitops_ctl.cli.commands.explain import _describe_origin
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.git.source import restore, verify_with_reviews
-from gitops_ctl.server.git.gitea import OWNER
+from gitops_ctl.server.forge.gitea import OWNER
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.recovery.declaration import format_trailer
 from tests.support.git.forge.github import FakeGithub

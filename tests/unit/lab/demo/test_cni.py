@@ -8,9 +8,9 @@ from gitops_ctl.lab.demo.cni.repository import TEAM, VALUES_FILE, list_example_m
 from gitops_ctl.lab.demo.cni.scenario import MigrationScenario, parse_cilium_values
 from gitops_ctl.lab.demo.driver import Predicate
 from gitops_ctl.lab.demo.repository import DemoRepository
+from gitops_ctl.lab.git.checkout import DemoCheckout
+from gitops_ctl.lab.git.server import GitLogin
 from gitops_ctl.lab.simulators.target_cluster import CiliumValues
-from gitops_ctl.server.git.checkout import DemoCheckout
-from gitops_ctl.server.git.server import GitLogin
 
 EXAMPLES = Path(__file__).resolve().parents[4] / "examples-repo"
 

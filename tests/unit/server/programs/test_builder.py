@@ -13,9 +13,11 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
+from gitops_ctl.lab.programs.kueue import KUEUE
+from gitops_ctl.lab.programs.nfd import NFD
 from gitops_ctl.server.programs import builder, golang
 from gitops_ctl.server.programs.builder import ProgramBuilder
-from gitops_ctl.server.programs.recipes import CONTROL_PLANE, ETCD, KUBERNETES, KUEUE, KWOK, NFD
+from gitops_ctl.server.programs.recipes import CONTROL_PLANE, ETCD, KUBERNETES, KWOK
 from tests.support.runner.fake_go import FakeGo
 from tests.support.runner.processes import processes_of, until
 
@@ -97,7 +99,7 @@ async def test_the_go_of_a_builder_that_is_killed_dies_with_it_and_frees_the_loc
     go.hold.touch()
     script = (
         "import asyncio, sys; from gitops_ctl.server.programs.builder import ProgramBuilder; from gitops_ctl.server.programs.recipes import ETCD\n"
-        "from gitops_ctl.server.progress import LineProgress\n"
+        "from gitops_ctl.core.progress import LineProgress\n"
         "asyncio.run(ProgramBuilder(progress=LineProgress(sys.stderr)).ensure_programs((ETCD,)))"
     )
     with subprocess.Popen([sys.executable, "-c", script], stderr=subprocess.DEVNULL) as process:
@@ -175,7 +177,7 @@ async def test_without_go_what_an_earlier_go_has_built_is_used(go: FakeGo, monke
 
 @pytest.mark.usefixtures("go")
 async def test_too_little_disk_is_reported_before_the_build(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("gitops_ctl.server.resources.get_free_disk", lambda _: 7 * 1024**3)
+    monkeypatch.setattr("gitops_ctl.server.programs.resources.get_free_disk", lambda _: 7 * 1024**3)
     with pytest.raises(BlockedError) as caught:
         await ProgramBuilder(progress=Shown()).ensure_programs(CONTROL_PLANE)
     assert caught.value.code is ErrorCode.DISK_SHORT

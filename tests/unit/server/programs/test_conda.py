@@ -14,11 +14,11 @@ from aiohttp.test_utils import TestServer as HttpServer
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import TerminalError, Unavailable
+from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.server.certificates import CertificateAuthority
 from gitops_ctl.server.programs import binaries, conda, go_toolchain, golang, renderers
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.conda import MIRROR_VARIABLE, CondaPackage, find_channel_url, install_package
-from gitops_ctl.server.progress import LineProgress
 from gitops_ctl.server.state import SystemDirectory
 from tests.support.runner.fake_go import FakeGo
 

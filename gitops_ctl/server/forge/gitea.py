@@ -29,8 +29,10 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
-from gitops_ctl.server.certificates import CertificateAuthority, write_private
-from gitops_ctl.server.ports import LOOPBACK, pick_ports
+from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
+from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.server.certificates import CertificateAuthority
 from gitops_ctl.server.processes import (
     GO_GC_ENVIRONMENT,
     ProcessExit,
@@ -44,10 +46,9 @@ from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.conda import GITEA_PACKAGE
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_directory
 from gitops_ctl.server.programs.recipes import GITEA
-from gitops_ctl.server.progress import Progress
 
 if TYPE_CHECKING:
-    from gitops_ctl.server.git.gitea_client import GiteaClient
+    from gitops_ctl.server.forge.gitea_client import GiteaClient
 
 OWNER: Final = "owner"
 """Administrator of the server and owner of the repositories."""
@@ -265,7 +266,7 @@ class GiteaServer:
 
     def _client_as(self, user: str, password: str) -> "GiteaClient":
         # Imported lazily to keep `--help` fast.
-        from gitops_ctl.server.git.gitea_client import GiteaClient  # noqa: PLC0415
+        from gitops_ctl.server.forge.gitea_client import GiteaClient  # noqa: PLC0415
 
         ca = self.directory.ca_file.read_bytes()
         return GiteaClient(self.url, login=(user, password), ca=ca, clock=self._clock)
@@ -320,7 +321,7 @@ class GiteaServer:
 
     async def _wait_ready_or_exit(self) -> ProcessExit | None:
         """Return None once Gitea responds, or else how it exited."""
-        from gitops_ctl.server.git.gitea_client import wait_until_ready  # noqa: PLC0415
+        from gitops_ctl.server.forge.gitea_client import wait_until_ready  # noqa: PLC0415
 
         ca = self.directory.ca_file.read_bytes()
         ready = asyncio.create_task(wait_until_ready(self.url, ca=ca, clock=self._clock, poll_s=_POLL_S))

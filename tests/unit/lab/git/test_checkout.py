@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from gitops_ctl.server.git.checkout import DemoCheckout
-from gitops_ctl.server.git.server import GitLogin
+from gitops_ctl.lab.git.checkout import DemoCheckout
+from gitops_ctl.lab.git.server import GitLogin
 
 
 def test_what_a_killed_demo_left_behind_is_not_in_the_way(tmp_path: Path) -> None:

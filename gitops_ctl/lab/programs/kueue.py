@@ -7,12 +7,19 @@ established and discoverable before it starts, or it exits immediately.
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.manifests import ModuleFiles
-from gitops_ctl.server.programs.recipes import KUEUE
-from gitops_ctl.server.progress import Progress
+from gitops_ctl.server.programs.recipes import Recipe
 
+KUEUE: Final = Recipe(
+    name="kueue",
+    module="sigs.k8s.io/kueue",
+    programs={"minimalkueue": "sigs.k8s.io/kueue/test/performance/scheduler/minimalkueue"},
+    disk_bytes=3 * 1024**3,
+    modules=Path(__file__).with_name("modules"),
+)
 KUEUE_CRDS: Final = ModuleFiles(KUEUE.directory, KUEUE.module, KUEUE.version, ("config/components/crd/bases/*.yaml",))
 
 

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.lab.git.server import GitLogin, GitServer, build_git_environment
 from gitops_ctl.server.certificates import CertificateAuthority
-from gitops_ctl.server.git.server import GitLogin, GitServer, build_git_environment
 
 LOGIN = GitLogin("controller", "demo-password")
 

@@ -4,9 +4,8 @@ from pathlib import Path
 
 import yaml
 
-from gitops_ctl.server.cluster.kueue import build_kueue_process
-from gitops_ctl.server.cluster.nfd import NFD_NAMESPACE, build_nfd_process
-from gitops_ctl.server.programs.recipes import KUEUE, NFD
+from gitops_ctl.lab.programs.kueue import KUEUE, build_kueue_process
+from gitops_ctl.lab.programs.nfd import NFD, NFD_NAMESPACE, build_nfd_process
 from tools.peers.kueue_manager import ADDRESS, KUEUE_MANAGER, manager_process
 
 

@@ -13,8 +13,8 @@ from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.lab.git.server import GitLogin, build_git_environment, find_git
 from gitops_ctl.server.certificates import write_ssh_key
-from gitops_ctl.server.git.server import GitLogin, build_git_environment, find_git
 from gitops_ctl.trust.signatures.signing import load_signer
 
 

@@ -6,11 +6,19 @@ Its CRDs must be served before it starts. Its own Node must exist too, because i
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.core.progress import Progress
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.manifests import ModuleFiles
-from gitops_ctl.server.programs.recipes import NFD
-from gitops_ctl.server.progress import Progress
+from gitops_ctl.server.programs.recipes import Recipe
+
+NFD: Final = Recipe(
+    name="nfd",
+    module="sigs.k8s.io/node-feature-discovery",
+    programs={"nfd-master": "sigs.k8s.io/node-feature-discovery/cmd/nfd-master"},
+    disk_bytes=3 * 1024**3,
+    modules=Path(__file__).with_name("modules"),
+)
 
 NFD_NAMESPACE: Final = "node-feature-discovery"
 """NFD's own namespace. Other NodeFeatures are in other namespaces."""

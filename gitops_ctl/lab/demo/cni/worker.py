@@ -10,7 +10,7 @@ from typing import Final
 from gitops_ctl.api.names import ICHOR_GROUP, RBAC_GROUP
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.server.certificates import write_private
+from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.state import SystemDirectory

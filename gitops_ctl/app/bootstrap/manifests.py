@@ -1,0 +1,49 @@
+"""Load and apply the manifests that install gitops-ctl."""
+
+from typing import Final
+
+import yaml
+
+from gitops_ctl.api.names import API_VERSION
+from gitops_ctl.api.schemas.manifests import find_manifest
+from gitops_ctl.core.ids import GroupVersionKind, ObjectId
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.kube.errors import KindNotServed
+
+_ESTABLISH_S: Final = 30.0
+_POLL_S: Final = 0.1
+
+
+def load_product_objects() -> tuple[JsonObject, ...]:
+    """Return the CRDs, manager, RBAC objects and admission policies of this release in apply order."""
+    text = find_manifest("install.yaml").read_text(encoding="utf-8")
+    return tuple(obj for obj in yaml.load_all(text, Loader=yaml.CSafeLoader) if isinstance(obj, dict))
+
+
+async def force_apply(client: KubeClient, mapper: RestMapper, *, obj: JsonObject, manager: str) -> None:
+    """Apply one object, taking ownership of conflicting fields because the user requested the change."""
+    resource = await mapper.get_resource(GroupVersionKind.from_object(obj))
+    name = ObjectId.from_object(obj)
+    await client.apply(resource.path(name.namespace, name.name), obj, manager=manager, force=True)
+
+
+async def wait_until_established(client: KubeClient, mapper: RestMapper) -> None:
+    """Wait until the gitops-ctl kinds are served. Their paths return 404 briefly after the CRDs are applied.
+
+    Raises:
+        KindNotServed: they are still not served after 30 seconds.
+    """
+    deadline_s = client.clock.boot_s() + _ESTABLISH_S
+    while True:
+        try:
+            for plural in ("gitsources", "syncs"):
+                await client.list_all(f"/apis/{API_VERSION}/{plural}")
+        except KindNotServed:
+            if client.clock.boot_s() > deadline_s:
+                raise
+            await client.clock.sleep(_POLL_S)
+        else:
+            await mapper.refresh()
+            return

@@ -1,0 +1,1 @@
+"""A Git server and a checkout that signs its commits, for demos and tests."""

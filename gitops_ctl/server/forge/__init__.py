@@ -1,0 +1,1 @@
+"""The Gitea of `up --forge`."""

@@ -1,1 +1,0 @@
-"""Local Git servers and checkouts."""

@@ -1,0 +1,70 @@
+"""Find and stop what `gitops-ctl demo` and `gitops-ctl lab` left running, which is part of `down`.
+
+They are found by their lock files, so `down` loads nothing of the lab and also stops those of an earlier release.
+A demo holds `NAME.lock` beside its directory `NAME`. The switches of a lab hold `lock` in its directory.
+"""
+
+import shutil
+from pathlib import Path
+from typing import Final, Literal, TypeAlias
+
+from gitops_ctl.server.state import SystemDirectory, default_directory, find_lock_holder, get_state_home
+from gitops_ctl.server.supervisor import stop_process
+from gitops_ctl.server.system import take_down
+
+LabKind: TypeAlias = Literal["example", "rehearsal"]
+LAB_KINDS: Final[tuple[LabKind, ...]] = ("rehearsal", "example")
+
+
+class LabProcesses:
+    """The processes of one lab: the server of its switches and, in a rehearsal, a local system."""
+
+    def __init__(self, kind: LabKind) -> None:
+        self.kind = kind
+        self.path = get_state_home() / "lab" / kind
+        self.lock = self.path / "lock"
+        self.log = self.path / "switches.log"
+        self.system = SystemDirectory(self.path / "system")
+
+    def find_server(self) -> int | None:
+        """Return the id of the process that serves the switches, if it runs."""
+        return find_lock_holder(self.lock)
+
+
+async def stop_lab(lab: LabProcesses) -> bool:
+    """Stop a lab, and return False if it was not running. The checkout of a rehearsal is kept.
+
+    Its system is deleted: the switches forget their configuration, so what it recorded about them would be wrong.
+    """
+    was_up = lab.system.is_ours() and await take_down(lab.system, purge=True)
+    shutil.rmtree(lab.system.path, ignore_errors=True)
+    if pid := lab.find_server():
+        await stop_process(pid, subject=str(lab.log))
+    return was_up or bool(pid)
+
+
+async def stop_labs() -> list[str]:
+    """Stop both labs, and return the kinds of those that were running."""
+    return [kind for kind in LAB_KINDS if await stop_lab(LabProcesses(kind))]
+
+
+def get_demo_lock(home: Path) -> Path:
+    """Return the lock of the demo with this directory."""
+    return home.with_name(f"{home.name}.lock")
+
+
+async def stop_demos(directory: Path) -> list[str]:
+    """Stop the demo in `directory`, or all of them for the default directory, and return their names.
+
+    A demo removes its own files when it ends.
+
+    Raises:
+        TerminalError: LOCAL_SYSTEM, one did not stop in time.
+    """
+    stopped = []
+    for lock in sorted(get_state_home().glob("demo*.lock")):
+        home = lock.with_suffix("")
+        if directory in (home, default_directory()) and (pid := find_lock_holder(lock)):
+            await stop_process(pid, subject=str(home))
+            stopped.append(home.name.replace("-", " "))
+    return stopped
