@@ -26,6 +26,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.kube.resources import DEPLOYMENT, NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG, Resource
 from gitops_ctl.kube.runtime.informer import Informer
+from gitops_ctl.kube.runtime.status import replace_status
 from gitops_ctl.trust.attribution.declared import DeclarationReader
 
 _WAITING_S: Final = 2.0
@@ -199,8 +200,7 @@ class NetworkReconciler:
         client = self._deps.client
         status = build_status(controller, decision, plan, now=client.clock.wall(), grants=grants)
         if status != get_object(controller, "status"):
-            path = NETWORK_CONTROLLER.path(*NamespacedName.from_object(controller))
-            await client.replace(path, {**controller, "status": status}, manager=FIELD_MANAGER, subresource="status")
+            await replace_status(client, NETWORK_CONTROLLER, controller, status, manager=FIELD_MANAGER)
 
     def _emit_warnings(self, controller: JsonObject, admission: Admission, plan: WorkerPlan) -> None:
         emit, namespace = self._deps.emit, get_str(controller, "metadata", "namespace")

@@ -12,7 +12,7 @@ from gitops_ctl.controllers.adapters.model import Health, Inventory
 from gitops_ctl.controllers.worker.client import translate_adapter_errors
 from gitops_ctl.controllers.worker.dependencies import ControllerWorkerDependencies
 from gitops_ctl.controllers.worker.status import clean_text
-from gitops_ctl.controllers.worker.store import find_current_controller, replace_status
+from gitops_ctl.controllers.worker.store import FIELD_MANAGER, find_current_controller
 from gitops_ctl.core.conditions import Condition, get_condition, is_true, merge_conditions
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import GitopsError
@@ -21,7 +21,7 @@ from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.resources import NETWORK_CONTROLLER
 from gitops_ctl.kube.runtime.events import EventKind
-from gitops_ctl.kube.runtime.status import build_status_patch
+from gitops_ctl.kube.runtime.status import build_status_patch, replace_status
 
 INVENTORY_INTERVAL_S: Final = 300.0
 _PUBLISH_RETRY_S: Final = 1.0
@@ -129,7 +129,7 @@ class ControllerMonitor:
         status = self._build_status(previous)
         if build_status_patch(previous, status) is None:
             return
-        await replace_status(deps.kube, NETWORK_CONTROLLER, live, status)
+        await replace_status(deps.kube, NETWORK_CONTROLLER, live, status, manager=FIELD_MANAGER)
         before, ready = (get_condition(item, ControllerCondition.READY) or {} for item in (previous, status))
         if (reason := get_str(ready, "reason")) != get_str(before, "reason"):
             log.info("controller changed state", phase=status["phase"], reason=reason)

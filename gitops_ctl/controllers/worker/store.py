@@ -7,7 +7,8 @@ from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.errors import Conflict, NotFound, ReplyLost
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG, Resource
+from gitops_ctl.kube.resources import NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG
+from gitops_ctl.kube.runtime.status import replace_status
 
 FIELD_MANAGER: Final = "gitops-ctl-controller-worker"
 _TRIES: Final = 5
@@ -23,15 +24,6 @@ async def find_current_controller(client: KubeClient, started: ObjectMeta) -> Js
     if live is None or get_bool(live, "spec", "paused") or _get_identity(live) != (started.uid, started.generation):
         return None
     return live
-
-
-async def replace_status(client: KubeClient, resource: Resource, obj: JsonObject, status: JsonObject) -> JsonObject:
-    """Replace the status if `obj` is the latest version, or raise Conflict. The spec, which may be large, is not sent."""
-    metadata = {name: get_str(obj, "metadata", name) for name in ("name", "namespace", "uid", "resourceVersion")}
-    gvk = resource.gvk
-    body: JsonObject = {"apiVersion": gvk.api_version, "kind": gvk.kind, "metadata": metadata, "status": status}
-    path = resource.path(metadata["namespace"], metadata["name"])
-    return await client.replace(path, body, manager=FIELD_MANAGER, subresource="status")
 
 
 def _get_identity(obj: JsonObject) -> tuple[str, int]:
@@ -92,7 +84,9 @@ class ConfigStatusStore:
                 raise Superseded
             status = fields if is_complete else {**self.status, **fields}
             try:
-                self.obj = await replace_status(self._client, NETWORK_CONTROLLER_CONFIG, self.obj, status)
+                self.obj = await replace_status(
+                    self._client, NETWORK_CONTROLLER_CONFIG, self.obj, status, manager=FIELD_MANAGER
+                )
                 return
             except (Conflict, ReplyLost, NotFound):
                 live = await self._client.find(path) or {}

@@ -19,7 +19,7 @@ from gitops_ctl.controllers.worker.leases import SectionLeaser
 from gitops_ctl.controllers.worker.material import MaterialPaths, MaterialWatcher
 from gitops_ctl.controllers.worker.reconciler import ConfigReconciler, WorkerView
 from gitops_ctl.controllers.worker.status import Verdict, build_stopped_status
-from gitops_ctl.controllers.worker.store import replace_status
+from gitops_ctl.controllers.worker.store import FIELD_MANAGER
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
@@ -31,6 +31,7 @@ from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.controller import ONE_PER_KEY
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import Informer
+from gitops_ctl.kube.runtime.status import replace_status
 from gitops_ctl.kube.telemetry.controller_worker_metrics import ControllerWorkerMetrics
 
 _REPORTER: Final = "gitops-ctl.dev/controller-worker"
@@ -145,7 +146,7 @@ class ControllerWorker(ManagedController):
         for config in list(self._list_configs()) if get_bool(live or {}, "spec", "paused") else ():
             if obj := await kube.find(NETWORK_CONTROLLER_CONFIG.path(self._namespace, config.name)):
                 status = build_stopped_status(obj, verdict, [], self.deps.clock.wall())
-                await replace_status(kube, NETWORK_CONTROLLER_CONFIG, obj, status)
+                await replace_status(kube, NETWORK_CONTROLLER_CONFIG, obj, status, manager=FIELD_MANAGER)
 
 
 def build_dependencies(

@@ -22,6 +22,7 @@ from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.cache import CacheEntry
 from gitops_ctl.kube.runtime.expectations import Expectations, ExpectedWrite
 from gitops_ctl.kube.runtime.informer import Informer
+from gitops_ctl.kube.runtime.status import Precondition, patch_status
 from gitops_ctl.trust.attribution.declared import DeclarationReader
 
 OVERDUE_AFTER_S: Final = 600.0
@@ -155,15 +156,11 @@ class GrantReconciler:
 
     async def _write_grant(self, fleet_key: NamespacedName, entry: CacheEntry[CachedConfig], grant: Grant) -> bool:
         client, state = self._deps.client, entry.value.state
-        patch: JsonObject = {
-            "metadata": {"uid": entry.uid, "resourceVersion": entry.version},
-            # Absent fields are sent as null, because a merge patch would keep their old values.
-            "status": {"grant": grant.model_dump(mode="json", by_alias=True)},
-        }
+        path, read = IOSXE_CONFIG.path(*state.key), Precondition(entry.uid, entry.version)
+        # Absent fields are sent as null, because a merge patch would keep their old values.
+        patch: JsonObject = {"grant": grant.model_dump(mode="json", by_alias=True)}
         try:
-            written = await client.patch_merge(
-                IOSXE_CONFIG.path(*state.key), patch, manager=FIELD_MANAGER_CONFIG, subresource="status"
-            )
+            written = await patch_status(client, path, read, patch, manager=FIELD_MANAGER_CONFIG)
         except (Conflict, NotFound):
             return False
         version = ExpectedWrite(entry.uid, get_str(written, "metadata", "resourceVersion"), client.clock.boot_s())

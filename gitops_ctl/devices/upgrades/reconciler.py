@@ -37,6 +37,7 @@ from gitops_ctl.devices.upgrades.steps.fence import release_target
 from gitops_ctl.devices.upgrades.steps.planning import PLANNING_FAILED, PlanningDependencies, plan_rollout
 from gitops_ctl.kube.retry import with_preconditions
 from gitops_ctl.kube.runtime.events import Emit, EventKind
+from gitops_ctl.kube.runtime.status import patch_status
 
 _ENDED: Final = frozenset({RolloutPhase.SUCCEEDED.value, RolloutPhase.CANCELLED.value})
 _TARGET_ENDED: Final = frozenset({TargetPhase.SUCCEEDED, TargetPhase.FAILED, TargetPhase.CANCELLED})
@@ -238,8 +239,7 @@ class RolloutReconciler:
         if not change:
             return False
         path = rollout_path(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
-        body = with_preconditions(obj, {"status": change})
-        await self._client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        await patch_status(self._client, path, obj, change, manager=FIELD_MANAGER)
         return True
 
     # ---- deletion ----

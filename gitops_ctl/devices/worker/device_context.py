@@ -11,6 +11,7 @@ from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass, field
 from typing import Any, Protocol, TypeVar
 
+from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Unavailable
@@ -22,7 +23,6 @@ from gitops_ctl.devices.access.images.sources import ImageSources
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal
 from gitops_ctl.devices.access.netconf.client import NetconfSession
-from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
 from gitops_ctl.devices.model.jump_host import list_secret_names
@@ -31,6 +31,8 @@ from gitops_ctl.devices.worker.credentials import DeviceCredentials, build_crede
 from gitops_ctl.devices.worker.identity import WorkerIdentity
 from gitops_ctl.devices.worker.secret_reader import ObservedSecret, SecretReader
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import DEVICE
+from gitops_ctl.kube.runtime.status import Precondition, patch_status
 
 T = TypeVar("T")
 _MAX_PROBLEM_LENGTH = 256
@@ -88,9 +90,14 @@ class DeviceWorkerDependencies:
     def clock(self) -> Clock:
         return self.client.clock
 
+    async def patch_device_status(self, device: Device, patch: JsonObject) -> None:
+        """Store a report in any version of the device. Only for fields that no other writer has."""
+        path, read = DEVICE.path(device.namespace, device.name), Precondition(device.uid, None)
+        await patch_status(self.client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
+
     def get_device_path(self, key: NamespacedName) -> str:
         """Return the API path of a CiscoDevice."""
-        return f"/apis/{names.GROUP}/v1alpha1/namespaces/{key.namespace}/ciscodevices/{key.name}"
+        return DEVICE.path(*key)
 
     def create_context(self, key: NamespacedName, *, get_cached: Callable[[], JsonObject | None]) -> "DeviceContext":
         """Create the context of a device. `get_cached` returns the device from the informer's cache."""

@@ -1,9 +1,18 @@
-"""Write an object's status only if it changed, so that an idle controller writes nothing (guarantee 8).
+"""The ways to write an object's status.
 
-The comparison ignores timestamps: fields whose name ends in `Time` and whose value is an RFC 3339 time.
+A status that only reports is applied with `write_status`, and only if it changed, so that an idle controller writes
+nothing (guarantee 8). The comparison ignores timestamps: fields whose name ends in `Time` and whose value is an RFC
+3339 time.
+
+Other statuses store decisions: a grant, a lock, a claim, a journal. A writer that decided on a stale read must not store
+its result, or two writers could both believe that a device is theirs. These writes name the version that was read, and
+the API server answers with a conflict if there is a newer one. The caller then reads again and decides again; it never
+just resends. `patch_status` changes some fields, `swap_status` applies those of one field manager, and `replace_status`
+replaces all.
 """
 
 from collections.abc import Collection, Mapping
+from typing import NamedTuple
 
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.errors import NotFound
@@ -12,6 +21,16 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.resources import Resource
+
+
+class Precondition(NamedTuple):
+    """What a patch requires of the stored object. The UID keeps it from reaching a later object of the same name.
+
+    A `resource_version` of None accepts any version. That suits only a fact which no other writer can make untrue.
+    """
+
+    uid: str
+    resource_version: str | None
 
 
 def build_status_patch(old: JsonObject, new: JsonObject, *, foreign: Collection[str] = ()) -> JsonObject | None:
@@ -68,6 +87,34 @@ async def swap_status(
     """
     body = _build_body(resource, object, status, version=get_str(object, "metadata", "resourceVersion"))
     return await _apply(client, resource, body, manager=manager) if body is not None else None
+
+
+async def patch_status(
+    client: KubeClient, path: str, read: JsonObject | Precondition, patch: JsonObject, *, manager: str
+) -> JsonObject:
+    """Merge `patch` into the status if the object is still the one that was `read`, and return the stored object.
+
+    Raises:
+        Conflict: the object changed; nothing was written.
+        NotFound: it was deleted.
+        TransientError: the patch may have been written.
+    """
+    if not isinstance(read, Precondition):
+        read = Precondition(get_str(read, "metadata", "uid"), get_str(read, "metadata", "resourceVersion"))
+    version = {} if read.resource_version is None else {"resourceVersion": read.resource_version}
+    body: JsonObject = {"metadata": {"uid": read.uid, **version}, "status": patch}
+    return await client.patch_merge(path, body, manager=manager, subresource="status")
+
+
+async def replace_status(
+    client: KubeClient, resource: Resource, read: JsonObject, status: JsonObject, *, manager: str
+) -> JsonObject:
+    """Like `patch_status`, but replace the whole status. The spec, which may be large, is not sent."""
+    metadata = {name: get_str(read, "metadata", name) for name in ("name", "namespace", "uid", "resourceVersion")}
+    gvk = resource.gvk
+    body: JsonObject = {"apiVersion": gvk.api_version, "kind": gvk.kind, "metadata": metadata, "status": status}
+    path = resource.path(metadata["namespace"], metadata["name"])
+    return await client.replace(path, body, manager=manager, subresource="status")
 
 
 def _build_body(

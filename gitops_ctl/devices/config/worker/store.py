@@ -18,6 +18,7 @@ from gitops_ctl.devices.config.worker.events import list_events
 from gitops_ctl.devices.config.worker.model import Readiness
 from gitops_ctl.devices.config.worker.status import set_readiness
 from gitops_ctl.kube.resources import IOSXE_CONFIG
+from gitops_ctl.kube.runtime.status import Precondition, patch_status
 
 CHECK_TIME_REFRESH_S: Final = 3600.0
 """A check that changes nothing but `lastDeviceCheck` is written only when the stored time is this old."""
@@ -90,14 +91,9 @@ class ConfigStore:
         patch = build_status_patch(old, status)
         if not patch:
             return
-        precondition = {"uid": self.uid}
-        if exclusive:
-            precondition["resourceVersion"] = get_str(self._metadata, "resourceVersion")
-        body: JsonObject = {"metadata": precondition, "status": patch}
+        read = Precondition(self.uid, get_str(self._metadata, "resourceVersion") if exclusive else None)
         try:
-            obj = await self._client.patch_merge(
-                self._path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status"
-            )
+            obj = await patch_status(self._client, self._path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
         except NotFound:
             if exclusive:
                 raise

@@ -20,7 +20,8 @@ from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerStore
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.runtime.status import patch_status
 
 
 @dataclass(frozen=True, slots=True)
@@ -194,8 +195,7 @@ class DeviceLocks:
         return await retry_on_conflict(self._client, attempt)
 
     async def _patch(self, claim: LockClaim, obj: JsonObject, lock: JsonObject | None) -> None:
-        body = with_preconditions(obj, {"status": {"topologyLock": lock}})
-        await self._client.patch_merge(claim.path, body, manager=FIELD_MANAGER, subresource="status")
+        await patch_status(self._client, claim.path, obj, {"topologyLock": lock}, manager=FIELD_MANAGER)
 
     def _build_lock(self, claim: LockClaim, lock_id: str) -> dict[str, JsonValue]:
         return {

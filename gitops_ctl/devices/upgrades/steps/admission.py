@@ -42,7 +42,8 @@ from gitops_ctl.devices.upgrades.steps.drain_node import NodeWorkloads
 from gitops_ctl.devices.upgrades.steps.fence import Revocation, fence
 from gitops_ctl.devices.upgrades.steps.release import release_unclaimed
 from gitops_ctl.kube.errors import AlreadyExists
-from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.runtime.status import patch_status
 
 
 @dataclass(frozen=True, slots=True)
@@ -279,6 +280,4 @@ async def _patch_pending(deps: StepDependencies, plan: UpgradePlan, obj: JsonObj
     current, control = upgrade.manager_control, plan.rollout.control
     if current is None or control.revision > current.revision:
         status["managerControl"] = control_patch(control, now=now)
-    await deps.client.patch_merge(
-        plan.path, with_preconditions(obj, {"status": status}), manager=FIELD_MANAGER, subresource="status"
-    )
+    await patch_status(deps.client, plan.path, obj, status, manager=FIELD_MANAGER)

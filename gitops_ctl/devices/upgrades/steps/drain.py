@@ -38,6 +38,7 @@ from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain_node import RBAC_HINT, NodeWorkloads
 from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.runtime.status import Precondition, patch_status
 
 Authorize = Callable[[], Awaitable[Blocker | None]]
 """Repeats the checks of a grant on fresh inputs. Called before the drain begins and before each eviction."""
@@ -281,11 +282,7 @@ class DrainSession:
         """Patch the drain of the upgrade version that was read. None removes a settled drain, for a new attempt."""
         upgrade = self._upgrade
         drain = None if change is None else {**change, "updatedAt": to_rfc3339(self._deps.clock.wall())}
-        body: JsonObject = {
-            "metadata": {"uid": upgrade.uid, "resourceVersion": upgrade.resource_version},
-            "status": {"managerDrain": drain},
-        }
-        path = upgrade_path(upgrade.namespace, upgrade.name)
-        written = await self._deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        path, read = upgrade_path(upgrade.namespace, upgrade.name), Precondition(upgrade.uid, upgrade.resource_version)
+        written = await patch_status(self._deps.client, path, read, {"managerDrain": drain}, manager=FIELD_MANAGER)
         self._upgrade = decode_upgrade(written)
         return None

@@ -27,7 +27,8 @@ from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain import recover_drain
 from gitops_ctl.devices.upgrades.steps.release import release_unclaimed
 from gitops_ctl.kube.errors import AlreadyExists, NamespaceMissing
-from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.runtime.status import patch_status
 
 
 class Revocation(enum.StrEnum):
@@ -235,8 +236,7 @@ async def _create_tombstone(deps: StepDependencies, plan: UpgradePlan) -> JsonOb
 
 
 async def _patch_status(deps: StepDependencies, path: str, obj: JsonObject, status: JsonObject) -> Upgrade:
-    body = with_preconditions(obj, {"status": status})
-    return decode_upgrade(await deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status"))
+    return decode_upgrade(await patch_status(deps.client, path, obj, status, manager=FIELD_MANAGER))
 
 
 async def _fence_claimed(

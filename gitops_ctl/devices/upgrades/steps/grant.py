@@ -43,7 +43,8 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.recount import check_unavailable_budget
-from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.runtime.status import patch_status
 
 
 @dataclass(frozen=True, slots=True)
@@ -254,9 +255,8 @@ class _GrantContext:
         status: dict[str, JsonValue] = {"managerAdmission": admission}
         if self.rollout.plan.drain is not None:
             status["managerDrain"] = {"state": "Promoted", "updatedAt": to_rfc3339(checked.now)}
-        body = with_preconditions(checked.obj, {"status": status})
         path = UpgradePlan(self.rollout, self.target, "", self.activation).path
-        await self.deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        await patch_status(self.deps.client, path, checked.obj, status, manager=FIELD_MANAGER)
         return GrantResult(checked.acquisition, checked.authorization)
 
 
@@ -284,8 +284,7 @@ async def renew_network_authorization(
             **authorization_to_json(authorization),
             "updatedAt": to_rfc3339(deps.clock.wall()),
         }
-        body = with_preconditions(obj, {"status": {"managerAdmission": renewed}})
-        await deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        await patch_status(deps.client, path, obj, {"managerAdmission": renewed}, manager=FIELD_MANAGER)
         return True
 
     return await retry_on_conflict(deps.client, attempt)

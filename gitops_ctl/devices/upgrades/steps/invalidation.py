@@ -15,7 +15,8 @@ from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
-from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.runtime.status import patch_status
 
 BLOCK: Final = "preparationInvalidation"
 _FIELDS: Final = ("planHash", "receipts", "reason")
@@ -104,10 +105,7 @@ async def _request(deps: StepDependencies, rollout: FrozenRollout, upgrade: Upgr
         if get_object(current.status, "managerInvalidation") or check_receipt(rollout, reference, current, {}):
             return
         request = build_request(rollout, current, now=to_rfc3339(deps.clock.wall()))
-        change: JsonObject = {"status": {"managerInvalidation": request}}
-        await deps.client.patch_merge(
-            path, with_preconditions(obj, change), manager=FIELD_MANAGER, subresource="status"
-        )
+        await patch_status(deps.client, path, obj, {"managerInvalidation": request}, manager=FIELD_MANAGER)
 
     await retry_on_conflict(deps.client, attempt)
 

@@ -25,7 +25,8 @@ from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.fence import Revocation
 from gitops_ctl.devices.upgrades.steps.settlement import RETIRED, settle_retired
-from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.runtime.status import patch_status
 
 _FIELDS: Final = ("leafUID", "claims", "outcome", "reason")
 
@@ -150,8 +151,8 @@ async def accept_recovery(
                 HeldReason.SETTLED,
                 f"upgrade {upgrade.name} already has a recovery: {upgrade.recovery.outcome}",
             )
-        body = with_preconditions(obj, {"status": _build_status(deps, upgrade, recovery)})
-        written = await deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        status = _build_status(deps, upgrade, recovery)
+        written = await patch_status(deps.client, path, obj, status, manager=FIELD_MANAGER)
         return AcceptedRecovery(decode_upgrade(written))
 
     return await retry_on_conflict(deps.client, attempt)
@@ -225,8 +226,7 @@ async def _mark_retired(deps: StepDependencies, rollout: FrozenRollout, target: 
             "commit": recovery.commit,
             "at": to_rfc3339(deps.clock.wall()),
         }
-        body = with_preconditions(obj, {"status": {"retired": retirement}})
-        await deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        await patch_status(deps.client, path, obj, {"retired": retirement}, manager=FIELD_MANAGER)
 
     await retry_on_conflict(deps.client, attempt)
 

@@ -36,7 +36,8 @@ from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies, nod
 from gitops_ctl.devices.upgrades.steps.drain import recover_drain
 from gitops_ctl.devices.upgrades.steps.fence import release_target, settle_admission
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST, NO_JOURNAL, RemoveRecord, release_device
-from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.runtime.status import patch_status
 
 RETIRED = "DeviceRetired"
 
@@ -318,8 +319,7 @@ async def _end_session(deps: StepDependencies, rollout: FrozenRollout, target: F
         session = decode_device(obj).session if obj is not None else None
         if obj is None or session is None or session.operation.uid != upgrade.uid or session.phase == "Settled":
             return
-        body = with_preconditions(obj, {"status": {"maintenanceSession": {"phase": "Settled"}}})
-        await deps.client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status")
+        await patch_status(deps.client, path, obj, {"maintenanceSession": {"phase": "Settled"}}, manager=FIELD_MANAGER)
 
     await retry_on_conflict(deps.client, attempt)
 

@@ -10,7 +10,8 @@ from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import control_patch
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
-from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
+from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.runtime.status import patch_status
 
 
 async def propagate_control(
@@ -51,10 +52,8 @@ async def _patch_control(deps: StepDependencies, upgrade: Upgrade, control: Roll
         known = decode_upgrade(obj).manager_control
         if known is not None and known.revision >= control.revision:
             return
-        change = {"status": {"managerControl": control_patch(control, now=deps.clock.wall())}}
-        await deps.client.patch_merge(
-            path, with_preconditions(obj, change), manager=FIELD_MANAGER, subresource="status"
-        )
+        change = {"managerControl": control_patch(control, now=deps.clock.wall())}
+        await patch_status(deps.client, path, obj, change, manager=FIELD_MANAGER)
 
     await retry_on_conflict(deps.client, attempt)
 

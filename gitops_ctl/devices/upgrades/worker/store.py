@@ -15,9 +15,10 @@ from gitops_ctl.devices.model.node import DeviceNode, decode_node
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
 from gitops_ctl.devices.upgrades.worker.model import PatchBuilder
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.kube.retry import ConflictRetry, retry_on_conflict
+from gitops_ctl.kube.runtime.status import Precondition, patch_status
 
-_DEVICES: Final = f"/apis/{names.GROUP}/v1alpha1/namespaces"
 _RETRY: Final = ConflictRetry.immediately(attempts=4)
 
 
@@ -33,7 +34,7 @@ class UpgradeStore:
 
     async def get_device(self, upgrade: Upgrade) -> Device | None:
         """Return the device that the upgrade refers to, or None."""
-        obj = await self._client.find(f"{_DEVICES}/{upgrade.namespace}/ciscodevices/{upgrade.device_name}")
+        obj = await self._client.find(DEVICE.path(upgrade.namespace, upgrade.device_name))
         return None if obj is None else decode_device(obj)
 
     async def get_node(self, upgrade: Upgrade) -> DeviceNode | None:
@@ -69,19 +70,11 @@ class UpgradeStore:
         """
         if not patch:
             return upgrade
-        body: JsonObject = {
-            "metadata": {"uid": upgrade.uid, "resourceVersion": upgrade.resource_version},
-            "status": patch,
-        }
-        path = upgrade_path(upgrade.namespace, upgrade.name)
-        obj = await self._client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
-        return decode_upgrade(obj)
+        return decode_upgrade(await self._patch(upgrade, upgrade.resource_version, patch))
 
     async def patch_status_unchecked(self, upgrade: Upgrade, patch: JsonObject) -> None:
         """Patch any version of the upgrade. Only for worker fields that no other field depends on."""
-        body: JsonObject = {"metadata": {"uid": upgrade.uid}, "status": patch}
-        path = upgrade_path(upgrade.namespace, upgrade.name)
-        await self._client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
+        await self._patch(upgrade, None, patch)
 
     async def patch_status_with_retry(self, upgrade: Upgrade, build_patch: PatchBuilder) -> Upgrade:
         """Patch the status, rebuilding the patch from the latest version after a conflict.
@@ -101,3 +94,7 @@ class UpgradeStore:
             return await self.patch_status(latest, build_patch(latest))
 
         return await retry_on_conflict(self._client, attempt, _RETRY)
+
+    async def _patch(self, upgrade: Upgrade, version: str | None, patch: JsonObject) -> JsonObject:
+        path, read = upgrade_path(upgrade.namespace, upgrade.name), Precondition(upgrade.uid, version)
+        return await patch_status(self._client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)

@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Final
 
-from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -188,11 +187,8 @@ class PreflightRunner:
         stored = get_objects(await self._deps.client.get(path), "status", "preflight")
         if any(self._is_up_to_date(item, entry) for item in stored):
             return
-        body: JsonObject = {
-            "metadata": {"uid": device.uid},
-            "status": {"preflight": list(merge_entry(stored, entry, ended=self._queries.list_ended_rollouts()))},
-        }
-        await self._deps.client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
+        entries = merge_entry(stored, entry, ended=self._queries.list_ended_rollouts())
+        await self._deps.patch_device_status(device, {"preflight": list(entries)})
 
     def _is_up_to_date(self, stored: JsonObject, entry: JsonObject) -> bool:
         """Return True if only the time differs, and the stored one is within the interval."""

@@ -8,7 +8,6 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -98,12 +97,7 @@ class WorkerReporter:
             return
         timestamp = to_rfc3339(self._deps.clock.wall())
         removed: dict[str, JsonValue] = {name: None for name in stored if name not in report}
-        body: JsonObject = {
-            "metadata": {"uid": device.uid},
-            "status": {"workerReport": {**removed, **report, "loadedAt": timestamp}},
-        }
-        path = self._deps.get_device_path(self._context.key)
-        await self._deps.client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
+        await self._deps.patch_device_status(device, {"workerReport": {**removed, **report, "loadedAt": timestamp}})
 
     async def _build_report(self, device: Device, credentials: DeviceCredentials) -> dict[str, JsonValue]:
         report: dict[str, JsonValue] = {

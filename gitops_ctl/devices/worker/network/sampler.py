@@ -6,7 +6,6 @@ incomplete sample, and is not contacted again until the next one is due.
 
 from collections.abc import Callable
 
-from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.devices.access.operational import queries
@@ -115,12 +114,7 @@ class NetworkSampler:
 
     async def _write(self, device: Device, sample: JsonObject) -> None:
         network: JsonObject = {**dict.fromkeys(OPTIONAL_FIELDS), **sample}
-        body: JsonObject = {
-            "metadata": {"uid": device.uid},
-            "status": {"healthObservation": {"network": network}},
-        }
-        path = self._deps.get_device_path(self._context.key)
-        await self._deps.client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
+        await self._deps.patch_device_status(device, {"healthObservation": {"network": network}})
 
 
 def _needs_samples(device: Device) -> bool:

@@ -22,6 +22,7 @@ from gitops_ctl.devices.worker.node.app_lease import AppLease
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.merge_patch import covers
 from gitops_ctl.kube.resources import POD
+from gitops_ctl.kube.runtime.status import patch_status
 
 log = structlog.get_logger(__name__)
 
@@ -40,8 +41,7 @@ async def report_state(client: KubeClient, workload: Workload, state: Problem | 
     path = POD.path(get_str(metadata, "namespace"), get_str(metadata, "name"))
     status = build_pod_status(workload, state, now=client.clock.wall())
     if not covers(get_object(workload.pod, "status"), status):
-        body = {"metadata": {name: get_str(metadata, name) for name in ("uid", "resourceVersion")}, "status": status}
-        pod = await client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status")
+        pod = await patch_status(client, path, workload.pod, status, manager=FIELD_MANAGER_DEVICE_WORKER)
         workload = replace(workload, pod=pod)
     if isinstance(state, Removed) and metadata.get("deletionGracePeriodSeconds"):
         await client.delete(path, uid=get_str(metadata, "uid"), grace_s=0)

@@ -11,7 +11,14 @@ from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import FieldConflict, KindNotServed, ObjectReplaced
 from gitops_ctl.kube.resources import Resource
-from gitops_ctl.kube.runtime.status import build_status_patch, swap_status, write_status
+from gitops_ctl.kube.runtime.status import (
+    Precondition,
+    build_status_patch,
+    patch_status,
+    replace_status,
+    swap_status,
+    write_status,
+)
 from tests.support.kube.clocks import JumpingClock
 from tests.support.kube.server import KubeServer, reply, status_object
 
@@ -148,3 +155,24 @@ async def test_a_swap_of_an_object_that_was_written_since_is_lost(server: KubeSe
     server.on("PATCH", PATH, reply(409, status_object(409, "Conflict")))
     with pytest.raises(Conflict):
         await swap_status(client, SYNCS, an_object({}), a_status(), manager="m")
+
+
+@pytest.mark.parametrize(
+    ("read", "required"),
+    [
+        (an_object({}), {"uid": "u1", "resourceVersion": "4"}),
+        (Precondition("u1", "4"), {"uid": "u1", "resourceVersion": "4"}),
+        (Precondition("u1", None), {"uid": "u1"}),
+    ],
+)
+async def test_a_patch_names_the_object_that_was_read(server: KubeServer, client: KubeClient, read: Any, required: Any):
+    await patch_status(client, SYNCS.path("team-a", "app"), read, {"lock": None}, manager="test")
+    assert json.loads(server.requests[-1].body) == {"metadata": required, "status": {"lock": None}}
+
+
+async def test_a_replacement_names_the_version_and_leaves_out_the_spec(server: KubeServer, client: KubeClient):
+    server.on("PUT", PATH, reply(200, {}))
+    await replace_status(client, SYNCS, {**an_object({}), "spec": {"path": "."}}, {"phase": "Ready"}, manager="test")
+    body = json.loads(server.requests[-1].body)
+    assert body["metadata"] == {"name": "app", "namespace": "team-a", "uid": "u1", "resourceVersion": "4"}
+    assert (body["status"], "spec" in body) == ({"phase": "Ready"}, False)
