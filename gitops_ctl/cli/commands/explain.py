@@ -22,10 +22,10 @@ from gitops_ctl.cli.connection import (
     run_async,
     validate_namespace,
 )
+from gitops_ctl.cli.controllers.status import CONTROLLER_KINDS, explain_controller_object, format_controller_explanation
 from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
 from gitops_ctl.cli.iosxe.status import explain_config, format_config_explanation, locate_unverified
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, get_ready_condition
-from gitops_ctl.cli.network.status import CONTROLLER_KINDS, explain_controller_object, format_controller_explanation
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_option, write_result
 from gitops_ctl.cli.reasons.explain import explain_word
 from gitops_ctl.cli.rollout.explain import rollout

@@ -11,11 +11,15 @@ from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE, 
 from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
 from gitops_ctl.cli.cni_status import is_acceptable, list_migration_summaries
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
+from gitops_ctl.cli.controllers.status import (
+    format_controller_details,
+    is_controller_pending,
+    list_controller_summaries,
+)
 from gitops_ctl.cli.held_objects import format_held_objects, shorten_held_message
 from gitops_ctl.cli.iosxe.status import format_config_details, is_config_pending, list_config_summaries
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, CliKind, get_ready_condition
 from gitops_ctl.cli.manager_hint import build_worker_hint, fetch_manager_hint
-from gitops_ctl.cli.network.status import format_controller_details, is_controller_pending, list_controller_summaries
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
 from gitops_ctl.cli.scheduling.status import is_running, list_model_summaries, topology_summaries

@@ -307,7 +307,7 @@ def _require_accepted(location: DocumentLocation, live: LiveRollout, changed: by
     Raises:
         Refused: with the message that the Sync would report.
     """
-    from gitops_ctl.app.domains import rollout as domain  # noqa: PLC0415 - only needed here
+    from gitops_ctl.app.domains import upgrades as domain  # noqa: PLC0415 - only needed here
 
     domain.register()
     obj = read_documents(changed)[location.index]

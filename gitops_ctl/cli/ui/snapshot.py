@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import Final
 
 from gitops_ctl.cli.cni_status import select_operations, summarize_operation
-from gitops_ctl.cli.network.status import summarize_controller, summarize_controller_config
+from gitops_ctl.cli.controllers.status import summarize_controller, summarize_controller_config
 from gitops_ctl.cli.scheduling.status import queue_summary, source_summary
 from gitops_ctl.cli.ui.config_state import summarize_device_config
 from gitops_ctl.cli.ui.summaries import (

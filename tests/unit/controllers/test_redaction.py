@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.app.domains import network
+from gitops_ctl.app.domains import controllers
 from gitops_ctl.controllers.adapters.model import EntryKind
 from gitops_ctl.controllers.adapters.registry import AdapterRegistry, Registration
 from gitops_ctl.documents.redaction import is_sensitive
@@ -23,7 +23,7 @@ class MottoAdapter(ExampleAdapter):
 @pytest.fixture(autouse=True)
 def _adapters(monkeypatch):
     monkeypatch.setattr("gitops_ctl.app.adapters.ADAPTERS", AdapterRegistry([Registration(DESCRIPTOR, MottoAdapter)]))
-    network.register()
+    controllers.register()
 
 
 def config(section, model=MODEL, **item):

@@ -3,7 +3,7 @@
 import pytest
 
 from gitops_ctl.app.backup.plan import build_manifest
-from gitops_ctl.app.domains.network import end_restore_hold
+from gitops_ctl.app.domains.controllers import end_restore_hold
 from gitops_ctl.controllers.validation.restored import hold_restored_config
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.rules.holds import HoldInputs

@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from gitops_ctl.app.domains.network import assess_health
+from gitops_ctl.app.domains.controllers import assess_health
 from gitops_ctl.controllers.adapters.registry import AdapterRegistry, Descriptor, Registration
 from gitops_ctl.controllers.validation.config_set import check_config_set
 from gitops_ctl.controllers.validation.documents import check_identity
