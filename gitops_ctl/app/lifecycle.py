@@ -68,7 +68,7 @@ async def run_until_shutdown(
     shutdown: asyncio.Event, runnable: Runnable, *, clock: Clock, observe_lag: Callable[[float], None]
 ) -> None:
     """Run `runnable` and stop it gracefully on shutdown. Its exceptions propagate."""
-    run_task = asyncio.create_task(runnable.run(), name="room")
+    run_task = asyncio.create_task(runnable.run(), name="run")
     lag = asyncio.create_task(watch_lag(clock, observe=observe_lag), name="lag")
     shutdown_task = asyncio.create_task(shutdown.wait(), name="signal")
     await asyncio.wait({run_task, shutdown_task}, return_when=asyncio.FIRST_COMPLETED)

@@ -149,114 +149,63 @@ def node_drop(digest: str, file: Path, *, name: str, no_check: bool) -> int:
     )
 
 
-@consent.command("mass-removal")
-@click.argument("digest")
-@_FILE
-@_NAME
-@_NO_CHECK
-@cluster_options
-def mass_removal(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
-    """Consent to a plan that removes much of a device's configuration.
+def _add_config_consent(command: str, annotation: str, *, subject: str, risk: str, help_text: str) -> None:
+    """Add the command that consents to one kind of risk in the plan of an IOSXEConfig."""
 
-    DIGEST identifies the plan of the IOSXEConfig in FILE.
-    """
-    document = find_document(file, kind="IOSXEConfig", name=name)
-    risk = "removes many entries from the device"
-    return _consent_to_config(
-        document,
-        ANNOTATION_ALLOW_MASS_REMOVAL,
-        digest,
-        subject="plan",
-        risk=risk,
-        target=None if no_check else ClusterTarget(**cluster),
-    )
+    @consent.command(command, help=help_text)
+    @click.argument("digest")
+    @_FILE
+    @_NAME
+    @_NO_CHECK
+    @cluster_options
+    def write(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
+        document = find_document(file, kind="IOSXEConfig", name=name)
+        if not re.fullmatch(patterns.DIGEST, digest):
+            raise Refused(
+                f"{annotation} needs the digest of the {subject}: sha256: and 64 hex digits",
+                code=ErrorCode.ANNOTATION_INVALID,
+                subject=str(document.file),
+                hint=f"copy it from `gitops-ctl explain iosxeconfig/{document.id.name}`",
+            )
+        edits = build_annotation_edits(document, name=annotation, value=digest)
+        meaning = f"This consents to the {subject} {digest} of {document.id}, which {risk}."
+        if edits and not no_check:
+            from gitops_ctl.cli.consent_checks import require_effective  # noqa: PLC0415 - it loads Git and the API client
 
-
-@consent.command("management-change")
-@click.argument("digest")
-@_FILE
-@_NAME
-@_NO_CHECK
-@cluster_options
-def management_change(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
-    """Consent to a plan that changes a login, or management access without automatic rollback.
-
-    DIGEST identifies the plan of the IOSXEConfig in FILE.
-    """
-    document = find_document(file, kind="IOSXEConfig", name=name)
-    risk = "changes management access; the device will not roll back if that locks someone out"
-    return _consent_to_config(
-        document,
-        ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
-        digest,
-        subject="plan",
-        risk=risk,
-        target=None if no_check else ClusterTarget(**cluster),
-    )
+            require_effective(document, annotation, digest, ClusterTarget(**cluster))
+        return _write(document, edits, meaning, f"{document.id} already consents to {digest}", no_check=no_check)
 
 
-@consent.command("halted-change")
-@click.argument("digest")
-@_FILE
-@_NAME
-@_NO_CHECK
-@cluster_options
-def halted_change(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
-    """Consent to writing a change that failed on another device.
-
-    DIGEST identifies the halt of the IOSXEConfig in FILE. If the write succeeds, the other halted devices follow.
-    """
-    document = find_document(file, kind="IOSXEConfig", name=name)
-    risk = "failed on another device; if it succeeds here, the other halted devices get it too"
-    return _consent_to_config(
-        document,
-        ANNOTATION_ALLOW_HALTED_CHANGE,
-        digest,
-        subject="halted change",
-        risk=risk,
-        target=None if no_check else ClusterTarget(**cluster),
-    )
-
-
-@consent.command("after-restore")
-@click.argument("digest")
-@_FILE
-@_NAME
-@_NO_CHECK
-@cluster_options
-def after_restore(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
-    """Consent to the first write after a backup was restored.
-
-    DIGEST identifies the plan of the IOSXEConfig in FILE.
-    """
-    return _consent_to_config(
-        find_document(file, kind="IOSXEConfig", name=name),
-        ANNOTATION_ALLOW_HALTED_CHANGE,
-        digest,
-        subject="plan",
-        risk="may repeat what was written after the backup was made",
-        target=None if no_check else ClusterTarget(**cluster),
-    )
-
-
-def _consent_to_config(
-    document: DocumentLocation, annotation: str, digest: str, *, subject: str, risk: str, target: ClusterTarget | None
-) -> int:
-    """Without a `target`, nothing is checked."""
-    if not re.fullmatch(patterns.DIGEST, digest):
-        raise Refused(
-            f"{annotation} needs the digest of the {subject}: sha256: and 64 hex digits",
-            code=ErrorCode.ANNOTATION_INVALID,
-            subject=str(document.file),
-            hint=f"copy it from `gitops-ctl explain iosxeconfig/{document.id.name}`",
-        )
-    edits = build_annotation_edits(document, name=annotation, value=digest)
-    meaning = f"This consents to the {subject} {digest} of {document.id}, which {risk}."
-    if edits and target is not None:
-        from gitops_ctl.cli.consent_checks import require_effective  # noqa: PLC0415 - it loads Git and the API client
-
-        require_effective(document, annotation, digest, target)
-    return _write(document, edits, meaning, f"{document.id} already consents to {digest}", no_check=target is None)
+_PLAN_DIGEST: Final = "\n\nDIGEST identifies the plan of the IOSXEConfig in FILE."
+_add_config_consent(
+    "mass-removal",
+    ANNOTATION_ALLOW_MASS_REMOVAL,
+    subject="plan",
+    risk="removes many entries from the device",
+    help_text=f"Consent to a plan that removes much of a device's configuration.{_PLAN_DIGEST}",
+)
+_add_config_consent(
+    "management-change",
+    ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+    subject="plan",
+    risk="changes management access; the device will not roll back if that locks someone out",
+    help_text=f"Consent to a plan that changes a login, or management access without automatic rollback.{_PLAN_DIGEST}",
+)
+_add_config_consent(
+    "halted-change",
+    ANNOTATION_ALLOW_HALTED_CHANGE,
+    subject="halted change",
+    risk="failed on another device; if it succeeds here, the other halted devices get it too",
+    help_text="Consent to writing a change that failed on another device.\n\n"
+    "DIGEST identifies the halt of the IOSXEConfig in FILE. If the write succeeds, the other halted devices follow.",
+)
+_add_config_consent(
+    "after-restore",
+    ANNOTATION_ALLOW_HALTED_CHANGE,
+    subject="plan",
+    risk="may repeat what was written after the backup was made",
+    help_text=f"Consent to the first write after a backup was restored.{_PLAN_DIGEST}",
+)
 
 
 def _consent_to_digest(

@@ -5,7 +5,6 @@ running actions finish within their timeout. The next worker settles unfinished 
 """
 
 import asyncio
-import sys
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -18,13 +17,13 @@ from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.app.lifecycle import run_until_shutdown
 from gitops_ctl.cli.run.controller_worker import controller
 from gitops_ctl.cli.run.device_worker import device
-from gitops_ctl.core.system.core_dumps import forbid_core_dumps
+from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
 from gitops_ctl.core.system.process import make_replica_identity, watch_shutdown_signals
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.telemetry.cluster_worker_metrics import ClusterWorkerMetrics
 from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
-from gitops_ctl.kube.telemetry.logs import configure_logs, get_logger
+from gitops_ctl.kube.telemetry.logs import get_logger
 
 if TYPE_CHECKING:
     from aiohttp import web
@@ -63,12 +62,8 @@ worker.add_command(device)
 
 
 @worker.command()
-@click.option(
-    "--kubeconfig",
-    type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="Kubeconfig file, when running outside a Pod.",
-)
-@click.option("--context", help="Kubeconfig context.")
+@kubeconfig_option
+@context_option
 @click.option("--namespace", default=SYSTEM_NAMESPACE, show_default=True, help="Namespace of the TalosClusters.")
 @click.option("--identity", help="Name of this worker in claims. Default: host name and process id.")
 @click.option(
@@ -103,9 +98,7 @@ worker.add_command(device)
     type=click.FloatRange(0.5, 60.0),
     help="Minimum seconds between status writes of observations. Default: --observation-interval.",
 )
-@click.option("--health-address", default="127.0.0.1:0", show_default=True)
-@click.option("--metrics-address", default="", help="Address for /metrics. Default: disabled.")
-@click.option("--log-level", type=click.Choice(["debug", "info", "warning", "error"]), default="info")
+@process_options
 def cluster(  # noqa: PLR0913 - one parameter per option
     *,
     kubeconfig: Path | None,
@@ -119,11 +112,8 @@ def cluster(  # noqa: PLR0913 - one parameter per option
     observation_write_interval: float | None,
     health_address: str,
     metrics_address: str,
-    log_level: str,
 ) -> int:
     """Observe Talos machines and target clusters and execute operations until SIGTERM."""
-    forbid_core_dumps()
-    configure_logs(json_lines=not sys.stderr.isatty(), level=log_level)
     settings = ClusterWorkerSettings(
         kubeconfig=kubeconfig,
         context=context,

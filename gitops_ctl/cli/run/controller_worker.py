@@ -1,13 +1,11 @@
 """`gitops-ctl worker controller`: the only process that connects to a network controller."""
 
 import asyncio
-import sys
 from pathlib import Path
 
 import click
 
-from gitops_ctl.core.system.core_dumps import forbid_core_dumps
-from gitops_ctl.kube.telemetry.logs import configure_logs
+from gitops_ctl.cli.run.options import kubeconfig_option, process_options
 
 
 @click.command()
@@ -17,20 +15,14 @@ from gitops_ctl.kube.telemetry.logs import configure_logs
 @click.option("--controller-type", required=True, help="Its spec.type.")
 @click.option("--controller-generation", required=True, type=click.IntRange(min=1), help="Its generation.")
 @click.option("--controller-descriptor-digest", required=True, help="Digest of the manager's adapter descriptor.")
-@click.option(
-    "--kubeconfig",
-    type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="Kubeconfig file, when running outside a Pod.",
-)
+@kubeconfig_option
 @click.option(
     "--root",
     type=click.Path(file_okay=False, path_type=Path),
     default=Path("/"),
     help="Directory that holds the Pod's volumes at their usual paths, when running outside a Pod.",
 )
-@click.option("--health-address", default="127.0.0.1:0", show_default=True)
-@click.option("--metrics-address", default="", help="Address for /metrics. Default: disabled.")
-@click.option("--log-level", type=click.Choice(["debug", "info", "warning", "error"]), default="info")
+@process_options
 def controller(  # noqa: PLR0913 - one parameter per option
     *,
     controller_namespace: str,
@@ -43,7 +35,6 @@ def controller(  # noqa: PLR0913 - one parameter per option
     root: Path,
     health_address: str,
     metrics_address: str,
-    log_level: str,
 ) -> int:
     """Serve one NetworkController until SIGTERM. The manager starts it with the right options.
 
@@ -53,8 +44,6 @@ def controller(  # noqa: PLR0913 - one parameter per option
     from gitops_ctl.app.controller_worker import ControllerWorkerSettings, run_controller_worker  # noqa: PLC0415
     from gitops_ctl.controllers.model import ControllerIdentity, WorkerBinding  # noqa: PLC0415
 
-    forbid_core_dumps()
-    configure_logs(json_lines=not sys.stderr.isatty(), level=log_level)
     identity = ControllerIdentity(controller_namespace, controller_name, controller_uid, controller_type)
     settings = ControllerWorkerSettings(
         binding=WorkerBinding(identity, controller_generation, controller_descriptor_digest),

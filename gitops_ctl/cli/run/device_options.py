@@ -14,6 +14,8 @@ from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAcces
 
 R = TypeVar("R")
 _DEFAULTS: Final = ManagedTopologyOptions()
+_MAX_NETWORKS: Final = 16
+"""The number of networks that fit into a worker's report."""
 
 
 class NetworkType(click.ParamType[Any]):
@@ -26,6 +28,13 @@ class NetworkType(click.ParamType[Any]):
             return str(ipaddress.ip_network(str(value)))
         except ValueError as error:
             self.fail(str(error), param, ctx)
+
+
+def limit_networks(allowed: tuple[str, ...]) -> tuple[str, ...]:
+    """Return the values of `--image-source-allow`, or raise a usage error if there are too many."""
+    if len(allowed) > _MAX_NETWORKS:
+        raise click.UsageError(f"--image-source-allow was given {len(allowed)} times; the limit is {_MAX_NETWORKS}")
+    return allowed
 
 
 def _access_option(plane: str, what: str) -> Callable[[Any], Any]:
@@ -114,25 +123,20 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
 
     @functools.wraps(function)
     def wrapped(*arguments: Any, **given: Any) -> R:
-        names = ("fleet_policy", "app_hosting_access", "network_access", "worker_image", "image_source_allow")
-        policy, app, network, image, allowed = (given.pop(name) for name in names)
-        resync_s, unsaved = given.pop("topology_resync"), given.pop("unsaved_configuration")
-        if len(allowed) > _MAX_NETWORKS:
-            raise click.UsageError(f"--image-source-allow was given {len(allowed)} times; the limit is {_MAX_NETWORKS}")
         options = ManagedTopologyOptions(
             namespace=given["namespace"],
-            policy=policy,
-            app_hosting=WorkerAccess(app),
-            network=WorkerAccess(network),
-            worker_image=image,
+            policy=given.pop("fleet_policy"),
+            app_hosting=WorkerAccess(given.pop("app_hosting_access")),
+            network=WorkerAccess(given.pop("network_access")),
+            worker_image=given.pop("worker_image"),
             worker_pull_secrets=tuple(given.pop("worker_pull_secret")),
             worker_storage_class=given.pop("worker_storage_class"),
             worker_fs_group=given.pop("worker_fs_group"),
             quarantine=given.pop("worker_quarantine"),
-            image_source_allow=tuple(allowed),
+            image_source_allow=limit_networks(given.pop("image_source_allow")),
             image_source_ca=given.pop("image_source_ca"),
-            unsaved_blocks=unsaved == "block",
-            resync_s=resync_s,
+            unsaved_blocks=given.pop("unsaved_configuration") == "block",
+            resync_s=given.pop("topology_resync"),
             worker_poll_s=given.pop("worker_poll"),
             preflight_s=given["preflight_interval"],
         )
@@ -141,7 +145,3 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
     for flag in reversed(_FLAGS):
         wrapped = flag(wrapped)
     return wrapped
-
-
-_MAX_NETWORKS: Final = 16
-"""The number of networks that fit into a worker's report."""

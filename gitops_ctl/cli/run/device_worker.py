@@ -5,7 +5,6 @@ They need no leader election: a plane is a single Pod, and its writes count only
 
 import asyncio
 import re
-import sys
 from collections import Counter
 from collections.abc import Callable, Mapping
 from pathlib import Path
@@ -15,8 +14,8 @@ import click
 
 from gitops_ctl.app.device_worker_settings import SPOOL_LIMIT, DeviceWorkerSettings
 from gitops_ctl.app.lifecycle import run_unless_shutdown, run_until_shutdown
-from gitops_ctl.cli.run.device_options import NetworkType
-from gitops_ctl.core.system.core_dumps import forbid_core_dumps
+from gitops_ctl.cli.run.device_options import NetworkType, limit_networks
+from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
 from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
@@ -24,7 +23,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.telemetry.device_worker_metrics import DeviceMetrics
 from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
-from gitops_ctl.kube.telemetry.logs import configure_logs, get_logger
+from gitops_ctl.kube.telemetry.logs import get_logger
 
 if TYPE_CHECKING:
     from aiohttp import web
@@ -37,7 +36,6 @@ log = get_logger(__name__)
 F = TypeVar("F", bound=Callable[..., Any])
 
 _DIGEST: Final = re.compile(r"sha256:[0-9a-f]{64}")
-_MAX_NETWORKS: Final = 16
 
 
 def _seconds_option(name: str, default: float, help_text: str, *, minimum: float = 0.1) -> Callable[[F], F]:
@@ -54,12 +52,8 @@ def _seconds_option(name: str, default: float, help_text: str, *, minimum: float
     help="network configures and upgrades devices; node reports their Node status and runs their Pods.",
 )
 @click.option("--namespace", envvar=names.ENV_WORKER_NAMESPACE, required=True, help="Namespace of the CiscoDevices.")
-@click.option(
-    "--kubeconfig",
-    type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="Kubeconfig file, when running outside a Pod.",
-)
-@click.option("--context", help="Kubeconfig context.")
+@kubeconfig_option
+@context_option
 @click.option("--lease-namespace", default="", help="Namespace of the mutation Leases. Default: --namespace.")
 @click.option("--read-only", is_flag=True, help="Observe and report only; never claim or change a device.")
 @click.option(
@@ -125,14 +119,10 @@ def _seconds_option(name: str, default: float, help_text: str, *, minimum: float
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
     help="Connect only to the simulated switches whose ports this file lists; set by `lab`.",
 )
-@click.option("--health-address", default="127.0.0.1:0", show_default=True)
-@click.option("--metrics-address", default="", help="Address for /metrics. Default: disabled.")
-@click.option("--log-level", type=click.Choice(["debug", "info", "warning", "error"]), default="info")
-def device(*, log_level: str, **given: Any) -> int:
+@process_options
+def device(**given: Any) -> int:
     """Monitor, configure and upgrade the devices of a namespace until SIGTERM."""
-    forbid_core_dumps()
-    configure_logs(json_lines=not sys.stderr.isatty(), level=log_level)
-    given["image_source_allow"] = tuple(given["image_source_allow"])
+    given["image_source_allow"] = limit_networks(given["image_source_allow"])
     settings = DeviceWorkerSettings(**given)
     _validate_settings(settings)
     return asyncio.run(run_worker(settings))
@@ -141,9 +131,6 @@ def device(*, log_level: str, **given: Any) -> int:
 def _validate_settings(settings: DeviceWorkerSettings) -> None:
     if not _DIGEST.fullmatch(settings.template_digest):
         raise click.UsageError("--template-digest must be sha256: followed by 64 hex digits")
-    if len(settings.image_source_allow) > _MAX_NETWORKS:
-        count = len(settings.image_source_allow)
-        raise click.UsageError(f"--image-source-allow was given {count} times; the limit is {_MAX_NETWORKS}")
     if settings.plane == "node" and settings.read_only:
         raise click.UsageError("--read-only cannot be used with --plane node, which must write Nodes")
 

@@ -2,7 +2,6 @@
 
 import asyncio
 import gc
-import sys
 from pathlib import Path
 
 import click
@@ -14,27 +13,22 @@ from gitops_ctl.app.sharding.plan import MAX_SHARDS
 from gitops_ctl.cli.rollout.options import rollout_options
 from gitops_ctl.cli.run.device_options import NetworkType, device_options
 from gitops_ctl.cli.run.network_options import network_options
+from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
 from gitops_ctl.cli.scheduling.options import topology_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.controllers.options import NetworkOptions
-from gitops_ctl.core.system.core_dumps import forbid_core_dumps
 from gitops_ctl.core.system.process import make_replica_identity
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
-from gitops_ctl.kube.telemetry.logs import configure_logs
 
 _GC_THRESHOLDS = (50_000, 20, 20)
 """Allocations between two garbage collections, and how often the older generations are collected."""
 
 
 @click.command()
-@click.option(
-    "--kubeconfig",
-    type=click.Path(exists=True, dir_okay=False, path_type=Path),
-    help="Kubeconfig file, when running outside a Pod.",
-)
-@click.option("--context", help="Kubeconfig context.")
+@kubeconfig_option
+@context_option
 @click.option(
     "--namespace", default=SYSTEM_NAMESPACE, show_default=True, help="Namespace of the leader election Lease."
 )
@@ -47,15 +41,13 @@ _GC_THRESHOLDS = (50_000, 20, 20)
     help="Directory for Git clones. It can be deleted at any time.",
 )
 @click.option("--allow-file-urls", is_flag=True, help="Accept file:// sources. For local use only.")
-@click.option("--health-address", default="127.0.0.1:0", show_default=True)
-@click.option("--metrics-address", default="", help="Address for /metrics. Default: disabled.")
+@process_options
 @click.option("--webhook-address", default="", help="Address for push webhooks. Default: disabled.")
 @click.option(
     "--notifications-file",
     type=click.Path(dir_okay=False, path_type=Path),
     help="File of notification endpoints. It is read again every 30 seconds. Default: no notifications.",
 )
-@click.option("--log-level", type=click.Choice(["debug", "info", "warning", "error"]), default="info")
 @click.option(
     "--lease-duration",
     default=15.0,
@@ -91,7 +83,6 @@ def manager(  # noqa: PLR0913 - one parameter per option
     metrics_address: str,
     webhook_address: str,
     notifications_file: Path | None,
-    log_level: str,
     lease_duration: float,
     shards: int,
     render_source_allow: tuple[str, ...],
@@ -101,8 +92,6 @@ def manager(  # noqa: PLR0913 - one parameter per option
     network: NetworkOptions | None,
 ) -> int:
     """Run the controllers until SIGTERM."""
-    forbid_core_dumps()
-    configure_logs(json_lines=not sys.stderr.isatty(), level=log_level)
     settings = ManagerSettings(
         kubeconfig=kubeconfig,
         context=context,

@@ -65,16 +65,15 @@ def plan_replicas(deployment: Deployment | None, replicas: Sequence[Replica], *,
         return plan
     for role in deployment.roles:
         for index in range(role.replicas):
-            _plan_slot(plan, deployment, (role, index), owned.pop((role.name, index), []), now)
+            _plan_slot(plan, deployment, role, index, owned.pop((role.name, index), []), now)
         plan.update += _select_outdated(deployment, role, [item for item in plan.keep if item.role == role.name])
     plan.remove += (replica for surplus in owned.values() for replica in surplus)
     return plan
 
 
 def _plan_slot(
-    plan: ReplicaPlan, deployment: Deployment, slot: tuple[Role, int], existing: Sequence[Replica], now: datetime
+    plan: ReplicaPlan, deployment: Deployment, role: Role, index: int, existing: Sequence[Replica], now: datetime
 ) -> None:
-    role, index = slot
     if not existing:
         plan.create.append(Creation(role, index, tuple(range(role.size))))
         return
