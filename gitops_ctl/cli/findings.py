@@ -8,6 +8,7 @@ from urllib.parse import quote
 
 from gitops_ctl import __version__
 from gitops_ctl.cli.output import API_VERSION, format_json, sanitize
+from gitops_ctl.core.conditions import pluralize
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.diagnostic import Diagnostic
 
@@ -41,10 +42,10 @@ class CheckResult:
 
     @property
     def summary(self) -> str:
-        text = f"{_pluralize(self.errors, 'error')}, {_pluralize(self.warnings, 'warning')} in {_pluralize(self.documents, 'document')}"
-        text += f" from {_pluralize(self.files, 'file')}"
+        text = f"{pluralize(self.errors, 'error')}, {pluralize(self.warnings, 'warning')} in {pluralize(self.documents, 'document')}"
+        text += f" from {pluralize(self.files, 'file')}"
         if self.hidden:
-            text += f"; {_pluralize(len(self.hidden), 'file')} ignored"
+            text += f"; {pluralize(len(self.hidden), 'file')} ignored"
         if self.server_only:
             text += f"; {self.server_only_note}"
         return text
@@ -159,10 +160,6 @@ def _escape_data(text: str) -> str:
 
 def _escape_property(text: str) -> str:
     return _escape_data(text).replace(":", "%3A").replace(",", "%2C")
-
-
-def _pluralize(number: int, name: str) -> str:
-    return f"{number} {name}" if number == 1 else f"{number} {name}s"
 
 
 _WRITERS: Final[Mapping[str, Callable[[CheckResult], str]]] = {

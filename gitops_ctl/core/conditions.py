@@ -78,6 +78,12 @@ def truncate(text: str, *, limit: int) -> str:
     return text if len(text) <= limit else text[: limit - 1] + "…"
 
 
+def pluralize(number: int, noun: str) -> str:
+    """Return "1 policy" or "2 policies"."""
+    plural = f"{noun[:-1]}ies" if noun.endswith("y") and noun[-2:-1] not in "aeou" else f"{noun}s"
+    return f"{number} {noun if number == 1 else plural}"
+
+
 def format_list(items: Sequence[str], *, limit: int = LIST_LIMIT) -> str:
     """Join the first `limit` items with commas, followed by "and N more"."""
     shown = ", ".join(items[:limit])

@@ -109,3 +109,8 @@ class NamespacedName(NamedTuple):
 def get_resource_version(obj: JsonObject) -> str:
     """Return an object's `metadata.resourceVersion`, or an empty string."""
     return get_str(obj, "metadata", "resourceVersion")
+
+
+def is_terminating(obj: JsonObject) -> bool:
+    """Whether an object is deleted and only waits for its finalizers or its grace period."""
+    return bool(get_str(obj, "metadata", "deletionTimestamp"))

@@ -24,12 +24,12 @@ from dataclasses import replace
 from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.trust.budget import BudgetExhausted, CommitBudget
 from gitops_ctl.trust.changes.fast_path import FAST_PATH_CACHE_SIZE, FastPath, FastPathCache
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.cache import PolicyCache, PolicyReader
 from gitops_ctl.trust.policy.model import Revocation, TrustPolicy
 from gitops_ctl.trust.ranges import RangeRequest, RangeVerdict, RecoveryRecord, RefusedCommit, Root

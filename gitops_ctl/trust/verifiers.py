@@ -5,13 +5,13 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Protocol
 
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.history import list_commits_between
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.single_upgrade import UPGRADE
 from gitops_ctl.trust.changes.classify import BlobDocuments
 from gitops_ctl.trust.changes.fast_path import FastPath
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.cache import PolicyCache, PolicyReader
 from gitops_ctl.trust.policy.model import Revocation, TrustPolicy
 from gitops_ctl.trust.ranges import RangeRequest

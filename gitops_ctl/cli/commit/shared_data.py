@@ -11,12 +11,12 @@ from gitops_ctl.cli.nac.trees import ResolveTarget, open_commit_tree
 from gitops_ctl.cli.nac.updates import DirectoryUpdate, ResolveCache, plan_update
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.trust.attribution.input_audit import ENDORSE_TRAILER, is_at_least_as_strict, is_change_allowed
 from gitops_ctl.trust.attribution.input_history import InputHistoryCache, InputHistoryReader
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.changes.config_verbs import IOSXE_CONFIG
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
 

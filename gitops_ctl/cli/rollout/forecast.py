@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from gitops_ctl.cli.output import CommandResult, Table
-from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.upgrades.plan.forecast import DeviceForecast, PlanForecast, PlanMembership, is_published
 from gitops_ctl.devices.upgrades.plan.problem import PlanProblem
@@ -93,12 +93,7 @@ def _describe_order(plan: JsonObject, forecast: PlanForecast) -> str:
     rest = f", then {waves[1]} more" if waves[1] else ""
     pause = " after a resume" if rest and plan.get("pauseAfterCanary", True) else ""
     what = f"{get_str(plan, 'targetVersion')} by {get_str(plan, 'strategy')}"
-    return f"{_pluralize(total, 'device')} to {what}: {_pluralize(waves[0], 'canary')} first{rest}{pause}."
-
-
-def _pluralize(number: int, noun: str) -> str:
-    plural = f"{noun[:-1]}ies" if noun.endswith("y") else f"{noun}s"
-    return f"{number} {noun if number == 1 else plural}"
+    return f"{pluralize(total, 'device')} to {what}: {pluralize(waves[0], 'canary')} first{rest}{pause}."
 
 
 def _format_limit(number: int, noun: str) -> str:
@@ -119,7 +114,7 @@ def _describe_budgets(plan: JsonObject) -> str:
     ]
     canary = get_int(health, "canarySoakSeconds") or DEFAULT_CANARY_SOAK_S
     wave = get_int(health, "waveSoakSeconds") or DEFAULT_WAVE_SOAK_S
-    own = "; ".join([f"{_pluralize(transfers, 'transfer')} and {unavailable} unavailable at a time", *domains])
+    own = "; ".join([f"{pluralize(transfers, 'transfer')} and {unavailable} unavailable at a time", *domains])
     return f"Budgets: {own}. Soak: {canary} s after a canary, {wave} s after any other."
 
 
@@ -130,7 +125,7 @@ def _describe_fleet_budgets(forecast: PlanForecast) -> str:
         for domain in fleet.domains
         for limits in [((domain.transfers, "transfers"), (domain.unavailable, "unavailable"))]
     ]
-    own = "; ".join([f"{_pluralize(fleet.transfers, 'transfer')} and {fleet.unavailable} unavailable", *domains])
+    own = "; ".join([f"{pluralize(fleet.transfers, 'transfer')} and {fleet.unavailable} unavailable", *domains])
     return f"The fleet as a whole allows: {own}."
 
 

@@ -10,7 +10,7 @@ from gitops_ctl.clusters.scheduling.queues.drain import ALLOW_DRAIN
 from gitops_ctl.clusters.scheduling.queues.workload import map_local_queues
 from gitops_ctl.clusters.scheduling.topologies.plan import profile_in_flavor_name
 from gitops_ctl.clusters.scheduling.validation.workloads import find_requirements, get_local_queue
-from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.quantity import format_quantity
@@ -77,15 +77,15 @@ def format_summary(forecast: Forecast) -> str:
     drained = [change.queue for change in preview.drained]
     failing, moved = sum(source.fails for source in forecast.sources), len(_label_moves(forecast))
     parts = (
-        *([f"{_pluralize(failing, 'source')} would not be Ready"] if failing else []),
-        *([f"{_pluralize(moved, 'Node')} would be relabelled"] if moved else []),
-        f"{_pluralize(len(preview.profiles), 'Node')} would change profile",
+        *([f"{pluralize(failing, 'source')} would not be Ready"] if failing else []),
+        *([f"{pluralize(moved, 'Node')} would be relabelled"] if moved else []),
+        f"{pluralize(len(preview.profiles), 'Node')} would change profile",
         (
-            f"{_pluralize(len(preview.new_flavors), 'flavor')} would be created and {len(preview.removed_flavors)} "
+            f"{pluralize(len(preview.new_flavors), 'flavor')} would be created and {len(preview.removed_flavors)} "
             "deleted"
         ),
-        f"{_pluralize(len(drained), 'queue')} would drain",
-        f"{_pluralize(len(forecast.evicted), 'Workload')} would be evicted",
+        f"{pluralize(len(drained), 'queue')} would drain",
+        f"{pluralize(len(forecast.evicted), 'Workload')} would be evicted",
     )
     return f"\n{'; '.join(parts)}."
 
@@ -109,7 +109,7 @@ def _source_text(source: SourceChange) -> str:
         return f"{_REMOVED_NOTE}; the labels that it published are removed"
     parts = [_KEPT_NOTE] if source.change is DocumentChange.ELSEWHERE else []
     if source.revision:
-        parts.append(f"revision {source.revision}, {_pluralize(source.described, 'Node')} described")
+        parts.append(f"revision {source.revision}, {pluralize(source.described, 'Node')} described")
     if source.reason and source.reason != "Observed":
         later = ", and lose its labels when maxStaleness is over" if source.reason == "Stale" else ""
         parts.append(f"would be {source.reason}{later}")
@@ -181,7 +181,7 @@ def _queue_text(queue: QueueChange) -> str:
     if queue.refusal is not None:
         return f"{queue.refusal.reason}: {queue.refusal.message}; the last plan stays in effect"
     if queue.outcome is QueueOutcome.KEPT:
-        reserved = _pluralize(queue.workloads, "Workload")
+        reserved = pluralize(queue.workloads, "Workload")
         return (
             "the pool loses all its flavors; the last plan stays in effect while anything is reserved, currently "
             f"{reserved} (drain-when-no-flavors)"
@@ -189,7 +189,7 @@ def _queue_text(queue: QueueChange) -> str:
     parts = [_format_quotas(queue.before, queue.after)]
     if queue.outcome is QueueOutcome.DRAIN:
         parts.append(f"in use: {format_list(queue.busy)}" if queue.busy else "the pool loses all its flavors")
-        parts.append(f"{_pluralize(queue.workloads, 'Workload')} reserved")
+        parts.append(f"{pluralize(queue.workloads, 'Workload')} reserved")
         parts.append("consent is given" if queue.is_consented else f"consent: {ALLOW_DRAIN}: {queue.digest}")
     if queue.is_migrating:
         parts.append("a drain is already running and would end in this plan")
@@ -268,7 +268,3 @@ def _queue_to_json(queue: QueueChange, change: DocumentChange) -> JsonObject:
     if queue.refusal is not None:
         data["refusal"] = {"reason": queue.refusal.reason, "message": queue.refusal.message}
     return data
-
-
-def _pluralize(number: int, name: str) -> str:
-    return f"{number} {name}" if number == 1 else f"{number} {name}s"

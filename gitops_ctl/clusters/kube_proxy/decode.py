@@ -48,7 +48,7 @@ from gitops_ctl.clusters.kube_proxy.observed import (
     RollOutCounts,
 )
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 
@@ -79,7 +79,7 @@ def parse_cluster(obj: JsonObject) -> Cluster:
         parallel=max(1, get_int(cni, "maxParallelWorkers", default=1)),
         cleanup=get_bool(cni, "consentCleanup", default=True),
         controls=parse_controls(get_object(cni, "operation")),
-        deleted=bool(get_str(obj, "metadata", "deletionTimestamp")),
+        deleted=is_terminating(obj),
         helm=helm,
         helm_report=StatusMessage(get_str(report, "reason"), get_str(report, "message")) if is_reported else None,
     )

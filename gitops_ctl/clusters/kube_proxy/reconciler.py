@@ -46,7 +46,7 @@ from gitops_ctl.clusters.kube_proxy.status import (
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.conditions import merge_conditions
 from gitops_ctl.core.errors import GitopsError, InternalError
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
 from gitops_ctl.git.forge.proposal_request import build_withdrawn, extract_desired, is_watched
 from gitops_ctl.kube.client import KubeClient
@@ -139,7 +139,7 @@ class TalosClusterReconciler:
             return CACHE_RETRY_S
         for _ in range(MAX_WRITES):
             obj = await self._deps.client.find(TALOS_CLUSTER.path(key.namespace, key.name))
-            if obj is None or get_str(obj, "metadata", "deletionTimestamp"):
+            if obj is None or is_terminating(obj):
                 self._created.pop(key, None)
                 return None
             snapshot = await self._read(key, obj)

@@ -13,6 +13,7 @@ from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.clusters.scheduling.names import SOURCE_UID
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.node_features import get_node_name
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 
@@ -50,7 +51,7 @@ def trim_node(obj: JsonObject) -> CachedNode:
     """Trim a Node or its metadata."""
     labels = get_object(obj, "metadata", "labels")
     kept = {intern(key): intern(value) for key, value in labels.items() if isinstance(value, str)}
-    return CachedNode(kept, bool(get_str(obj, "metadata", "deletionTimestamp")))
+    return CachedNode(kept, is_terminating(obj))
 
 
 def trim_feature(obj: JsonObject, *, awaited_until_s: float) -> CachedFeature:

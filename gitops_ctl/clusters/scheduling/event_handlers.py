@@ -25,10 +25,10 @@ from gitops_ctl.clusters.scheduling.sources.triggers import (
     sources_for_reference,
     sources_for_source,
 )
-from gitops_ctl.clusters.scheduling.topologies.plan import get_levels, is_terminating, topology_name
+from gitops_ctl.clusters.scheduling.topologies.plan import get_levels, topology_name
 from gitops_ctl.clusters.scheduling.topologies.reconciler import TopologyReconciler
 from gitops_ctl.core.conditions import get_condition, is_true
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.cache import CacheChange

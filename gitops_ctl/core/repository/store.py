@@ -5,17 +5,17 @@ of every object it reads, so corruption is detected here. Parsed trees and commi
 because verifying a range reads them repeatedly.
 """
 
-from collections import OrderedDict
 from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
-from typing import Final, Generic, Self, TypeVar
+from typing import Final, Self
 
 import pygit2
 from pygit2.enums import ObjectType, RepositoryOpenFlag
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.objects import (
     CommitLinks,
     RawCommit,
@@ -38,7 +38,8 @@ LINK_CACHE_COMMITS: Final = 200_000
 
 _KINDS: Final = {ObjectType.COMMIT: "commit", ObjectType.TREE: "tree", ObjectType.BLOB: "blob", ObjectType.TAG: "tag"}
 
-Value = TypeVar("Value")
+TreeCache = LruCache[str, tuple[RawEntry, ...]]
+"""Validated trees by ID, weighed by their number of entries."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,7 +59,7 @@ class ObjectStore:
         self._objects = repository.odb
         self.trees = TreeCache(TREE_CACHE_ENTRIES)
         """Stores that are not used at the same time can share one cache."""
-        self._links = _WeightedLru[CommitLinks](LINK_CACHE_COMMITS)
+        self._links = LruCache[str, CommitLinks](LINK_CACHE_COMMITS)
 
     @classmethod
     def open(cls, path: Path) -> Self:
@@ -153,7 +154,7 @@ class ObjectStore:
         links = self._links.get(commit_id)
         if links is None:
             links = parse_links(commit_id, self._read_kind(commit_id, "commit"))
-            self._links.put(commit_id, links, weight=1)
+            self._links.put(commit_id, links)
         return links
 
     def tree(self, tree_id: str) -> tuple[RawEntry, ...]:
@@ -179,33 +180,6 @@ class ObjectStore:
                 subject=object_id,
             )
         return obj.data
-
-
-class _WeightedLru(Generic[Value]):
-    """An LRU cache that is bounded by total weight."""
-
-    def __init__(self, limit: int) -> None:
-        self._limit = limit
-        self._weight = 0
-        self._values: OrderedDict[str, tuple[Value, int]] = OrderedDict()
-
-    def get(self, key: str) -> Value | None:
-        entry = self._values.get(key)
-        if entry is None:
-            return None
-        self._values.move_to_end(key)
-        return entry[0]
-
-    def put(self, key: str, value: Value, *, weight: int) -> None:
-        self._values[key] = (value, weight)
-        self._weight += weight
-        while self._weight > self._limit and len(self._values) > 1:
-            _, (_, dropped) = self._values.popitem(last=False)
-            self._weight -= dropped
-
-
-class TreeCache(_WeightedLru[tuple[RawEntry, ...]]):
-    """Validated trees by ID, limited by their number of entries."""
 
 
 def _missing_error(object_id: str) -> NotFound:

@@ -6,13 +6,13 @@ addition. A change of mode, including to a symlink or submodule, is a change of 
 Every walk is limited in entries, depth and bytes, because 25 objects can describe a billion files.
 """
 
-from collections import OrderedDict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Final, NamedTuple, Protocol
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.store import EMPTY_TREE, ObjectStore
 from gitops_ctl.core.repository.tree_entries import DIRECTORY, RawEntry, TreeEntry, to_entry, to_name
 
@@ -57,29 +57,14 @@ class _Directory:
     bytes: int
 
 
-class DirectoryCache:
-    """Caches walked directories, so that a commit reads only those on the path to its changes.
+class DirectoryCache(LruCache[tuple[str, str], _Directory]):
+    """Walked directories by tree and prefix, so that a commit reads only those on the path to its changes.
 
-    Not thread-safe. The least recently used directories are evicted beyond `limit` entries.
+    Not thread-safe. `limit` counts the entries of all directories.
     """
 
     def __init__(self, *, limit: int = 100_000) -> None:
-        self._limit = limit
-        self._entries = 0
-        self._directories: OrderedDict[tuple[str, str], _Directory] = OrderedDict()
-
-    def find(self, tree: str, prefix: str) -> _Directory | None:
-        """Return the cached directory for `tree` at `prefix`, or None."""
-        directory = self._directories.get((tree, prefix))
-        if directory is not None:
-            self._directories.move_to_end((tree, prefix))
-        return directory
-
-    def put(self, tree: str, prefix: str, directory: _Directory) -> None:
-        self._directories[(tree, prefix)] = directory
-        self._entries += len(directory.items)
-        while self._entries > self._limit and len(self._directories) > 1:
-            self._entries -= len(self._directories.popitem(last=False)[1].items)
+        super().__init__(limit)
 
 
 class TreeReader(Protocol):
@@ -193,12 +178,12 @@ class _Walk:
     cache: DirectoryCache
 
     def walk(self, tree: str, prefix: str, depth: int) -> Iterator[FileEntry]:
-        directory = self.cache.find(tree, prefix)
+        directory = self.cache.get((tree, prefix))
         if directory is None:
             raw = self.store.tree(tree)
             self.budget.enter(prefix, depth, len(raw))
             directory = self._read(raw, prefix)
-            self.cache.put(tree, prefix, directory)
+            self.cache.put((tree, prefix), directory, weight=len(directory.items))
         else:
             self.budget.enter(prefix, depth, len(directory.items))
         self.budget.add_bytes(prefix, directory.bytes)

@@ -12,6 +12,7 @@ from datetime import datetime
 from pathlib import Path
 
 from gitops_ctl.core.errors import GitopsError, InternalError, RateLimited
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.objects import CommitLinks
@@ -24,7 +25,6 @@ from gitops_ctl.git.forge.project import require_in_project
 from gitops_ctl.git.source.checks.fetch_head import HeadRequest, fetch_head
 from gitops_ctl.git.source.forge_reviews import ReviewReading, convert_reviews
 from gitops_ctl.trust.changes.classify import BlobDocuments
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.ranges import RangeRequest

@@ -19,13 +19,13 @@ import re
 from collections.abc import Iterable, Sequence
 from typing import Final, TypeAlias
 
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange
 from gitops_ctl.core.repository.tree_entries import TreeEntry
 from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import LoadLimits
 from gitops_ctl.trust.changes.verbs import list_markers
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.verify.authorize import PolicyView
 
 FAST_PATH_CACHE_SIZE: Final = 4096

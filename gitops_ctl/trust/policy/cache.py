@@ -2,9 +2,9 @@
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.model import POLICY_LIMIT_BYTES, TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
 

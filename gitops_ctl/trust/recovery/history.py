@@ -9,9 +9,9 @@ from dataclasses import replace
 from typing import TypeAlias
 
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.objects import CommitLinks, RawCommit
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.recovery.declaration import Recovery, find_recovery
 
 RecoveryCache: TypeAlias = LruCache[tuple[str, str], tuple[Recovery, ...]]

@@ -13,6 +13,7 @@ from itertools import product
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.objects import RawCommit
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import PathChange, diff_trees, find_entry
@@ -23,7 +24,6 @@ from gitops_ctl.trust.changes.fast_path import FastPath
 from gitops_ctl.trust.changes.lookalike_paths import is_lookalike
 from gitops_ctl.trust.changes.model import WHOLE
 from gitops_ctl.trust.changes.verbs import CONSENT_KIND, get_authorized_fields, get_field_verb
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.policy.model import TrustPolicy

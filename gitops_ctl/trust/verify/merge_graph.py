@@ -6,9 +6,9 @@ from functools import cached_property
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.trust.lru import LruCache
 
 
 @dataclass(frozen=True, slots=True)

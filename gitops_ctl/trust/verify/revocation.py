@@ -9,8 +9,8 @@ from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.lockout import list_people_with_keys
 from gitops_ctl.trust.policy.model import TrustPolicy

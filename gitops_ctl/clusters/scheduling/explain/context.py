@@ -37,6 +37,7 @@ from gitops_ctl.clusters.scheduling.topologies.plan import get_levels
 from gitops_ctl.clusters.scheduling.validation.required_level import check_level_available
 from gitops_ctl.core.conditions import format_list, get_condition
 from gitops_ctl.core.duration import format_duration
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 
@@ -110,7 +111,7 @@ def _find_unsettled(
     pool: Mapping[str, Labels], live: LiveCluster, now: datetime, options: SchedulingOptions
 ) -> UnsettledNodes | None:
     sources = _sources(live, now)
-    staying = {name: labels for name, labels in pool.items() if not _is_terminating(live.nodes[name])}
+    staying = {name: labels for name, labels in pool.items() if not is_terminating(live.nodes[name])}
     profiles = {name: compute_profile(labels, sources, options=options).name for name, labels in staying.items()}
     convergence = check_convergence(
         staying, profiles=profiles, published=_published_labels(sources, live), now_s=now.timestamp()
@@ -126,10 +127,6 @@ def _published_labels(sources: Iterable[TopologySource], live: LiveCluster) -> I
             until_s = last_write_time(obj).timestamp() + LABEL_WAIT_S
             feature = trim_feature(obj, awaited_until_s=until_s)
             yield PublishedLabels(feature.node, feature.labels, feature.awaited_until_s)
-
-
-def _is_terminating(obj: JsonObject) -> bool:
-    return bool(get_str(obj, "metadata", "deletionTimestamp"))
 
 
 def _inventory_lines(profile: NodeProfile, live: LiveCluster) -> Iterator[ExplanationLine]:

@@ -47,9 +47,9 @@ from gitops_ctl.clusters.scheduling.sources.snapshot import decode
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import is_writable
 from gitops_ctl.clusters.scheduling.sources.status import SnapshotFailure
 from gitops_ctl.clusters.scheduling.sources.triggers import get_references
-from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type, is_terminating, profile_in_flavor_name
+from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type, profile_in_flavor_name
 from gitops_ctl.clusters.scheduling.validation.queues import move_policy_to_annotation
-from gitops_ctl.core.ids import GroupVersionKind
+from gitops_ctl.core.ids import GroupVersionKind, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 
 PROJECTED: Final = "nfd.node.kubernetes.io/feature-labels"

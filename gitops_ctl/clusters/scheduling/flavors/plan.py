@@ -25,9 +25,9 @@ from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.topologies.plan import (
     KUEUE_API_VERSION,
     has_resource_type,
-    is_terminating,
     profile_in_flavor_name,
 )
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 
 MARK: Final = "nodes"

@@ -11,8 +11,9 @@ from typing import Final, Self
 
 from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, ACCELERATOR, ARCH, GENERAL, OS, TOPOLOGY
 from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
-from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION, has_resource_type, is_terminating
+from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION, has_resource_type
 from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.quantity import parse_quantity
 

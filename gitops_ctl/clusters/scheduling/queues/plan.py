@@ -25,7 +25,8 @@ from gitops_ctl.clusters.scheduling.queues.model import (
     pool_selector,
 )
 from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
-from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type, is_terminating, topology_name
+from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type, topology_name
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
 
 MAX_FLAVORS: Final = 64

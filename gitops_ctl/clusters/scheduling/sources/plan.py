@@ -41,8 +41,8 @@ from gitops_ctl.clusters.scheduling.sources.status import (
     decide_source,
     to_failure,
 )
-from gitops_ctl.clusters.scheduling.topologies.plan import is_terminating
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
 
 _NOTHING: Final[Mapping[str, Labels]] = {}

@@ -24,12 +24,11 @@ from gitops_ctl.clusters.scheduling.sources.plan import SourceInputs, SourcePlan
 from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems
 from gitops_ctl.clusters.scheduling.sources.status import SnapshotFailure, SourceDecision, build_source_status
 from gitops_ctl.clusters.scheduling.sources.triggers import LifecycleStep, lifecycle_step
-from gitops_ctl.clusters.scheduling.topologies.plan import is_terminating
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition, truncate
 from gitops_ctl.core.errors import BlockedError, Conflict, NotFound, TerminalError
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_str
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.resources import NODE_FEATURE, TOPOLOGY_SOURCE

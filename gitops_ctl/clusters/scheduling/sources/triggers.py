@@ -8,8 +8,7 @@ from gitops_ctl.clusters.scheduling.names import SOURCE_FINALIZER, SOURCE_KIND, 
 from gitops_ctl.clusters.scheduling.selectors import get_labels
 from gitops_ctl.clusters.scheduling.sources.drop_guard import ALLOW_NODE_DROP
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
-from gitops_ctl.clusters.scheduling.topologies.plan import is_terminating
-from gitops_ctl.core.ids import GroupVersionKind
+from gitops_ctl.core.ids import GroupVersionKind, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
 
 DEDUPLICATION_S: Final = 1.0

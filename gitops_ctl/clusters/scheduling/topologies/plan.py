@@ -7,6 +7,7 @@ from typing import Final
 from gitops_ctl.clusters.scheduling.names import PROFILE, RESOURCE_TYPE
 from gitops_ctl.clusters.scheduling.profiles.plan import profile_name
 from gitops_ctl.clusters.scheduling.selectors import Labels
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 
 KUEUE_API_VERSION: Final = "kueue.x-k8s.io/v1beta2"
@@ -52,11 +53,6 @@ def profile_in_flavor_name(flavor: str) -> str:
 def has_resource_type(item: JsonObject, resource_type: str) -> bool:
     """Return True if the object's resource type label has that value."""
     return get_object(item, "metadata", "labels").get(RESOURCE_TYPE) == resource_type
-
-
-def is_terminating(item: JsonObject) -> bool:
-    """Return True if the object has a deletion timestamp."""
-    return bool(get_str(item, "metadata", "deletionTimestamp"))
 
 
 def find_deletion_blocker(topology: JsonObject, *, nodes: Iterable[Labels], flavors: Iterable[JsonObject]) -> str:

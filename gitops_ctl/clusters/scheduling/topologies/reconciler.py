@@ -20,11 +20,10 @@ from gitops_ctl.clusters.scheduling.topologies.plan import (
     check_drift,
     find_deletion_blocker,
     has_resource_type,
-    is_terminating,
     topology_name,
 )
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube.errors import AlreadyExists
 from gitops_ctl.kube.resources import NODE, RESOURCE_FLAVOR, TOPOLOGY

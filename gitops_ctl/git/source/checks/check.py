@@ -25,6 +25,7 @@ from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.history import find_merge_bases
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import FileEntry, PathChange, TreeLimits, diff_trees, walk_tree
@@ -55,7 +56,6 @@ from gitops_ctl.git.source.checks.review_forecast import forecast_reviews
 from gitops_ctl.trust.chain import RangeRequest, Root
 from gitops_ctl.trust.changes.classify import BlobDocuments, classify_changes
 from gitops_ctl.trust.changes.kind_verbs import DEVICE
-from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.policy.model import POLICY_LIMIT_BYTES, TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy

@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from gitops_ctl.core.conditions import pluralize
 from gitops_ctl.git.forge.messages import format_code, format_plain
 from gitops_ctl.git.forge.model import StatusState
 from gitops_ctl.git.source.checks.model import (
@@ -61,11 +62,6 @@ def format_comment(report: PullReport, *, head: str, base_branch: str, recover_c
         "This comment is informational. Acceptance is decided from the signed commits after the merge.",
     ]
     return _join_within_limit(lines)
-
-
-def pluralize(number: int, name: str) -> str:
-    """Return a count with its noun, such as `1 error` or `2 errors`."""
-    return f"{number} {name}" if number == 1 else f"{number} {name}s"
 
 
 def _format_recovery(report: PullReport, *, command: str) -> Iterator[str]:

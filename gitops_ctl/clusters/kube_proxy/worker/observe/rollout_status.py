@@ -3,6 +3,7 @@
 from typing import Final
 
 from gitops_ctl.api.talos.observed import WorkloadCounts
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_objects, get_str
 
 TEMPLATE_GENERATION: Final = "deprecated.daemonset.template.generation"
@@ -48,7 +49,7 @@ def template_generation(daemonset: JsonObject) -> int:
 
 def is_ready(pod: JsonObject) -> bool:
     """Return True if a pod is Ready and not terminating."""
-    if get_str(pod, "metadata", "deletionTimestamp"):
+    if is_terminating(pod):
         return False
     return any(
         get_str(item, "type") == "Ready" and get_str(item, "status") == "True"
