@@ -21,6 +21,7 @@ import aiohttp
 from yarl import URL
 
 import gitops_ctl
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError, InternalError, RateLimited, ReplyLost, TransientError, Unavailable
 from gitops_ctl.kube.config import ClusterConfig
@@ -99,7 +100,7 @@ def retry_delay(attempt: int, *, retry_after_s: float | None, jitter: float) -> 
     """
     if retry_after_s is not None:
         return retry_after_s * (1.0 + 0.1 * jitter)
-    return jitter * min(DELAY_CAP_S, FIRST_DELAY_S * 2.0 ** (attempt - 1))
+    return jitter * compute_backoff_s(attempt, first_s=FIRST_DELAY_S, cap_s=DELAY_CAP_S)
 
 
 def require_service_account(request: ApiRequest) -> None:

@@ -20,6 +20,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TypedDict
 
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
 
 _SHIM = Path(__file__).with_name("child.py")
@@ -161,15 +162,13 @@ class ProcessGroup:
                 tasks.create_task(self._keep(index, clock, on_restart))
 
     async def _keep(self, index: int, clock: Clock, on_restart: Callable[[ProcessExit], None]) -> None:
-        wait_s = _RESTART_S
+        exits = 0
         while True:
             started_s, (_, process, task) = clock.boot_s(), self._running[index]
             ended = await asyncio.shield(task)
             signal_group(process.pid, signal.SIGKILL)
-            if clock.boot_s() - started_s > _RESTART_CAP_S:
-                wait_s = _RESTART_S
-            await clock.sleep(wait_s)
-            wait_s = min(_RESTART_CAP_S, wait_s * 2)
+            exits = 1 if clock.boot_s() - started_s > _RESTART_CAP_S else exits + 1
+            await clock.sleep(compute_backoff_s(exits, first_s=_RESTART_S, cap_s=_RESTART_CAP_S))
             while not await self._try_restart(index, task, on_restart):
                 await clock.sleep(_RESTART_S)
             self._restarts[ended.name] += 1

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Self
 
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.sync.drift.backoff import RepairBackoff
 from gitops_ctl.sync.inventory.store import InventoryRecord, InventoryStore
@@ -110,7 +111,7 @@ class SyncState:
         """Record a rejection. It is retried with backoff if it may be transient, or else at the interval."""
         item = held.id
         attempts = self.retries[item].attempts + 1 if item in self.retries else 1
-        wait_s = min(RETRY_CAP_S, RETRY_S * 2.0 ** min(attempts - 1, 10)) if retry else interval_s
+        wait_s = compute_backoff_s(attempts, first_s=RETRY_S, cap_s=RETRY_CAP_S) if retry else interval_s
         self.held[item] = (held, attempt)
         self.retries[item] = RetrySchedule(now_s + wait_s, attempts)
 

@@ -2,7 +2,6 @@
 
 import base64
 import binascii
-import ssl
 from pathlib import Path
 from typing import Annotated, Final, Self
 from urllib.parse import urlsplit
@@ -14,6 +13,7 @@ from gitops_ctl.api.fields import DnsLabel
 from gitops_ctl.app.notify.model import Notification, Topic
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.tls import build_client_context
 from gitops_ctl.documents.loader import remove_empty_documents
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 
@@ -66,10 +66,8 @@ class Endpoint(StrictModel):
     @classmethod
     def _check_ca(cls, text: str) -> str:
         try:
-            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(
-                cadata=text.encode("ascii", "ignore").decode()
-            )
-        except (ssl.SSLError, ValueError):
+            build_client_context(text.encode(errors="ignore"))
+        except (OSError, ValueError):
             raise ValueError("must contain a PEM certificate") from None
         return text
 

@@ -21,8 +21,8 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Unavailable
 from gitops_ctl.core.redact import redact_text
-from gitops_ctl.core.system.linux import memory_file
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.core.tls import build_client_context, load_client_certificate
 
 DEFAULT_PORT = 50000
 _CONNECT_S = 10.0
@@ -180,12 +180,9 @@ class Tunnel:
             )
 
     def _build_tls_context(self) -> ssl.SSLContext:
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.minimum_version = ssl.TLSVersion.TLSv1_2
-        context.load_verify_locations(cadata=self._talosconfig.ca.decode("ascii", "replace"))
+        context = build_client_context(self._talosconfig.ca)
         context.set_alpn_protocols(["h2"])
-        with memory_file(self._talosconfig.certificate + b"\n" + self._talosconfig.key) as path:
-            context.load_cert_chain(path)
+        load_client_certificate(context, self._talosconfig.certificate, self._talosconfig.key)
         return context
 
 

@@ -25,6 +25,7 @@ from gitops_ctl.controllers.worker.plan.model import Difference, Progress
 from gitops_ctl.controllers.worker.plan.operations import build_scope, compute_plan
 from gitops_ctl.controllers.worker.store import Superseded, find_current_controller
 from gitops_ctl.controllers.worker.transport import NoCompleteReply
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.errors import Forbidden
 
 BATCH_SIZE: Final = 16
@@ -298,14 +299,14 @@ class SectionApplier:
 
         if is_running():
             await self._hooks.publish()
-        clock, pause_s = self._deps.clock, 0.05
+        clock, polls = self._deps.clock, 0
         deadline_s = clock.boot_s() + min(TASK_WAIT_S, self._progress.policy.task_timeout_s)
         while is_running() and clock.boot_s() < deadline_s:
             if self._hooks.is_interrupted():
                 raise Superseded
-            await clock.sleep(pause_s)
+            polls += 1
+            await clock.sleep(compute_backoff_s(polls, first_s=0.05, cap_s=2.0))
             await self._poll_tasks()
-            pause_s = min(2.0, pause_s * 2)
         return not is_running()
 
     async def _poll_tasks(self) -> None:

@@ -18,6 +18,7 @@ from gitops_ctl.controllers.adapters.base import Adapter
 from gitops_ctl.controllers.worker.material import MaterialPaths, build_tls_context, read_credentials
 from gitops_ctl.controllers.worker.paging import read_pages
 from gitops_ctl.controllers.worker.transport import MAX_WAIT_S, BeforeSend, ControllerTransport, NoCompleteReply
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.json_value import JsonObject
 
@@ -91,7 +92,7 @@ class ControllerClient:
         self._is_rotated = False
         self._rejection: ControllerError | None = None
         self._next_login_s = 0.0
-        self._login_pause_s = 0.0
+        self._failed_logins = 0
 
     @property
     def has_session(self) -> bool:
@@ -126,7 +127,7 @@ class ControllerClient:
                 tries += 1
                 if tries == READ_TRIES or error.retry_after_s or error.reason not in ("Unreachable", "RateLimited"):
                     raise
-                await self._clock.sleep(0.2 * 2 ** (tries - 1) * (0.8 + 0.4 * self._draw()))
+                await self._clock.sleep(compute_backoff_s(tries, first_s=0.2, cap_s=2.0) * (0.8 + 0.4 * self._draw()))
                 continue
             session.expires_s = 0.0
             if not may_log_in:
@@ -197,7 +198,7 @@ class ControllerClient:
         """Return the current session. A request expires only its own, so a late 401 cannot end a newer one."""
         async with self._lock:
             if self._is_rotated:
-                self._is_rotated, self._rejection, self._login_pause_s = False, None, 0.0
+                self._is_rotated, self._rejection, self._failed_logins = False, None, 0
             elif self._session is not None and self._clock.boot_s() < self._session.expires_s:
                 return self._session
             await self._log_out()
@@ -216,11 +217,12 @@ class ControllerClient:
         except ControllerError as error:
             if error.reason == "AuthenticationFailed":
                 first_s, longest_s = LOGIN_BACKOFF_S
-                self._login_pause_s = min(longest_s, self._login_pause_s * 2 or first_s)
-                self._rejection, self._next_login_s = error, self._clock.boot_s() + self._login_pause_s
+                self._failed_logins += 1
+                pause_s = compute_backoff_s(self._failed_logins, first_s=first_s, cap_s=longest_s)
+                self._rejection, self._next_login_s = error, self._clock.boot_s() + pause_s
             # A login without a reply must not look like a write with an unknown outcome.
             raise ControllerError(error.reason, error.message, retry_after_s=error.retry_after_s) from None
-        self._rejection, self._login_pause_s = None, 0.0
+        self._rejection, self._failed_logins = None, 0
         return session
 
     async def _send_login(self, tls: ssl.SSLContext, request: Request) -> Reply:

@@ -8,6 +8,7 @@ from typing import Final
 
 from gitops_ctl.controllers.adapters.api import ControllerError
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.tls import build_client_context
 
 POLL_S: Final = 5.0
 _CURRENT: Final = "..data"
@@ -54,20 +55,15 @@ def build_tls_context(ca: Path | None, *, verify: bool) -> ssl.SSLContext:
     Raises:
         ControllerError: CertificateRefused, if the bundle is missing or has no certificate.
     """
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.minimum_version = ssl.TLSVersion.TLSv1_2
+    try:
+        context = build_client_context((ca / "ca.crt").read_bytes() if ca and verify else None)
+    except (OSError, ValueError):
+        raise ControllerError(
+            "CertificateRefused", "the key in spec.tls.caConfigMapRef is missing or holds no PEM certificate"
+        ) from None
     if not verify:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE
-    elif ca is None:
-        context.load_default_certs()
-    else:
-        try:
-            context.load_verify_locations(cadata=(ca / "ca.crt").read_bytes().decode("ascii", "ignore"))
-        except (OSError, ValueError):
-            raise ControllerError(
-                "CertificateRefused", "the key in spec.tls.caConfigMapRef is missing or holds no PEM certificate"
-            ) from None
     return context
 
 

@@ -34,6 +34,7 @@ from gitops_ctl.controllers.worker.status import (
     is_unchanged,
 )
 from gitops_ctl.controllers.worker.store import ConfigStatusStore, Superseded, find_current_controller
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.duration import to_seconds
@@ -75,7 +76,7 @@ class _ConfigState:
     store: ConfigStatusStore | None = None
     inputs: object = field(default=None, repr=False)
     desired: DesiredState | None = None
-    retry_s: float = 0.0
+    failures: int = 0
 
 
 class ConfigReconciler:
@@ -234,9 +235,9 @@ class ConfigReconciler:
     def _schedule(self, state: _ConfigState, result: ConfigResult, pause_s: float) -> float:
         progress, interval_s = result.progress, to_seconds(state.config.spec.drift_detect_interval)
         if result.error or progress.unleased:
-            state.retry_s = min(interval_s, state.retry_s * 2 or ERROR_RETRY_S)
-            return max(state.retry_s, pause_s)
-        state.retry_s = 0.0
+            state.failures += 1
+            return max(compute_backoff_s(state.failures, first_s=ERROR_RETRY_S, cap_s=interval_s), pause_s)
+        state.failures = 0
         return min(interval_s, compute_next_check_s(progress, self._deps.clock.wall().timestamp()))
 
     async def _publish_result(self, store: ConfigStatusStore, result: ConfigResult, *, is_final: bool = True) -> None:

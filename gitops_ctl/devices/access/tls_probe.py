@@ -16,8 +16,8 @@ from typing import Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.redact import redact_text
-from gitops_ctl.core.system.linux import memory_file
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.core.tls import build_client_context, load_client_certificate
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget, TlsMaterial
 
 _PREFACE: Final = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\x00\x00\x00\x04\x00\x00\x00\x00\x00"
@@ -133,11 +133,8 @@ def _classify_client_certificate(target: GnoiTarget, detail: str, *, clock: Cloc
 
 
 def _build_ssl_context(tls: TlsMaterial) -> ssl.SSLContext:
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.minimum_version = ssl.TLSVersion.TLSv1_2
-    context.load_verify_locations(cadata=tls.ca.decode("ascii", "replace"))
+    context = build_client_context(tls.ca)
     context.set_alpn_protocols(["h2"])
     if tls.certificate:
-        with memory_file(tls.certificate + b"\n" + tls.key) as path:
-            context.load_cert_chain(path)
+        load_client_certificate(context, tls.certificate, tls.key)
     return context

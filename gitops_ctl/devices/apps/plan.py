@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Final, TypeAlias
 
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.devices.apps.model import (
     CONFIGURING,
     UNCONFIGURING,
@@ -137,9 +138,9 @@ def _plan_start(workload: Workload, app: DeviceApp, inventory: AppInventory, *, 
     if inventory.quota is None:
         return Wait(Problem("IOxUnavailable", "IOx is not running on the device"))
     if record is not None and record.outcome is StepOutcome.RUNNING:
-        backoff_s = min(_FIRST_BACKOFF_S << min(workload.restarts, 5), _MAX_BACKOFF_S)
+        backoff_s = compute_backoff_s(workload.restarts + 1, first_s=_FIRST_BACKOFF_S, cap_s=_MAX_BACKOFF_S)
         if (now - record.at).total_seconds() < backoff_s:
-            return Wait(Problem("CrashLoopBackOff", f"the application stopped within {backoff_s} s of its start"))
+            return Wait(Problem("CrashLoopBackOff", f"the application stopped within {backoff_s:g} s of its start"))
     if not app.is_configured:
         return Step.CONFIGURE if inventory.is_saved else Step.CONFIGURE_WITHOUT_SAVE
     return _STARTING.get(app.state) or Wait(Problem("UnknownAppState", f"the application is {app.state}"))

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import BlockedError, GitopsError, TerminalError, TransientError
@@ -43,7 +44,7 @@ def compute_retry_s(error: GitopsError, *, failures: int, interval_s: float, ran
     """
     match error:
         case TransientError():
-            backoff = min(RETRY_CAP_S, FIRST_RETRY_S * 2.0 ** min(failures - 1, 10)) * (0.5 + 0.5 * rand)
+            backoff = compute_backoff_s(failures, first_s=FIRST_RETRY_S, cap_s=RETRY_CAP_S) * (0.5 + 0.5 * rand)
             return max(backoff, error.retry_after_s or 0.0)
         case BlockedError() | TerminalError():
             return compute_poll_delay_s(interval_s, rand=rand)
@@ -59,7 +60,7 @@ def compute_review_retry_s(failures: int, *, rand: float, retry_after_s: float |
         rand: a random number in [0, 1).
         retry_after_s: the delay that the forge requested, which wins if it is longer.
     """
-    backoff = min(RETRY_CAP_S, PENDING_RETRY_S * 2.0 ** min(failures - 1, 10)) * (0.5 + 0.5 * rand)
+    backoff = compute_backoff_s(failures, first_s=PENDING_RETRY_S, cap_s=RETRY_CAP_S) * (0.5 + 0.5 * rand)
     return max(backoff, retry_after_s or 0.0)
 
 

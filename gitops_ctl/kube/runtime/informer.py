@@ -22,6 +22,7 @@ from typing import Any, Final, Generic, TypeVar
 
 import structlog
 
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.errors import Forbidden, GitopsError, RateLimited, Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
@@ -86,12 +87,6 @@ class InformerHealth:
     state: InformerState
     error: GitopsError | None = None
     failures: int = 0
-
-
-def backoff_delay(failures: int, *, first_s: float, cap_s: float, jitter: float) -> float:
-    """Return the delay in seconds after `failures` consecutive failures: exponential, jittered down to half."""
-    maximum: float = min(cap_s, first_s * 2.0 ** min(failures - 1, 30))
-    return maximum * (0.5 + 0.5 * jitter)
 
 
 class Informer(Generic[T]):
@@ -234,14 +229,16 @@ class Informer(Generic[T]):
             if state is InformerState.ABSENT
             else (timing.backoff_s, timing.backoff_cap_s)
         )
+
+        def draw_delay_s(failures: int) -> float:
+            return compute_backoff_s(failures, first_s=first_s, cap_s=cap_s) * (0.5 + 0.5 * self._client.draw())
+
         if isinstance(error, Gone):
             # Relist immediately the first time. Later relists wait one backoff step, even if an event arrived.
-            backoff_s = (
-                backoff_delay(before, first_s=first_s, cap_s=cap_s, jitter=self._client.draw()) if before else 0.0
-            )
+            backoff_s = draw_delay_s(before) if before else 0.0
             delay_s = max(backoff_s, self._list_ended_s + first_s - self._client.clock.boot_s())
         else:
-            delay_s = backoff_delay(before + 1, first_s=first_s, cap_s=cap_s, jitter=self._client.draw())
+            delay_s = draw_delay_s(before + 1)
         self.health = InformerHealth(state, error, before + 1)
         self.counts[type(error).__name__] += 1
         if state is not InformerState.BACKOFF:

@@ -13,6 +13,8 @@ import heapq
 from collections.abc import Callable, Hashable
 from typing import Final, Generic, TypeVar
 
+from gitops_ctl.core.backoff import compute_backoff_s
+
 K = TypeVar("K", bound=Hashable)
 
 RETRY_S: Final = 0.5
@@ -127,7 +129,7 @@ class WorkQueue(Generic[K]):
     def fail(self, key: K, *, now_s: float, at_least_s: float = 0.0) -> float:
         """Requeue `key` with backoff and return the delay. `at_least_s` is a server-requested minimum."""
         count = self._failures[key] = self._failures.get(key, 0) + 1
-        computed_s = min(RETRY_CAP_S, RETRY_S * 2.0 ** min(count - 1, 30)) * (1.0 + JITTER * self._random())
+        computed_s = compute_backoff_s(count, first_s=RETRY_S, cap_s=RETRY_CAP_S) * (1.0 + JITTER * self._random())
         delay_s = max(computed_s, at_least_s, self._bucket.reserve(now_s=now_s))
         self.add_after(key, delay_s, now_s=now_s, lane=Lane.RETRY)
         return delay_s

@@ -18,6 +18,7 @@ from pathlib import Path
 
 import yaml
 
+from gitops_ctl.core import tls
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
@@ -386,7 +387,7 @@ def issue_kubeconfig(
 
 def build_client_context(directory: SystemDirectory, kubeconfig: Path) -> ssl.SSLContext:
     """Return the TLS context of a kubeconfig that was issued in `directory`."""
-    context = ssl.create_default_context(cafile=str(directory.certs / "ca.crt"))
+    context = tls.build_client_context(directory.certs / "ca.crt", flags=tls.PYTHON_FLAGS)
     pair = directory.certs / f"{kubeconfig.stem}.crt", directory.certs / f"{kubeconfig.stem}.key"
     context.load_cert_chain(*pair)
     return context

@@ -1,7 +1,6 @@
 """Maintain the etcd of a local system through its JSON gateway, since the download has no etcdctl."""
 
 import asyncio
-import ssl
 from base64 import b64encode
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -12,6 +11,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.core.system.ports import LOOPBACK, format_url
+from gitops_ctl.core.tls import PYTHON_FLAGS, build_client_context
 from gitops_ctl.server.state import SystemDirectory
 
 if TYPE_CHECKING:
@@ -98,7 +98,7 @@ async def open_store(directory: SystemDirectory, *, timeout_s: float = 300.0) ->
     """Connect to the etcd of a running system, with the certificate of the API server."""
     import aiohttp  # noqa: PLC0415 - keeps --help fast
 
-    context = ssl.create_default_context(cafile=directory.certs / "etcd-ca.crt")
+    context = build_client_context(directory.certs / "etcd-ca.crt", flags=PYTHON_FLAGS)
     context.load_cert_chain(directory.certs / "etcd-client.crt", directory.certs / "etcd-client.key")
     if not (ports := directory.ports()):
         raise _build_error("connect", "ports.json is missing or damaged")

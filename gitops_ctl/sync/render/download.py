@@ -7,7 +7,6 @@ gets the checked name and resolves it again. Messages contain no query and nothi
 import http.client
 import os
 import socket
-import ssl
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Final
@@ -18,6 +17,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.http import HttpResponse
 from gitops_ctl.core.proxy import find_proxy
 from gitops_ctl.core.repository.remote.tunnel import open_tunnel
+from gitops_ctl.core.tls import build_client_context
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.sync.render.errors import build_fetch_error
 
@@ -76,11 +76,7 @@ class HttpsGet:
             raise build_fetch_error(f"cannot fetch {format_url(url)}: {cause}") from None
 
     def _connect(self, host: str, port: int, ca: bytes | None) -> http.client.HTTPConnection:
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        if ca:
-            context.load_verify_locations(cadata=ca.decode("ascii", "ignore"))
-        else:
-            context.load_default_certs()
+        context = build_client_context(ca or None)
         connection = http.client.HTTPConnection(host, port)
         addresses = resolve_allowed(host, port, rules=self.rules)
         proxy = find_proxy("https", host, port, environment=os.environ)

@@ -12,6 +12,7 @@ from gitops_ctl.controllers.worker.plan.journal import Attempt, Journal, build_e
 from gitops_ctl.controllers.worker.plan.model import DesiredState, Difference, Plan, PlanPolicy, Progress
 from gitops_ctl.controllers.worker.plan.settle import settle_attempts
 from gitops_ctl.controllers.worker.plan.upgrade_hold import apply_upgrade_hold
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 
@@ -86,7 +87,7 @@ def compute_retry_time_s(attempt: Attempt, policy: PlanPolicy) -> float:
     ):
         return float("inf")
     first_s, longest_s = RETRY_S
-    return attempt.ended_s + min(longest_s, first_s * 2.0 ** min(attempt.failures - 1, 16))
+    return attempt.ended_s + compute_backoff_s(attempt.failures, first_s=first_s, cap_s=longest_s)
 
 
 def compute_next_check_s(progress: Progress, now_s: float) -> float:

@@ -17,6 +17,7 @@ from yarl import URL
 
 from gitops_ctl import __version__
 from gitops_ctl.core.errors import GitopsError, describe_os_error
+from gitops_ctl.core.tls import build_client_context
 from gitops_ctl.core.url_policy import ImageEndpoint
 from gitops_ctl.devices.access.images.download import (
     CONNECT_S,
@@ -78,7 +79,7 @@ async def open_https_download(
         Unavailable: the connection failed or timed out, or the server is temporarily unavailable.
         BlockedError: the server does not deliver the image.
     """
-    context = _build_ssl_context(ca_bundle)
+    context = build_client_context(ca_bundle)
     note = _add_private_cas(context, ca_file)
     connector = aiohttp.TCPConnector(
         resolver=_PinnedResolver(addresses), ssl=context, use_dns_cache=False, force_close=True
@@ -132,17 +133,6 @@ async def _iter_chunks(
         total += len(chunk)
         require_size(total, max_bytes=max_bytes, endpoint=endpoint)
         yield chunk
-
-
-def _build_ssl_context(ca_bundle: bytes | None) -> ssl.SSLContext:
-    """Avoids `create_default_context`, which writes session keys to a file if SSLKEYLOGFILE is set."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.minimum_version = ssl.TLSVersion.TLSv1_2
-    if ca_bundle is None:
-        context.load_default_certs()
-    else:
-        context.load_verify_locations(cadata=ca_bundle.decode("ascii", "ignore"))
-    return context
 
 
 def _add_private_cas(context: ssl.SSLContext, file: Path | None) -> str:

@@ -12,6 +12,7 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, PublishedPlan
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName
@@ -336,4 +337,4 @@ class _Reconcile:
 
     def _back_off(self, first_s: float, longest_s: float) -> float:
         self._schedule.failures += 1
-        return float(min(longest_s, first_s * 2 ** min(self._schedule.failures - 1, 10)))
+        return compute_backoff_s(self._schedule.failures, first_s=first_s, cap_s=longest_s)

@@ -23,6 +23,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     ResendCause,
 )
 from gitops_ctl.api.fields import ConditionEntry
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
@@ -246,7 +247,7 @@ def _count_repair(drift: DriftStatus, record: WriteRecord, interval_s: float, no
     if record.trigger != "Drift":
         return DriftStatus()
     repairs = drift.repairs + 1
-    delay_s = min(MAX_REPAIR_DELAY_S, interval_s * 2 ** min(repairs - FREE_REPAIRS + 1, 16))
+    delay_s = compute_backoff_s(repairs - FREE_REPAIRS + 1, first_s=2 * interval_s, cap_s=MAX_REPAIR_DELAY_S)
     next_at = to_rfc3339(now + timedelta(seconds=delay_s)) if repairs >= FREE_REPAIRS else None
     return DriftStatus(repairs=repairs, last_repair_at=to_rfc3339(now), next_repair_at=next_at)
 

@@ -16,6 +16,7 @@ from typing import Final, Protocol
 import structlog
 
 from gitops_ctl.api.gitops.kinds import GitSource
+from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.duration import to_seconds
@@ -243,7 +244,7 @@ class PullRequestPublisher:
 
     def _postpone(self, pr: PullRequest, pull: TrackedPull, message: str) -> None:
         pull.failures += 1
-        wait_s = min(_MAX_RETRY_S, self._deps.intervals.poll_s * 2.0 ** min(pull.failures - 1, 10))
+        wait_s = compute_backoff_s(pull.failures, first_s=self._deps.intervals.poll_s, cap_s=_MAX_RETRY_S)
         pull.retry_due_s = self._now_s() + wait_s
         log.info("pull request not checked", source=str(self._revision.source), number=pr.number, error=message)
 

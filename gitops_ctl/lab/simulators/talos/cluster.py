@@ -5,8 +5,6 @@ import base64
 import fcntl
 import json
 import os
-import ssl
-import tempfile
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
@@ -14,6 +12,8 @@ from typing import Any
 
 import aiohttp
 import yaml
+
+from gitops_ctl.core.tls import PYTHON_FLAGS, build_client_context, load_client_certificate
 
 _PLURALS = {
     "ConfigMap": "configmaps",
@@ -43,11 +43,10 @@ class TargetApiClient:
         obj = yaml.safe_load(self._path.read_text())
         cluster, user = obj["clusters"][0]["cluster"], obj["users"][0]["user"]
         self._server = cluster["server"]
-        context = ssl.create_default_context(cadata=base64.b64decode(cluster["certificate-authority-data"]).decode())
-        with tempfile.NamedTemporaryFile() as pair:
-            pair.write(base64.b64decode(user["client-certificate-data"]) + base64.b64decode(user["client-key-data"]))
-            pair.flush()
-            context.load_cert_chain(pair.name)
+        context = build_client_context(base64.b64decode(cluster["certificate-authority-data"]), flags=PYTHON_FLAGS)
+        load_client_certificate(
+            context, *(base64.b64decode(user[f"client-{part}-data"]) for part in ("certificate", "key"))
+        )
         connector = aiohttp.TCPConnector(ssl=context)
         self._session = aiohttp.ClientSession(connector=connector, timeout=aiohttp.ClientTimeout(total=20))
         return self

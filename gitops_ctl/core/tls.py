@@ -1,0 +1,53 @@
+"""Build the TLS context of a client.
+
+`ssl.create_default_context` is not used, because it writes the session keys to a file if SSLKEYLOGFILE is set.
+"""
+
+import ssl
+import sys
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.core.system.linux import memory_file
+
+_NO_FLAGS: Final = ssl.VERIFY_DEFAULT
+PYTHON_FLAGS: Final = (
+    ssl.VERIFY_X509_STRICT | ssl.VERIFY_X509_PARTIAL_CHAIN if sys.version_info >= (3, 13) else _NO_FLAGS
+)
+"""What the running Python adds by default: certificates must follow RFC 5280, and a trusted CA need not be a root."""
+CLUSTER_FLAGS: Final = PYTHON_FLAGS & ~ssl.VERIFY_X509_STRICT
+"""The CAs of clusters often lack the extensions that RFC 5280 requires."""
+
+
+def build_client_context(ca: bytes | Path | None, *, flags: ssl.VerifyFlags = _NO_FLAGS) -> ssl.SSLContext:
+    """Return a context for TLS 1.2 or newer that verifies the server's certificate and name.
+
+    Args:
+        ca: PEM certificates, or a file of them, that replace the system's CAs; None keeps those.
+        flags: further rules for the verification.
+
+    Raises:
+        OSError, ValueError: `ca` cannot be read or contains no certificate.
+    """
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.minimum_version = max(context.minimum_version, ssl.TLSVersion.TLSv1_2)
+    context.verify_flags |= flags
+    if ca is None:
+        context.load_default_certs()
+    elif isinstance(ca, Path):
+        context.load_verify_locations(ca)
+    else:
+        # Bundles may name their CAs in non-ASCII comments.
+        context.load_verify_locations(cadata=ca.decode("ascii", "ignore"))
+    return context
+
+
+def load_client_certificate(context: ssl.SSLContext, chain: bytes, key: bytes) -> None:
+    """Add a PEM certificate chain and its key, without writing the key to a disk.
+
+    Raises:
+        OSError: they are invalid or do not match, or the key is encrypted.
+    """
+    with memory_file(chain + b"\n" + key) as path:
+        # Without a password, OpenSSL asks the terminal for that of an encrypted key.
+        context.load_cert_chain(path, password="")
