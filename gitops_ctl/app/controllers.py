@@ -23,7 +23,7 @@ from gitops_ctl.core.repository.remote.transport import ChildTransport
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.proposal.branch import ProposalGit
 from gitops_ctl.git.proposal.controller import ProposalController, ProposalOptions
 from gitops_ctl.git.source.checks.controller import ChecksController, ChecksOptions, SharedCaches
@@ -50,7 +50,7 @@ class Controllers:
     proposals: ProposalController
     checks: ChecksController
     domains: OptionalDomains
-    http: HttpxClient
+    http: ForgeHttpClient
     rendering: ManagerRendering
 
     @property
@@ -131,7 +131,7 @@ class _Builder:
 
     def __post_init__(self) -> None:
         self.revisions = AcceptedRevisions()
-        self.http = HttpxClient(clock=self.client.clock, jitter=self.client.draw)
+        self.http = ForgeHttpClient(clock=self.client.clock, jitter=self.client.draw)
         # Shared, because the GitSource and Sync controllers read the same files of the same revisions.
         self.documents = DocumentCache()
         self.reader = RevisionReader(self.documents, clones=self.clones)

@@ -29,7 +29,7 @@ def build_client_context(ca: bytes | Path | None, *, flags: ssl.VerifyFlags = _N
     Raises:
         OSError, ValueError: `ca` cannot be read or contains no certificate.
     """
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # noqa: TID251 - the one place
     context.minimum_version = max(context.minimum_version, ssl.TLSVersion.TLSv1_2)
     context.verify_flags |= flags
     if ca is None:

@@ -4,24 +4,26 @@ It reads a request from stdin, and writes `{}` or `{"problem": ...}` to stdout. 
 status codes and names of exception types only, because libraries and servers quote the URL.
 """
 
+import asyncio
 import json
 import logging
 import os
 import re
 import ssl
 import sys
-from contextlib import redirect_stdout
+from contextlib import aclosing, redirect_stdout
 from pathlib import Path
 from typing import Final
 
-import httpx2
+import aiohttp
 
-from gitops_ctl import __version__
-from gitops_ctl.core.errors import GitopsError, caused_by
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.http_session import HttpRequest, HttpSession, NotSent, get_origin, parse_http_url
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.proxy import ALWAYS_DIRECT, build_proxy_error, find_proxy, get_variable
 from gitops_ctl.core.sandbox.limits import die_with_parent
 from gitops_ctl.core.system.core_dumps import forbid_core_dumps
+from gitops_ctl.core.tls import PYTHON_FLAGS, build_client_context
 
 _STATUS_IN_LOG: Final = re.compile(r"\berror[=:] ?(\d{3})\b")
 _SECONDS: Final = re.compile(r"[0-9]{1,6}")
@@ -37,7 +39,7 @@ def main() -> None:
     os.environ.update({name: str(value) for name, value in get_object(request, "environment").items()})
     try:
         with redirect_stdout(sys.stderr):
-            response = _send_chat(request) if "chat" in request else _post_webhook(request)
+            response = _send_chat(request) if "chat" in request else asyncio.run(_post_webhook(request))
     except GitopsError as error:
         response = {"problem": f"{error.subject}: {error.message}".removeprefix(": ")}
     except Exception as error:  # noqa: BLE001 - its text may quote the URL
@@ -45,29 +47,28 @@ def main() -> None:
     json.dump(response, sys.stdout)
 
 
-def _post_webhook(request: JsonObject) -> JsonObject:
-    """Redirects are not followed, and the body of the response is not read."""
-    url = httpx2.URL(get_str(request, "webhook"))
-    proxy = find_proxy(url.scheme, url.host, url.port or (443 if url.scheme == "https" else 80), environment=os.environ)
-    context = ssl.create_default_context(cadata=get_str(request, "ca").encode("ascii", "ignore").decode() or None)
-    headers = {"Content-Type": "application/json", "User-Agent": f"gitops-ctl/{__version__}"}
+async def _post_webhook(request: JsonObject) -> JsonObject:
+    """Redirects are not followed, and the body of the response is not read. The parent has the deadline."""
+    url = parse_http_url(get_str(request, "webhook"))
+    proxy = find_proxy(*get_origin(url), environment=os.environ)
+    tls = build_client_context(get_str(request, "ca").encode("ascii", "ignore") or None, flags=PYTHON_FLAGS)
+    headers = {"Content-Type": "application/json"}
     headers.update({name: str(value) for name, value in get_object(request, "headers").items()})
+    if url.user or url.password:
+        headers["Authorization"] = aiohttp.encode_basic_auth(url.user or "", url.password or "")
+    post = HttpRequest("POST", url, headers, get_str(request, "body").encode())
     try:
-        with (
-            # The parent has the deadline.
-            httpx2.Client(verify=context, proxy=proxy.url if proxy else None, trust_env=False, timeout=None) as client,
-            client.stream("POST", url, content=get_str(request, "body").encode(), headers=headers) as response,
-        ):
-            if response.is_success:
+        async with aclosing(HttpSession()) as session, session.send(post, tls=tls, proxy=proxy) as response:
+            if 200 <= response.status < 300:
                 return {}
             wait = response.headers.get("retry-after", "")
             retry_after_s = int(wait) if _SECONDS.fullmatch(wait) else 0
-            return {"problem": f"HTTP status {response.status_code}", "retryAfter": retry_after_s}
-    except (httpx2.ConnectError, httpx2.ProxyError) as error:
-        if caused_by(error, ssl.SSLCertVerificationError):
+            return {"problem": f"HTTP status {response.status}", "retryAfter": retry_after_s}
+    except NotSent as error:
+        if error.is_untrusted:
             return {"problem": "its certificate is not trusted; set ca"}
         if proxy is not None:
-            raise build_proxy_error(proxy, server="it", response=str(error)) from None
+            raise build_proxy_error(proxy, server="it", response=error.proxy_status) from None
         return {"problem": "no connection"}
 
 

@@ -88,7 +88,7 @@ def _build_address(host: str, port: int, *, certificate: Path | None, key: Path 
         if key or not is_loopback:
             raise click.UsageError("--tls-cert is missing: without it, people's tokens would travel in clear text")
         return ListenAddress(host, port)
-    tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     try:
         tls.load_cert_chain(certificate, key, password="")
     except OSError as error:

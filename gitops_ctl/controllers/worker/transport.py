@@ -13,6 +13,7 @@ from gitops_ctl.api.cisco.network_controller import ControllerConnection, RateLi
 from gitops_ctl.controllers.adapters.api import ControllerError, Reply, Request
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.duration import format_duration, to_seconds
+from gitops_ctl.core.http_session import ConnectionBroken, prevent_replay
 from gitops_ctl.git.forge.rate_limit import parse_retry_after
 from gitops_ctl.kube.runtime.workqueue import TokenBucket
 
@@ -119,7 +120,7 @@ class ControllerTransport:
         except TimeoutError:
             limit = format_duration(self.timeout_s)
             raise NoCompleteReply("Unreachable", f"{request} got no complete reply within {limit}") from None
-        except (aiohttp.ClientError, OSError, _Disconnected):
+        except (aiohttp.ClientError, OSError, ConnectionBroken):
             raise NoCompleteReply("Unreachable", f"the connection broke during {request}") from None
 
     def _open(self) -> aiohttp.ClientSession:
@@ -128,22 +129,9 @@ class ControllerTransport:
                 connector=aiohttp.TCPConnector(keepalive_timeout=_KEEPALIVE_S),
                 cookie_jar=aiohttp.DummyCookieJar(),
                 timeout=aiohttp.ClientTimeout(total=self.timeout_s, connect=self.timeout_s / 2),
-                middlewares=(_prevent_replay,),
+                middlewares=(prevent_replay,),
             )
         return self._http
-
-
-class _Disconnected(Exception):
-    """Replaces the errors after which aiohttp sends a GET, PUT or DELETE again by itself."""
-
-
-async def _prevent_replay(request: aiohttp.ClientRequest, handler: aiohttp.ClientHandlerType) -> aiohttp.ClientResponse:
-    try:
-        return await handler(request)
-    except aiohttp.ClientConnectorError:
-        raise
-    except (aiohttp.ClientOSError, aiohttp.ServerDisconnectedError):
-        raise _Disconnected from None
 
 
 async def _read_reply(request: Request, response: aiohttp.ClientResponse) -> Reply:

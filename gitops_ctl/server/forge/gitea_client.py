@@ -10,7 +10,7 @@ from gitops_ctl.core.errors import GitopsError, TerminalError
 from gitops_ctl.core.http import RequestLimits
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.redact import redact_text
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 
 
 class GiteaClient:
@@ -27,7 +27,7 @@ class GiteaClient:
         self._url = f"{url}/api/v1"
         self._login = login
         self._limits = RequestLimits(ca=ca)
-        self._http = HttpxClient(clock=clock)
+        self._http = ForgeHttpClient(clock=clock)
 
     async def __aenter__(self) -> Self:
         return self
@@ -74,7 +74,7 @@ class GiteaClient:
 
 async def wait_until_ready(url: str, *, ca: bytes, clock: Clock, poll_s: float) -> None:
     """Poll until the server responds, without a time limit."""
-    async with HttpxClient(clock=clock) as http:
+    async with ForgeHttpClient(clock=clock) as http:
         while True:
             try:
                 response = await http.request(

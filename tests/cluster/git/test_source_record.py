@@ -13,7 +13,7 @@ from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.remote.transport import ChildTransport
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.forge.github_app import GithubAppTokens
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.source.dependencies import GitSourceDependencies
 from gitops_ctl.git.source.forge_reviews import build_reader_factory
 from gitops_ctl.git.source.reconciler import GitSourceReconciler
@@ -32,7 +32,7 @@ class Stale:
         self.tree = tree
         self.revisions = AcceptedRevisions()
         self.key = NamespacedName(harness.namespace, SOURCE)
-        http = HttpxClient(clock=SystemClock())
+        http = ForgeHttpClient(clock=SystemClock())
         ports = GitSourceDependencies(
             client=harness.admin,
             resource=GIT_SOURCE,

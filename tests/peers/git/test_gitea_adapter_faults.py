@@ -7,7 +7,7 @@ from gitops_ctl.core.errors import GitopsError, RateLimited, ReplyLost, Unavaila
 from gitops_ctl.core.http import RequestLimits
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.errors import AnswerRefused, PullRequestExists, RedirectRefused
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
 from tests.support.git.forge.gitea_adapter import adapter_of
 from tests.support.git.forge.proxy import FaultProxy
@@ -34,7 +34,7 @@ def repo(gitea: GiteaHandle) -> GiteaRepo:
 
 @pytest.fixture
 async def adapter(gitea: GiteaHandle, proxy: FaultProxy, repo: GiteaRepo):
-    async with HttpxClient(clock=SystemClock()) as http:
+    async with ForgeHttpClient(clock=SystemClock()) as http:
         yield adapter_of(gitea, repo.project, token=gitea.bot_token, http=http, url=proxy.url)
 
 
@@ -120,21 +120,21 @@ async def test_a_redirect_to_another_host_gets_no_token(proxy, adapter):
 
 async def test_a_response_without_end_is_cut_off(proxy, gitea, repo):
     proxy.spoil("flood", method="GET", path="/version")
-    async with HttpxClient(clock=SystemClock()) as http:
+    async with ForgeHttpClient(clock=SystemClock()) as http:
         with pytest.raises(AnswerRefused, match="longer than 10485760 bytes"):
             await http.request("GET", f"{proxy.url}/api/v1/version", limits=RequestLimits(ca=gitea.ca))
 
 
 async def test_a_response_that_comes_in_drops_has_a_deadline(proxy, gitea, repo):
     proxy.spoil("slow", method="GET", path="/version", pause_s=2.0)
-    async with HttpxClient(clock=SystemClock()) as http:
+    async with ForgeHttpClient(clock=SystemClock()) as http:
         url = f"{proxy.url}/api/v1/version"
         with pytest.raises(Unavailable, match=r"within 0\.3 s"):
             await http.request("GET", url, limits=RequestLimits(ca=gitea.ca, deadline_s=0.3))
 
 
 async def test_another_ca_is_not_trusted(gitea, proxy):
-    async with HttpxClient(clock=SystemClock()) as http:
+    async with ForgeHttpClient(clock=SystemClock()) as http:
         with pytest.raises(GitopsError, match="certificate of the server is not trusted"):
             await http.request("GET", f"{proxy.url}/api/v1/version")
     assert proxy.received == []

@@ -7,7 +7,7 @@ import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.repository.remote.transport import ChildTransport
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from tests.support.git.forge.gitea import GiteaHandle
 from tests.support.git.forge.gitea_adapter import described_by
 from tests.support.git.forge.merges import SECOND, instance_key
@@ -27,7 +27,7 @@ def interface(gitea: GiteaHandle) -> Interface:
 
 @pytest.fixture
 async def forge(gitea: GiteaHandle, interface: Interface, tmp_path: Path) -> AsyncIterator[GiteaPulls]:
-    async with HttpxClient(clock=SystemClock()) as http:
+    async with ForgeHttpClient(clock=SystemClock()) as http:
         yield GiteaPulls(ValidatingHttp(http, interface), instance_key(gitea, tmp_path), gitea)
 
 

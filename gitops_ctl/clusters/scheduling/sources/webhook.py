@@ -10,17 +10,22 @@ import asyncio
 import ssl
 import zlib
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import aclosing
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
-import httpx2
-
-from gitops_ctl import __version__
 from gitops_ctl.clusters.scheduling.sources.snapshot import MAX_BYTES, decode
 from gitops_ctl.clusters.scheduling.sources.status import SnapshotFailure
-from gitops_ctl.core.errors import caused_by
-from gitops_ctl.core.system.linux import memory_file
+from gitops_ctl.core.http_session import (
+    ConnectionBroken,
+    HttpRequest,
+    HttpSession,
+    InvalidHeader,
+    NotSent,
+    StreamedResponse,
+    parse_http_url,
+)
+from gitops_ctl.core.tls import build_client_context, load_client_certificate
 
 _MIN_SUBSTRING_TOKEN: Final = 16
 """A token of at least this length does not occur inside a response by chance."""
@@ -90,39 +95,39 @@ def _visible_strings(body: bytes) -> Iterator[str]:
 
 
 async def _exchange(webhook: WebhookRequest) -> bytes:
-    request, context = _build_request(webhook), _build_tls_context(webhook)
-    with _map_errors():
-        # Use the bare transport: a client would parse Location and cookies, and log the URL with the server's reason
-        # phrase.
-        async with httpx2.AsyncHTTPTransport(verify=context, trust_env=False) as transport:
-            response = await transport.handle_async_request(request)
-            try:
-                if response.status_code != 200:
-                    raise _FailedError(f"the server responded with status {response.status_code}")
-                return await _read_body(response)
-            finally:
-                await response.aclose()
-
-
-def _build_request(webhook: WebhookRequest) -> httpx2.Request:
-    headers = {"User-Agent": f"gitops-ctl/{__version__}", "Accept-Encoding": "identity"}
-    if webhook.token:
-        headers["Authorization"] = f"Bearer {webhook.token}"
     try:
-        return httpx2.Request("GET", webhook.url, headers=headers)
-    except UnicodeEncodeError:
-        raise _FailedError("the token contains characters that are not allowed in a header") from None
-    except (httpx2.InvalidURL, ValueError):
+        url = parse_http_url(webhook.url)
+    except ValueError:
         raise _FailedError("the URL is invalid") from None
+    request = HttpRequest("GET", url, {"Authorization": f"Bearer {webhook.token}"} if webhook.token else {})
+    tls = _build_tls_context(webhook)
+    try:
+        async with aclosing(HttpSession()) as session, session.send(request, tls=tls) as response:
+            return await _read_body(response)
+    except _FailedError:
+        raise
+    except InvalidHeader:
+        message = "the token contains characters that are not allowed in a header"
+    except NotSent as error:
+        message = (
+            "the certificate of the server is not trusted" if error.is_untrusted else "no connection to the server"
+        )
+    except ConnectionBroken as error:
+        message = f"no complete response ({error})"
+    except Exception as error:  # noqa: BLE001 - whatever an address or an answer provokes is a failed poll, and the source ages
+        message = f"no complete response ({type(error).__name__})"
+    raise _FailedError(message)
 
 
-async def _read_body(response: httpx2.Response) -> bytes:
+async def _read_body(response: StreamedResponse) -> bytes:
+    if response.status != 200:
+        raise _FailedError(f"the server responded with status {response.status}")
     encoding = response.headers.get("content-encoding", "").strip().lower()
     if encoding not in _DECODED:
         raise _FailedError("the response has an unsupported content encoding")
     inflating = zlib.decompressobj(_ANY_DEFLATED) if _DECODED[encoding] else None
     body = bytearray()
-    async for piece in response.aiter_raw():
+    async for piece in response.chunks:
         try:
             # Allow one byte over the limit so that exceeding it is detected. Zero would mean unlimited.
             body += piece if inflating is None else inflating.decompress(piece, MAX_BYTES + 1 - len(body))
@@ -138,44 +143,13 @@ async def _read_body(response: httpx2.Response) -> bytes:
 
 
 def _build_tls_context(webhook: WebhookRequest) -> ssl.SSLContext:
-    """Build the context without `create_default_context`, which logs session keys if SSLKEYLOGFILE is set."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.minimum_version = ssl.TLSVersion.TLSv1_2
-    if webhook.ca is None:
-        context.load_default_certs()
-    else:
-        try:
-            # Bundles may name their CAs in non-ASCII comments.
-            context.load_verify_locations(cadata=webhook.ca.decode("ascii", errors="ignore"))
-        except (ssl.SSLError, ValueError):
-            raise _FailedError("the CA bundle contains no valid certificate") from None
-    if webhook.certificate is not None:
-        _load_client_certificate(context, webhook.certificate)
-    return context
-
-
-def _load_client_certificate(context: ssl.SSLContext, certificate: ClientCertificate) -> None:
-    with memory_file(b"\n".join(certificate)) as path:
-        try:
-            # Pass a password, or an encrypted key would prompt for one on the terminal.
-            context.load_cert_chain(path, password="")
-        except (ssl.SSLError, ValueError):
-            message = "the client certificate and key are invalid or do not match"
-            raise _FailedError(message) from None
-
-
-@contextmanager
-def _map_errors() -> Iterator[None]:
-    """Replace library errors with safe ones, because their messages can contain headers or response bytes."""
     try:
-        yield
-    except (httpx2.ConnectError, httpx2.ProxyError) as error:
-        is_untrusted = caused_by(error, ssl.SSLCertVerificationError)
-        message = "the certificate of the server is not trusted" if is_untrusted else "no connection to the server"
-        raise _FailedError(message) from None
-    except httpx2.LocalProtocolError:
-        raise _FailedError("the token contains characters that are not allowed in a header") from None
-    except _FailedError:
-        raise
-    except Exception as error:  # noqa: BLE001 - whatever an address or an answer provokes is a failed poll, and the source ages
-        raise _FailedError(f"no complete response ({type(error).__name__})") from None
+        context = build_client_context(webhook.ca)
+    except (ssl.SSLError, ValueError):
+        raise _FailedError("the CA bundle contains no valid certificate") from None
+    if webhook.certificate is not None:
+        try:
+            load_client_certificate(context, *webhook.certificate)
+        except (ssl.SSLError, ValueError):
+            raise _FailedError("the client certificate and key are invalid or do not match") from None
+    return context

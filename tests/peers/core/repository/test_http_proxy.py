@@ -15,7 +15,7 @@ from gitops_ctl.core.repository.remote.transport import ChildTransport, Credenti
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.core.url_policy import AddressRules
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.sync.render.download import HttpsGet
 from tests.support.core.repository.bare_remote import BareRemote
 from tests.support.core.repository.children import error_of
@@ -67,7 +67,7 @@ def fetch(tmp_path, server, remote):
 
 async def call_forge(request: FetchRequest):
     """The forge client only needs some HTTPS server."""
-    async with HttpxClient(clock=JumpingClock()) as http:
+    async with ForgeHttpClient(clock=JumpingClock()) as http:
         url = f"{request.url}/info/refs?service=git-upload-pack"
         headers = {"Authorization": "Bearer planted-token"}
         return await http.request("GET", url, headers=headers, limits=RequestLimits(ca=request.ca))

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.http import HttpClient
 from gitops_ctl.git.forge.adapter import ForgeAdapter
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.forge.registry import build_adapter
 from tests.support.git.forge.gitea import GiteaHandle, GiteaRepo
 from tests.support.git.forge.openapi import NIL, Interface, ValidatingHttp, openapi_of_swagger
@@ -93,7 +93,7 @@ def adapter_of(gitea: GiteaHandle, project: str, *, token: str, http: HttpClient
 async def forge_on(gitea: GiteaHandle, interface: Interface) -> AsyncIterator[Forge]:
     """A new repository, and the adapter for it."""
     repo = gitea.create_repo()
-    async with HttpxClient(clock=SystemClock()) as client:
+    async with ForgeHttpClient(clock=SystemClock()) as client:
         http = ValidatingHttp(client, interface)
         yield Forge(gitea, repo, adapter_of(gitea, repo.project, token=gitea.bot_token, http=http), http)
 

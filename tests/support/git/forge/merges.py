@@ -13,7 +13,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.http import HttpClient
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.revision_cache import load_set
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.source.forge_reviews import ReadReviews, build_reader_factory
 from gitops_ctl.git.source.verify import VerificationResult
 from gitops_ctl.git.source.verify_with_reviews import ReviewedResult, verify_with_reviews
@@ -191,7 +191,7 @@ async def on_forge(gitea: GiteaHandle, team: Team, directory: Path, **merges: ob
     gitea.token_of(STRANGER)
     scenario = TrustScenario.begin(directory / "checkout", forge_policy(gitea, team, **merges))
     repo = gitea.create_repo(like=scenario.repo.path)
-    async with HttpxClient(clock=SystemClock()) as http:
+    async with ForgeHttpClient(clock=SystemClock()) as http:
         yield OnForge(gitea, repo, scenario, team, http)
 
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Awaitable
 
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 
 
-async def run_with(http: HttpxClient, work: Awaitable[None]) -> None:
+async def run_with(http: ForgeHttpClient, work: Awaitable[None]) -> None:
     """`work`, and then no connection is left, however it ended."""
     async with http:
         await work

@@ -12,7 +12,7 @@ from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.git.forge.adapter import ForgeAdapter
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposal
 from gitops_ctl.git.proposal.controller import ProposalController, ProposalOptions
 from gitops_ctl.kube.client import KubeClient
@@ -169,7 +169,7 @@ class Tenant(ControllerHarness):
             self.tokens.append(token)
             return None if self.plain else self.elsewhere.get(source.spec.url, self.forge)
 
-        http = HttpxClient(clock=self.manager.clock)
+        http = ForgeHttpClient(clock=self.manager.clock)
         self.controller = ProposalController(
             self.manager,
             git=self.git,

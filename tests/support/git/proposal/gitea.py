@@ -10,7 +10,7 @@ from typing import Any
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.remote.transport import ChildTransport
 from gitops_ctl.documents.edit.editor import YamlEdit
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.proposal.controller import ProposalController, ProposalOptions
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
@@ -56,7 +56,7 @@ class GiteaProposalHarness(ControllerHarness):
 
     async def start(self) -> None:
         """A manager begins."""
-        http = HttpxClient(clock=self.manager.clock)
+        http = ForgeHttpClient(clock=self.manager.clock)
         self.controller = ProposalController(
             self.manager,
             git=ChildTransport(),

@@ -17,7 +17,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.core.repository.remote.transport import ChildTransport
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.source.checks.controller import ChecksController, ChecksOptions, SharedCaches
 from gitops_ctl.git.source.checks.publisher import ChecksIntervals
 from gitops_ctl.git.source.checks.sandbox import CheckSandbox
@@ -188,7 +188,7 @@ class GiteaChecksHarness:
         """A manager begins; it remembers nothing."""
         git, clones, revisions = ChildTransport(), CloneCache(self.directory / "cache"), AcceptedRevisions()
         events = EventRecorder(self.manager, instance="tests")
-        http = HttpxClient(clock=self.manager.clock)
+        http = ForgeHttpClient(clock=self.manager.clock)
         sources = GitSourceController(
             self.manager,
             git=git,

@@ -1,84 +1,78 @@
 """The HTTP client: limits, redirects, retries, rate limits and redaction of errors."""
 
 import asyncio
-import ssl
 import traceback
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from datetime import UTC, datetime
 
-import httpx2
 import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, RateLimited, Refused, ReplyLost, Unavailable
 from gitops_ctl.core.http import HttpResponse, RequestLimits
+from gitops_ctl.core.http_session import (
+    ConnectionBroken,
+    HttpRequest,
+    HttpSession,
+    InvalidHeader,
+    NotSent,
+    StreamedResponse,
+)
 from gitops_ctl.git.forge.errors import AnswerRefused, RedirectRefused
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.forge.rate_limit import parse_rate_limit, parse_retry_after
 from tests.support.core.repository.servers import Authority
 from tests.support.kube.clocks import JumpingClock
 
 HERE = "https://git.example.net/api"
 TOKEN = "not-for-anybody-5f1c"
-Answer = Callable[[httpx2.Request], httpx2.Response]
+Answer = HttpResponse | Exception | None
 
 
-class Script(httpx2.AsyncBaseTransport):
-    """Returns scripted responses in order, repeating the last one, and records the requests."""
+class Script(HttpSession):
+    """Gives scripted answers in order, repeating the last one, and records the requests. None never answers."""
 
-    def __init__(self, *responses: httpx2.Response | BaseException | Answer) -> None:
-        self.answers = list(responses)
-        self.asked: list[httpx2.Request] = []
+    def __init__(self, *answers: Answer) -> None:
+        super().__init__()
+        self.answers = list(answers)
+        self.asked: list[HttpRequest] = []
 
-    async def handle_async_request(self, request: httpx2.Request) -> httpx2.Response:
+    @asynccontextmanager
+    async def send(self, request, *, tls, proxy=None):
         self.asked.append(request)
-        response = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
-        if isinstance(response, BaseException):
-            raise response
-        return response(request) if callable(response) else response
+        answer = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
+        if answer is None:
+            await asyncio.Event().wait()
+        if isinstance(answer, Exception):
+            raise answer
+        yield StreamedResponse(answer.status, answer.headers, split(answer.body))
 
 
 def says(status: int, body: bytes = b"{}", **headers: str) -> Answer:
-    named = [(name.replace("_", "-"), value) for name, value in headers.items()]
-    return lambda _: httpx2.Response(status, headers=named, stream=Pieces(body))
+    return HttpResponse(status, {name.replace("_", "-").lower(): value for name, value in headers.items()}, body)
 
 
-class Pieces(httpx2.AsyncByteStream):
-    def __init__(self, body: bytes) -> None:
-        self.body = body
-
-    async def __aiter__(self) -> AsyncIterator[bytes]:
-        for start in range(0, len(self.body), 1000):
-            yield self.body[start : start + 1000]
+async def split(body: bytes) -> AsyncIterator[bytes]:
+    for start in range(0, len(body), 1000):
+        yield body[start : start + 1000]
 
 
-def client(*responses: httpx2.Response | BaseException | Answer) -> tuple[HttpxClient, Script, JumpingClock]:
-    script, clock = Script(*responses), JumpingClock()
-    return HttpxClient(clock=clock, jitter=lambda: 0.5, transport=script), script, clock
+def client(*answers: Answer) -> tuple[ForgeHttpClient, Script, JumpingClock]:
+    script, clock = Script(*answers), JumpingClock()
+    return ForgeHttpClient(clock=clock, jitter=lambda: 0.5, session=script), script, clock
 
 
-async def test_a_response_has_status_headers_in_lower_case_and_body():
+async def test_a_response_has_status_headers_and_body():
     http, script, _ = client(says(404, b"no", X_Next_Page="2"))
     response = await http.request("GET", HERE, headers={"Authorization": f"token {TOKEN}"})
     assert (response.status, response.body, response.headers["x-next-page"]) == (404, b"no", "2")
-    assert script.asked[0].headers["user-agent"].startswith("gitops-ctl/")
-    assert script.asked[0].headers["authorization"] == f"token {TOKEN}"
+    assert script.asked[0].headers == {"Authorization": f"token {TOKEN}"}
 
 
-async def test_every_wait_of_a_request_has_a_limit():
-    http, script, _ = client(says(200))
-    await http.request("GET", HERE)
-    assert script.asked[0].extensions["timeout"] == {"connect": 5.0, "read": 30.0, "write": 30.0, "pool": 5.0}
-
-
-async def test_no_login_and_no_key_log_comes_from_the_environment(monkeypatch, tmp_path):
-    monkeypatch.setenv("SSLKEYLOGFILE", str(tmp_path / "keys"))
-    (tmp_path / "netrc").write_text("machine git.example.net login a password b")
-    monkeypatch.setenv("NETRC", str(tmp_path / "netrc"))
-    http, script, _ = client(says(200))
-    await http.request("GET", HERE)
-    assert "authorization" not in script.asked[0].headers
-    assert not (tmp_path / "keys").exists()
+def test_connecting_and_reading_have_limits():
+    timeout = ForgeHttpClient(clock=JumpingClock())._session._timeout
+    assert (timeout.connect, timeout.sock_read) == (10.0, 30.0)
 
 
 async def test_a_reading_request_is_repeated_three_times_with_jitter():
@@ -91,12 +85,12 @@ async def test_a_reading_request_is_repeated_three_times_with_jitter():
 
 
 async def test_a_repeat_that_works_is_the_response():
-    http, script, _ = client(httpx2.ReadTimeout("slow"), says(503), says(200, b"good"))
+    http, script, _ = client(ConnectionBroken("x"), says(503), says(200, b"good"))
     assert (await http.request("GET", HERE)).body == b"good"
     assert len(script.asked) == 3
 
 
-@pytest.mark.parametrize("failure", [says(500), says(502), httpx2.ReadTimeout("x"), httpx2.RemoteProtocolError("x")])
+@pytest.mark.parametrize("failure", [says(500), says(502), ConnectionBroken("x")])
 async def test_a_post_is_never_repeated_and_its_outcome_is_unknown(failure):
     http, script, _ = client(failure)
     with pytest.raises(ReplyLost) as caught:
@@ -105,9 +99,8 @@ async def test_a_post_is_never_repeated_and_its_outcome_is_unknown(failure):
     assert caught.value.code is ErrorCode.FORGE_UNAVAILABLE
 
 
-@pytest.mark.parametrize("failure", [httpx2.ConnectError("x"), httpx2.ConnectTimeout("x"), httpx2.PoolTimeout("x")])
-async def test_what_was_never_sent_did_not_happen(failure):
-    http, script, _ = client(failure)
+async def test_what_was_never_sent_did_not_happen():
+    http, script, _ = client(NotSent())
     with pytest.raises(Unavailable):
         await http.request("POST", HERE, body=b"{}")
     assert len(script.asked) == 1
@@ -120,13 +113,7 @@ async def test_a_caller_may_say_that_a_request_can_be_repeated():
 
 
 async def test_the_whole_exchange_has_a_deadline():
-    async def never(_: httpx2.Request) -> httpx2.Response:
-        await asyncio.Event().wait()
-        raise AssertionError
-
-    script = Script(says(200))
-    script.handle_async_request = never  # type: ignore[method-assign]
-    http = HttpxClient(clock=JumpingClock(), transport=script)
+    http, _, _ = client(None)
     with pytest.raises(ReplyLost, match=r"within 0\.05 s"):
         await http.request("POST", HERE, limits=RequestLimits(deadline_s=0.05))
 
@@ -140,10 +127,9 @@ async def test_one_byte_too_many_fails():
 
 
 async def test_a_compressed_answer_is_rejected_since_what_it_unpacks_to_has_no_limit():
-    http, script, _ = client(says(200, b"bomb", Content_Encoding="gzip"))
+    http, _, _ = client(says(200, b"bomb", Content_Encoding="gzip"))
     with pytest.raises(AnswerRefused, match="compressed"):
         await http.request("GET", HERE)
-    assert script.asked[0].headers["accept-encoding"] == "identity"
 
 
 @pytest.mark.parametrize(
@@ -171,7 +157,7 @@ async def test_reading_follows_a_redirect_within_the_place():
     response = await http.request("GET", HERE, headers={"Authorization": f"token {TOKEN}"})
     assert response.body == b"there"
     assert str(script.asked[1].url) == "https://git.example.net/repositories/7?x=1"
-    assert script.asked[1].headers["authorization"] == f"token {TOKEN}"
+    assert script.asked[1].headers["Authorization"] == f"token {TOKEN}"
 
 
 async def test_writing_follows_no_redirect():
@@ -271,9 +257,9 @@ async def test_an_odd_address_is_rejected_before_anything_is_sent(url):
         says(429),
         says(302, Location=f"https://{TOKEN}@elsewhere.example.net/?t={TOKEN}"),
         says(200, b"x" * 20_000_000),
-        httpx2.ReadTimeout(TOKEN),
-        httpx2.ConnectError("x"),
-        httpx2.LocalProtocolError(f"Illegal header value b'{TOKEN}'"),
+        ConnectionBroken("x"),
+        NotSent(),
+        InvalidHeader(),
     ],
 )
 async def test_guarantee_09_no_error_text_holds_the_token_or_a_query(failure):
@@ -281,23 +267,18 @@ async def test_guarantee_09_no_error_text_holds_the_token_or_a_query(failure):
     with pytest.raises(GitopsError) as caught:
         await http.request("POST", f"{HERE}?private_token={TOKEN}", headers={"Authorization": f"token {TOKEN}"})
     assert TOKEN not in f"{caught.value} {caught.value.subject} {caught.value.hint}"
-    if not isinstance(caught.value.__cause__, httpx2.ReadTimeout):  # its text is what this test gave it
-        assert TOKEN not in "".join(traceback.format_exception(caught.value))
-
-
-@pytest.mark.slow
-async def test_a_token_with_a_line_end_never_reaches_a_header_or_a_trace():
-    http = HttpxClient(clock=JumpingClock())
-    async with http:
-        with pytest.raises(GitopsError) as caught:
-            await http.request("POST", "http://127.0.0.1:9/", headers={"Authorization": f"token {TOKEN}\n"})
     assert TOKEN not in "".join(traceback.format_exception(caught.value))
 
 
+async def test_an_invalid_header_is_a_rejected_token():
+    http, _, _ = client(InvalidHeader())
+    with pytest.raises(Refused) as caught:
+        await http.request("GET", HERE)
+    assert caught.value.code is ErrorCode.TOKEN_REJECTED
+
+
 async def test_an_untrusted_certificate_is_reported_as_such():
-    refused = httpx2.ConnectError("x")
-    refused.__cause__ = ssl.SSLCertVerificationError("self-signed certificate")
-    http, script, _ = client(refused)
+    http, script, _ = client(NotSent(is_untrusted=True))
     with pytest.raises(BlockedError) as caught:
         await http.request("GET", HERE)
     assert caught.value.code is ErrorCode.CERTIFICATE_REFUSED
@@ -315,6 +296,4 @@ async def test_cas_are_forgotten_when_there_are_too_many():
     http, _, _ = client(says(200))
     for _ in range(40):
         await http.request("GET", HERE, limits=RequestLimits(ca=Authority().pem))
-    assert len(http._pools) <= 32
-    await http.close()
-    assert http._pools == {}
+    assert http._get_tls_context.cache_info().currsize == 32

@@ -23,7 +23,7 @@ from gitops_ctl.core.repository.clones.gc import collect_garbage
 from gitops_ctl.core.repository.clones.layout import list_pack_files
 from gitops_ctl.core.repository.remote.fetch import FetchRequest, RemoteTip
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.source.controller import GitSourceController, GitSourceOptions
 from gitops_ctl.git.source.resolved_files import FindStaleFiles, StaleReport, StaleRequest
 from gitops_ctl.git.source.state import MAX_SLOW_PER_NAMESPACE, MAX_SLOW_TOTAL, SLOW_S, has_slot
@@ -97,7 +97,7 @@ class Lab:
             revisions=self.revisions,
             events=EventRecorder(self.client, instance="tests"),
             documents=DocumentCache(),
-            http=HttpxClient(clock=self.client.clock),
+            http=ForgeHttpClient(clock=self.client.clock),
             options=GitSourceOptions(allow_file=True, find_stale_files=self.find_stale_files),
         )
         self._running = [asyncio.create_task(controller.run())]

@@ -17,7 +17,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.forge.adapter import ForgeAdapter
-from gitops_ctl.git.forge.http import HttpxClient
+from gitops_ctl.git.forge.http import ForgeHttpClient
 from gitops_ctl.git.source.checks.controller import ChecksController, ChecksOptions, SharedCaches
 from gitops_ctl.git.source.checks.publisher import ChecksIntervals
 from gitops_ctl.git.source.controller import GitSourceController
@@ -99,7 +99,7 @@ async def running(directory: Path, forge: ChecksForge, stack: AsyncExitStack) ->
     await admin.create(f"{API}/gitsources", _object("GitSource", "network", spec))
     git, clones, revisions = LocalGit(), CloneCache(directory / "cache"), AcceptedRevisions()
     events = EventRecorder(manager, instance="tests")
-    http = HttpxClient(clock=manager.clock)
+    http = ForgeHttpClient(clock=manager.clock)
     sources = GitSourceController(
         manager,
         git=git,
