@@ -23,7 +23,12 @@ plugins:
             show_source: false
             show_root_heading: true
             docstring_style: google
+# `make docs` is strict, so each of these warnings fails it.
 validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
   links:
     not_found: warn
 not_in_nav: |
@@ -33,76 +38,48 @@ not_in_nav: |
   /adr/*.md
 nav:
   - index.md
-  - 'Tutorial: first change': tutorial-switches.md
-  - 'Tutorial: the demo': tutorial.md
-  - 'Tutorial: first Sync': tutorial-first-sync.md
-  - 'Tutorial: Cilium': tutorial-kube-proxy-switch.md
-  - 'Tutorial: racks': tutorial-topology.md
-  - 'Tutorial: rollout': tutorial-rollout.md
-  - How to:
-      - Install and operate:
-          - howto/install.md
-          - howto/server.md
-          - howto/image.md
-          - howto/first-repository.md
-          - howto/editor.md
-          - howto/ci.md
-          - howto/render.md
-          - howto/migrate.md
-          - howto/rights.md
-          - howto/operate.md
-          - howto/backup.md
-          - howto/web-view.md
-          - howto/monitoring.md
-          - howto/notifications.md
-          - howto/shards.md
-      - Commits and consent:
-          - howto/refused-commit.md
-          - howto/give-consent.md
-          - howto/sops.md
-          - howto/allow-a-prune.md
-          - howto/new-root.md
-      - Forges:
-          - howto/forges.md
-          - howto/checks-on-pull-requests.md
-          - howto/merge-at-a-forge.md
-          - howto/pull-requests.md
-      - Device configuration:
-          - howto/network-as-code.md
-          - howto/configure-devices.md
-          - howto/review-device-changes.md
-          - howto/import-a-device.md
-          - howto/lab.md
-          - howto/device-access.md
-          - howto/device-workers.md
-          - howto/conformance.md
-      - Network controllers: howto/network-controllers.md
-      - Software rollouts:
-          - howto/managed-topology.md
-          - howto/app-hosting.md
-          - howto/pod-groups.md
-          - howto/fleet-policy.md
-          - howto/rights-for-rollouts.md
-          - howto/images-for-switches.md
-          - howto/plan-a-rollout.md
-          - howto/follow-a-rollout.md
-          - howto/drain.md
-          - howto/release-a-device.md
-          - howto/upgrade-one-device.md
-          - howto/one-switch-upgrade.md
-          - howto/verify-cabling.md
-      - Talos and Cilium:
-          - howto/cluster-worker.md
-          - howto/cilium-values.md
-          - howto/cilium-helm-job.md
-      - Scheduling:
-          - howto/topology-sources.md
-          - howto/change-topology.md
-          - howto/topograph.md
-          - howto/model-deployments.md
-  - troubleshooting.md
-  - Explanation:
-      - explanation/architecture.md
+  - Start:
+      - tutorial-switches.md
+      - tutorial.md
+      - tutorial-first-sync.md
+      - limits.md
+  - Configure switches:
+      - howto/device-access.md
+      - howto/onboard.md
+      - howto/configure-devices.md
+      - howto/review-device-changes.md
+      - howto/web-view.md
+  - Upgrade switches:
+      - howto/managed-topology.md
+      - howto/fleet-policy.md
+      - howto/upgrade-switches.md
+      - howto/one-switch-upgrade.md
+      - howto/app-hosting.md
+  - Network controllers:
+      - howto/network-controllers.md
+  - Review and trust:
+      - howto/first-repository.md
+      - howto/forges.md
+      - howto/ci.md
+      - howto/give-consent.md
+      - howto/refused-commit.md
+  - Run the controller:
+      - howto/server.md
+      - howto/install.md
+      - howto/operate.md
+      - howto/monitoring.md
+      - howto/backup.md
+      - troubleshooting.md
+      - performance.md
+  - Kubernetes:
+      - howto/render.md
+      - howto/rights.md
+      - howto/migrate.md
+  - Clusters:
+      - howto/cilium.md
+      - howto/topology.md
+      - howto/model-deployments.md
+  - How it works:
       - explanation/security-model.md
       - explanation/guarantees.md
       - explanation/trust.md
@@ -119,7 +96,6 @@ nav:
       - explanation/reservations.md
       - explanation/rollout-simulation.md
       - what-can-go-wrong.md
-      - performance.md
   - Reference:
       - Kinds: reference/kinds.md
       - Supported systems: reference/supported-systems.md
@@ -159,4 +135,8 @@ nav:
       - Metrics and events: reference/telemetry.md
       - Python: reference/python.md
       - glossary.md
-  - Decisions: adr/README.md
+  - Develop:
+      - explanation/architecture.md
+      - howto/conformance.md
+      - howto/image.md
+      - Decisions: adr/README.md

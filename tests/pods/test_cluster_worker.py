@@ -37,7 +37,7 @@ async def env(tmp_path: Path) -> AsyncIterator[DemoEnvironment]:
 
 
 async def issue_target_kubeconfig(env: DemoEnvironment, target: DemoCluster, address: str) -> str:
-    """With the permissions that docs/howto/cluster-worker.md lists, at an address that the Pod reaches."""
+    """With the permissions that docs/howto/cilium.md lists, at an address that the Pod reaches."""
     await target.apply(build_worker_rbac("worker"))
     forwarder = Forwarder(target.state.url.removeprefix("https://"), address=address)
     await forwarder.start()

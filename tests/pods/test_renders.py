@@ -30,7 +30,7 @@ async def test_three_kinds_of_render_run_at_once_within_the_limits_of_the_pod(
     await repository.init(NAMESPACE, "--path", "syncs")
     await repository.bootstrap(NAMESPACE, "--path", "syncs")
     (repository.home / "age.agekey").write_bytes(key.file)
-    for line in read_commands("howto/sops.md", "Keep Secrets in Git with SOPS")[1:]:
+    for line in read_commands("howto/render.md", "Keep Secrets in Git with SOPS")[1:]:
         ours = line.replace("gitops:applier", f"{NAMESPACE}:gitops-ctl-sync").replace("-n gitops", f"-n {NAMESPACE}")
         await cluster.run(ours, cwd=repository.home)
     await cluster.kubectl(f"-n {NAMESPACE} create role secrets --verb=get,create,patch,delete --resource=secrets")

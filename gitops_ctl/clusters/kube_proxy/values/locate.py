@@ -50,7 +50,7 @@ class ValuesPlan:
     """The changes to make.
 
     Attributes:
-        shape: the layout of the values, `A` to `J`; see docs/howto/cilium-values.md.
+        shape: the layout of the values, `A` to `J`; see docs/howto/cilium.md.
         location: where the effective value is, or will be, set.
         edits: files and their edits, in order; empty if the values are already set.
         rationale: which location takes precedence, and over which others.

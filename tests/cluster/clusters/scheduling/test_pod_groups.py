@@ -12,7 +12,8 @@ from tests.support.sync.harness import until
 
 pytestmark = pytest.mark.cluster
 
-DOCUMENTS = (Path(__file__).parents[4] / "docs/howto/pod-groups.md").read_text().split("```yaml\n")[1].split("```")[0]
+HOWTO = Path(__file__).parents[4] / "docs/howto/app-hosting.md"
+DOCUMENTS = HOWTO.read_text().split("## Place a group of Pods\n")[1].split("```yaml\n")[1].split("```")[0]
 WORKLOAD, GROUP = DOCUMENTS.split("---\n")
 API = "/apis/scheduling.k8s.io/v1alpha2/namespaces"
 TEMPLATE = "/spec/podGroupTemplates/0"

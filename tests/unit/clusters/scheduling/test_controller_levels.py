@@ -1,4 +1,4 @@
-"""Adding and removing a level above the finest, in the order that docs/howto/change-topology.md recommends."""
+"""Adding and removing a level above the finest, in the order that docs/howto/topology.md recommends."""
 
 import asyncio
 from collections.abc import Awaitable, Callable

@@ -26,7 +26,7 @@ from tests.unit.devices.upgrades.validation.test_rules import said
 
 NODE = f"{NODES}/access-1"
 BLOCKED = f"False/{ErrorCode.HANDOFF_BLOCKED.reason}"
-HOWTO = Path(__file__).parents[4] / "docs/howto/release-a-device.md"
+HOWTO = Path(__file__).parents[4] / "docs/howto/managed-topology.md"
 
 
 async def request(harness: DeviceHarness) -> str:
@@ -204,7 +204,8 @@ def test_a_prepared_image_keeps_its_device(phase: str, is_blocked: bool) -> None
 
 def test_check_accepts_the_request_of_the_how_to_and_names_the_place_of_a_wrong_one() -> None:
     device: Any = a_device()
-    device["metadata"] |= yaml.safe_load(HOWTO.read_text().split("```yaml")[1].split("```")[0])["metadata"]
+    section = HOWTO.read_text().split("## Release a device\n")[1]
+    device["metadata"] |= yaml.safe_load(section.split("```yaml")[1].split("```")[0])["metadata"]
     assert said(device) == []
     device["metadata"]["annotations"] = {REQUEST: "true"}
     pointer = "/metadata/annotations/topology.cisco.vk~1request-legacy-handoff"

@@ -20,8 +20,8 @@ from tests.support.simulation.loop import run_virtually
 from tests.support.trust.scenario import DEFAULT_RULES, TrustScenario, usual_team
 from tests.unit.devices.upgrades.validation.test_rules import CHECKER
 
-HOWTO = Path(__file__).parents[4] / "docs/howto/upgrade-one-device.md"
-UPGRADE = HOWTO.read_text().split("```yaml\n")[1].split("```")[0]
+HOWTO = Path(__file__).parents[4] / "docs/howto/upgrade-switches.md"
+UPGRADE = HOWTO.read_text().split("## Upgrade one device\n")[1].split("```yaml\n")[1].split("```")[0]
 FILE = "clusters/upgrade.yaml"
 
 

@@ -366,7 +366,7 @@ async def test_a_large_snapshot_is_evaluated_beside_the_event_loop(bench, count)
 
 
 def test_the_source_of_the_how_to_has_no_problems():
-    page = Path(__file__).parents[5] / "docs" / "howto" / "topology-sources.md"
+    page = Path(__file__).parents[5] / "docs" / "howto" / "topology.md"
     shown = [block.partition("```")[0] for block in page.read_text().split("```yaml\n")[1:]]
     config_map, source = yaml.safe_load_all(shown[0])
     webhook = yaml.safe_load(shown[1])

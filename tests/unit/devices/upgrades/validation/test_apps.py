@@ -83,7 +83,8 @@ def test_certificate_provisioning_is_refused_with_its_place(parent):
 
 
 def test_the_documents_of_the_how_to_pass():
-    device, deployment = (yaml.safe_load(text.split("```")[0]) for text in HOWTO.read_text().split("```yaml")[1:])
+    section = HOWTO.read_text().split("## Opt in\n")[1].split("\n## ")[0]
+    device, deployment = (yaml.safe_load(text.split("```")[0]) for text in section.split("```yaml")[1:])
     assert said(a_device(**device["spec"])) + said(deployment) + list_warned(deployment) == []
 
 
