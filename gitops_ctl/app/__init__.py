@@ -1,1 +1,6 @@
-"""Build the manager and the workers from the domains."""
+"""The processes of an installation: the manager and the workers.
+
+Only this package knows all domains and connects them. Start at `manager`, or at `device_worker` and
+`controller_worker`. `domains` registers the rules for each domain's documents, and `wiring` builds its controllers
+when its kinds are first used. `bootstrap`, `backup`, `sharding` and `notify` serve an installation as a whole.
+"""

@@ -1,18 +1,27 @@
 """Verify the range of commits from the last accepted commit (L) to the tip (T).
 
-* L must be on the first-parent line of T. Otherwise nothing is accepted.
+Checking only the tip would not do. The trust policy is a file in the repository, so whoever can push could add their own
+key and sign with it. Each commit is therefore judged by the policy of its parent, and that parent by the policy of its
+own, down to a root commit that a person pinned. Trust reaches the tip only through an unbroken line of such steps.
 
-* Every commit in L..T is verified after its parents, including merged commits. The oldest rejected commit stops the
-  source, unless a later recovery commit takes its place (ADR 0030).
+The walk from the root is long, so the GitSource stores L and a call continues from there. L is only a saved result: it
+is thrown away when something that it was computed from changes. The rules that follow from this:
+
+* L must be on the first-parent line of T. Otherwise the branch was rewritten, and nothing is accepted.
+
+* Every commit in L..T is verified after its parents, including merged commits, because a signed merge says nothing about
+  who wrote them. The oldest rejected commit stops the source, since every later tree contains its change, unless a later
+  recovery commit takes its place (ADR 0030).
 
 * L advances along the first-parent line as each commit and everything it merges is accepted.
 
 * A new revocation, pinned root, policy path or verifier version re-verifies root..L before any further effect.
 
 * A new pinned root replaces L if necessary, but only once: at the first tip polled from the server, whatever the
-  verdict.
+  verdict. A pin that stayed usable would let a later force push return to any descendant of the root.
 
-* Each call verifies a limited number of commits, recoveries included, and keeps its progress in the `VerdictCache`.
+* Each call verifies a limited number of commits, recoveries included, and keeps its progress in the `VerdictCache`, so
+  that one long history does not delay the other sources.
 
 The module uses neither the clock nor the network. A call must run on the thread that owns its `ObjectStore`.
 """

@@ -1,1 +1,4 @@
-"""The nac commands."""
+"""The nac commands.
+
+`command` loads the subcommand NAME from the module NAME_command.
+"""

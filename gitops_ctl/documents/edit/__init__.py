@@ -1,1 +1,4 @@
-"""Edit YAML documents in place, keeping comments and layout."""
+"""Edit YAML documents in place, keeping comments and layout.
+
+Start at `editor`.
+"""

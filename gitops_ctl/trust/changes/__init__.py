@@ -1,1 +1,4 @@
-"""Classify the changes of a commit into policy verbs."""
+"""Classify the changes of a commit into policy verbs.
+
+Start at `classify`. The verbs of each kind are in `kind_verbs`.
+"""

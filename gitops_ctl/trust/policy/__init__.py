@@ -1,1 +1,4 @@
-"""Parse and check trust policies."""
+"""Parse and check trust policies.
+
+`parser` reads a file into the `model`, which answers who may do what.
+"""

@@ -1,1 +1,4 @@
-"""Create and verify SSH and OpenPGP signatures."""
+"""Create and verify SSH and OpenPGP signatures.
+
+`registry` maps each signature format to its verifier, `sshsig` or `openpgp`.
+"""
