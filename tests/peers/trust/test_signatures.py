@@ -1,6 +1,6 @@
 """Our verdict on signatures beside what git, gpg and ssh-keygen say about the same bytes.
 
-Every difference is in one of the two tables `STRICTER_*` below, each with its reason; docs/explanation/signatures.md lists them
+Every difference is in one of the two tables `STRICTER_*` below, each with its reason; docs/explanation/trust.md lists them
 for people.  There is no case in which we accept and the tools refuse, the clock of the signer apart.
 """
 

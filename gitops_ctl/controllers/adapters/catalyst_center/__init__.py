@@ -1,4 +1,4 @@
-"""The adapter for Cisco Catalyst Center. docs/reference/catalyst-center.md lists what it covers."""
+"""The adapter for Cisco Catalyst Center. docs/reference/controller-adapters.md lists what it covers."""
 
 from typing import TYPE_CHECKING, Final
 

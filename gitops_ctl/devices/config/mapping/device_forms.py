@@ -1,6 +1,6 @@
 """Settings that a device keeps in another node than the one that the tables write.
 
-Trees, ownership records and plans know each setting under one name. docs/reference/device-behaviors.md has the sources.
+Trees, ownership records and plans know each setting under one name. docs/reference/supported-systems.md has the sources.
 """
 
 from copy import deepcopy

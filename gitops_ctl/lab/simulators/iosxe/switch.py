@@ -2,7 +2,7 @@
 
 `server.SwitchServer` serves it over SSH. It knows the YANG nodes of the mapping tables, but no `must` rules or
 references between nodes, and it has no command parser: CLI blocks are kept as text.
-docs/reference/device-behaviors.md lists what it does like a real device.
+The modules `ios` and `rewrites` do what users report of real devices, and cite those reports.
 """
 
 import threading
