@@ -7,10 +7,10 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfReply
-from gitops_ctl.devices.access.operational import queries
 from gitops_ctl.devices.apps.model import Step, Workload
-from gitops_ctl.devices.apps.requests import build_request
-from gitops_ctl.devices.apps.translate import translate_pod
+from gitops_ctl.devices.drivers.iosxe.apps.requests import build_request
+from gitops_ctl.devices.drivers.iosxe.apps.translate import translate_pod
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.model.apps import get_app_name
 from gitops_ctl.lab.simulators.gnoi import switch
 from gitops_ctl.lab.simulators.iosxe import app_hosting, models

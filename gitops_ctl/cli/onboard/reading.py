@@ -20,11 +20,11 @@ from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.progress import Progress
 from gitops_ctl.devices.access.netconf.client import UnusableResponse
 from gitops_ctl.devices.access.netconf.editor import NetconfEditor
-from gitops_ctl.devices.access.operational.queries import read_chassis_serial
 from gitops_ctl.devices.config.mapping.facts import load_facts
 from gitops_ctl.devices.config.mapping.profile import Profile, find_platform
 from gitops_ctl.devices.config.validation.addresses import check_addresses
 from gitops_ctl.devices.config.worker.transaction.context import select_mode
+from gitops_ctl.devices.drivers.iosxe.operational.queries import read_chassis_serial
 from gitops_ctl.devices.model.identity import canonical_identity
 
 _DEVICES_PER_PROCESS: Final = 16

@@ -21,7 +21,7 @@ from gitops_ctl.devices.apps.model import (
     StepRecord,
     Workload,
 )
-from gitops_ctl.devices.apps.translate import DAEMON_SET
+from gitops_ctl.devices.drivers.iosxe.apps.translate import DAEMON_SET
 
 _STARTING: Final = {"": Step.INSTALL, "DEPLOYED": Step.ACTIVATE, "ACTIVATED": Step.START, "STOPPED": Step.START}
 _REMOVING: Final = {"RUNNING": Step.STOP, "ACTIVATED": Step.DEACTIVATE, "STOPPED": Step.DEACTIVATE}

@@ -8,7 +8,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, ge
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.apps.model import STEP_TIMEOUT_S, Problem, Step, StepOutcome, StepRecord, Workload
 from gitops_ctl.devices.apps.plan import Removed, Running
-from gitops_ctl.devices.apps.translate import get_container, parse_timeout, translate_pod
+from gitops_ctl.devices.drivers.iosxe.apps.translate import get_container, parse_timeout, translate_pod
 from gitops_ctl.devices.model.apps import DEVICE_CLEAN, get_app_name, get_container_id
 from gitops_ctl.devices.model.json_fields import get_time
 

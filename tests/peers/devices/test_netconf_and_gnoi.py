@@ -9,10 +9,10 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.gnoi.client import open_gnoi_session
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.netconf.client import NetconfClient
-from gitops_ctl.devices.access.operational import queries
-from gitops_ctl.devices.access.operational.install_commit import CommitState, observe_commit, send_commit
+from gitops_ctl.devices.access.operational.install import CommitState, observe_commit, send_commit
 from gitops_ctl.devices.access.outcome import CallAccepted
-from gitops_ctl.devices.access.preflight import netconf_checks as checks
+from gitops_ctl.devices.drivers.iosxe import upgrade as checks
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_peer import LOGIN, NEW, OLD, start_switch
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice

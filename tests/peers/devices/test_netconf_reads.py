@@ -6,10 +6,10 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused
-from gitops_ctl.devices.access.operational import queries
 from gitops_ctl.devices.access.operational.model import BootMode, VersionState
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
-from gitops_ctl.devices.access.preflight import netconf_checks as checks
+from gitops_ctl.devices.drivers.iosxe import upgrade as checks
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.lab.simulators.iosxe.state import activate, new_device
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
 

@@ -14,7 +14,7 @@ from lxml import etree
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, ReplyLost, Unavailable
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, UnusableResponse
-from gitops_ctl.devices.access.operational import queries
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, new_device
 from tests.support.core.repository.servers import silent_port
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice

@@ -11,7 +11,7 @@ from gitops_ctl.devices.access.credentials import parse_ssh_endpoint
 from gitops_ctl.devices.access.gnoi.client import GnoiClient
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget, parse_tls_material
 from gitops_ctl.devices.access.netconf.client import NetconfClient
-from gitops_ctl.devices.access.operational.queries import read_install_state
+from gitops_ctl.devices.drivers.iosxe.operational.queries import read_install_state
 from gitops_ctl.lab.simulators.switches import ImageSpec, SimulatedFleet, SwitchSpec
 from tests.support.devices.access.netconf_device import QUICK
 

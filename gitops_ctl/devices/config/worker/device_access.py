@@ -12,12 +12,12 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, SshEndpoint
 from gitops_ctl.devices.access.netconf.editor import is_busy_refusal
-from gitops_ctl.devices.access.operational import queries
 from gitops_ctl.devices.config.worker.chassis_checks import ChassisCheck
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig, TransactionReason
 from gitops_ctl.devices.config.worker.transaction.run import read_running
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.worker.device_context import DeviceContext
 

@@ -8,10 +8,10 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import get_bool, get_int, get_object, get_str
+from gitops_ctl.devices.drivers.iosxe.releases import PROFILES, list_unverified
 from gitops_ctl.devices.model.network_gate import NetworkRules
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
-from gitops_ctl.devices.upgrades.proposals.platforms import PROFILES, list_unverified
 
 _MAX_NAMES = 10
 _WINDOW_NOTE = (

@@ -34,7 +34,7 @@ def validate_workload(document: Document) -> Iterator[ObjectDiagnostic]:
     pod = get_object(document.tree, *path)
     if not _is_for_device(get_object(pod, "spec")) or is_run_externally(document):
         return
-    from gitops_ctl.devices.apps import translate  # noqa: PLC0415  few repositories need it
+    from gitops_ctl.devices.drivers.iosxe.apps import translate  # noqa: PLC0415  few repositories need it
 
     hint, base = f"change it, or {EXTERNAL_HINT}", "/".join(("", *path))
     if document.id.kind == "DaemonSet":

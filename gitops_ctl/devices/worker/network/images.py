@@ -12,15 +12,15 @@ from typing import Final
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused, Unavailable
 from gitops_ctl.core.url_policy import ImageEndpoint, parse_image_url
+from gitops_ctl.devices.access import preflight as image_checks
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.images.credentials import parse_image_login
 from gitops_ctl.devices.access.images.download import MAX_IMAGE_BYTES, Download
 from gitops_ctl.devices.access.images.sources import ImageSources
 from gitops_ctl.devices.access.images.spool import ImageSpec
-from gitops_ctl.devices.access.preflight import image_checks
-from gitops_ctl.devices.access.preflight.netconf_checks import PreflightCheck
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
 from gitops_ctl.devices.access.timeouts import run_with_timeout
+from gitops_ctl.devices.drivers.iosxe.upgrade import PreflightCheck
 from gitops_ctl.devices.worker.device_context import NetworkWorkerDependencies
 from gitops_ctl.devices.worker.network.rollout_requests import PreflightRequest
 

@@ -11,12 +11,13 @@ from typing import Final
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.access import preflight as image_checks
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
-from gitops_ctl.devices.access.operational import queries
 from gitops_ctl.devices.access.operational.model import DeviceReading, InstallState, Platform, SavedConfiguration
-from gitops_ctl.devices.access.preflight import image_checks, netconf_checks
-from gitops_ctl.devices.access.preflight.netconf_checks import CheckStatus, PreflightCheck, summarize_checks
+from gitops_ctl.devices.drivers.iosxe import upgrade as netconf_checks
+from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.upgrade import CheckStatus, PreflightCheck, summarize_checks
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.model.json_fields import get_time

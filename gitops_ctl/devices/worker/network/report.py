@@ -13,8 +13,8 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.journal.store import ReportedJournal
-from gitops_ctl.devices.access.operational import queries
-from gitops_ctl.devices.access.preflight.netconf_checks import find_quiescence_problem
+from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.upgrade import find_quiescence_problem
 from gitops_ctl.devices.model.device import JOURNAL_READY, Device, decode_device
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.model.upgrade import Upgrade, find_retained

@@ -8,7 +8,6 @@ from collections.abc import Callable
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
-from gitops_ctl.devices.access.operational import queries
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading
 from gitops_ctl.devices.access.operational.network_sample import (
     SampleCollector,
@@ -16,6 +15,7 @@ from gitops_ctl.devices.access.operational.network_sample import (
     build_failed_sample,
     build_sample,
 )
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
 from gitops_ctl.devices.model.json_fields import get_time

@@ -9,13 +9,13 @@ from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.devices.access.netconf.client import NetconfSession
-from gitops_ctl.devices.access.operational import queries
 from gitops_ctl.devices.access.outcome import CallRejected
-from gitops_ctl.devices.apps.inventory import read_inventory
 from gitops_ctl.devices.apps.model import AppInventory, Problem, Step, StepOutcome, StepRecord, Workload
 from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_app
 from gitops_ctl.devices.apps.pod_status import build_pod_status
-from gitops_ctl.devices.apps.requests import send_step
+from gitops_ctl.devices.drivers.iosxe.apps.inventory import read_inventory
+from gitops_ctl.devices.drivers.iosxe.apps.requests import send_step
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.model.apps import find_maintenance_blocker
 from gitops_ctl.devices.worker.device_context import DeviceContext
 from gitops_ctl.devices.worker.node.app_lease import AppLease

@@ -11,10 +11,10 @@ from gitops_ctl.core.errors import Conflict, GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.devices.access.chassis import require_chassis
-from gitops_ctl.devices.access.operational import queries
 from gitops_ctl.devices.apps.model import AppInventory, Problem, StepRecord, Workload
 from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_untouched
 from gitops_ctl.devices.apps.pod_status import read_workload
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.model.apps import is_app_name, is_device_clean
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity

@@ -15,8 +15,8 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.timestamps import format_micro_time
-from gitops_ctl.devices.access.operational import queries
-from gitops_ctl.devices.apps.inventory import read_inventory
+from gitops_ctl.devices.drivers.iosxe.apps.inventory import read_inventory
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.model.apps import hosts_apps
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.worker.credentials import DeviceCredentials

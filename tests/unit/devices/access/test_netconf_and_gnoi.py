@@ -6,11 +6,11 @@ import pytest
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
-from gitops_ctl.devices.access.operational import queries
-from gitops_ctl.devices.access.operational.install_commit import CommitState, observe_commit, send_commit
+from gitops_ctl.devices.access.operational.install import CommitState, observe_commit, send_commit
 from gitops_ctl.devices.access.operational.model import get_inventory_state
 from gitops_ctl.devices.access.outcome import CallAccepted
-from gitops_ctl.devices.access.preflight import netconf_checks as checks
+from gitops_ctl.devices.drivers.iosxe import upgrade as checks
+from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.lab.simulators.iosxe.state import AUTO_ABORT_S, new_device
 from tests.doubles.gnoi import DirectGnoi, MemorySwitch
 from tests.doubles.netconf import DirectNetconf

@@ -11,15 +11,16 @@ from typing import Final, TypeVar
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, TransientError
+from gitops_ctl.devices.access import preflight as image_checks
 from gitops_ctl.devices.access.chassis import ChassisMismatch, require_chassis
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
 from gitops_ctl.devices.access.gnoi.client import SoftwareSession, StandbyState, StandbySupervisor, VerifyResult
 from gitops_ctl.devices.access.netconf.client import NetconfSession
-from gitops_ctl.devices.access.operational import queries
-from gitops_ctl.devices.access.operational.install_history import InstallHistory
 from gitops_ctl.devices.access.operational.model import DeviceReading, HostedApps, InstallState, SavedConfiguration
-from gitops_ctl.devices.access.preflight import image_checks, netconf_checks
-from gitops_ctl.devices.access.preflight.netconf_checks import PreflightCheck
+from gitops_ctl.devices.drivers.iosxe import upgrade as netconf_checks
+from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.operational.install_history import InstallHistory
+from gitops_ctl.devices.drivers.iosxe.upgrade import PreflightCheck
 from gitops_ctl.devices.upgrades.worker.dependencies import UpgradeAccess, UpgradeDependencies
 
 T = TypeVar("T")

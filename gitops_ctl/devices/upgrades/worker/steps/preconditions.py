@@ -9,7 +9,7 @@ from gitops_ctl.core.errors import Conflict, GitopsError, TransientError
 from gitops_ctl.core.json_value import get_bool, get_str
 from gitops_ctl.devices.access.gnoi.client import SoftwareSession, StandbySupervisor
 from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.access.preflight.netconf_checks import check_install_mode, check_saved_configuration
+from gitops_ctl.devices.drivers.iosxe.upgrade import check_install_mode, check_saved_configuration
 from gitops_ctl.devices.model.apps import hosts_apps
 from gitops_ctl.devices.model.network_gate import is_authorization_current
 from gitops_ctl.devices.model.receipt import matches_target

@@ -15,9 +15,9 @@ from gitops_ctl.devices.access.gnoi.install_stream import InstallLimits, Install
 from gitops_ctl.devices.access.images.spool import SpooledImage
 from gitops_ctl.devices.access.journal.store import JournalUnavailable
 from gitops_ctl.devices.access.netconf.client import NetconfSession
-from gitops_ctl.devices.access.operational.install_commit import CommitState, observe_commit, send_commit
-from gitops_ctl.devices.access.operational.queries import read_install_state
+from gitops_ctl.devices.access.operational.install import CommitState, observe_commit, send_commit
 from gitops_ctl.devices.access.outcome import CallOutcome, CallUnknown
+from gitops_ctl.devices.drivers.iosxe.operational.queries import read_install_state
 from gitops_ctl.devices.model.receipt import matches_target
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from gitops_ctl.devices.access.operational.install_commit import CommitState, observe_commit
+from gitops_ctl.devices.access.operational.install import CommitState, observe_commit
 from gitops_ctl.devices.access.operational.model import (
     BootMode,
     DeviceReading,

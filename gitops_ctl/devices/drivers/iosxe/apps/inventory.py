@@ -7,10 +7,10 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfSession
-from gitops_ctl.devices.access.operational import queries
 from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.access.operational.parser import LeafReader, XmlTrees, get_leaf, iter_entries, parse_apps
 from gitops_ctl.devices.apps.model import NODE_LABEL, AppInventory, DeviceApp, Resources
+from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.operational.parser import LeafReader, XmlTrees, get_leaf, iter_entries, parse_apps
 
 _OWNER: Final = re.compile(rf"--label {re.escape(NODE_LABEL)}=([\w.-]+)")
 _PERSISTENT_DISK: Final = "IOx persist-disk"

@@ -3,7 +3,7 @@
 import msgspec
 import pytest
 
-from gitops_ctl.devices.upgrades.proposals.platforms import PROFILES, list_unverified, read_profiles
+from gitops_ctl.devices.drivers.iosxe.releases import PROFILES, list_unverified, read_profiles
 
 
 def test_only_what_is_unverified_or_missing_is_told_with_its_date() -> None:

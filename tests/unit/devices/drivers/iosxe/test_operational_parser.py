@@ -14,7 +14,7 @@ from gitops_ctl.devices.access.operational.model import (
     VersionState,
     get_inventory_state,
 )
-from gitops_ctl.devices.access.operational.parser import (
+from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     parse_apps,
     parse_connectivity,
     parse_install_state,

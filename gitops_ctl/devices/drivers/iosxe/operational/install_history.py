@@ -13,7 +13,13 @@ from lxml import etree
 
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.access.operational.parser import LeafReader, XmlTrees, get_leaf, get_version_name, iter_entries
+from gitops_ctl.devices.drivers.iosxe.operational.parser import (
+    LeafReader,
+    XmlTrees,
+    get_leaf,
+    get_version_name,
+    iter_entries,
+)
 
 CLOCK_TOLERANCE: Final = timedelta(seconds=60)
 """Allowed error when the worker's clock is mapped to the device's."""

@@ -16,8 +16,8 @@ from gitops_ctl.devices.access.operational.model import (
     SoftwareVersion,
     VersionState,
 )
-from gitops_ctl.devices.access.preflight import netconf_checks as checks
-from gitops_ctl.devices.access.preflight.netconf_checks import CheckStatus, PreflightCheck
+from gitops_ctl.devices.drivers.iosxe import upgrade as checks
+from gitops_ctl.devices.drivers.iosxe.upgrade import CheckStatus, PreflightCheck
 
 RUNNING = "17.18.02.0.4112.1766116039"
 STATE = InstallState(

@@ -7,7 +7,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.access.preflight.netconf_checks import CheckStatus, PreflightCheck
+from gitops_ctl.devices.drivers.iosxe.upgrade import CheckStatus, PreflightCheck
 from gitops_ctl.devices.model.receipt import matches_target
 
 _MAX_MESSAGE_LENGTH: Final = 256

@@ -14,8 +14,8 @@ from lxml import etree
 from gitops_ctl.core.errors import ReplyLost, Unavailable
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSession, UnusableResponse
 from gitops_ctl.devices.access.operational.model import DeviceReading, InstallState
-from gitops_ctl.devices.access.operational.parser import MODELS
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
+from gitops_ctl.devices.drivers.iosxe.operational.parser import MODELS
 from gitops_ctl.devices.model.receipt import matches_target
 
 _NAMESPACE: Final = f"{MODELS}install-rpc"

@@ -5,13 +5,13 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from lxml import etree
 
-from gitops_ctl.devices.access.operational.install_history import (
+from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.drivers.iosxe.operational.install_history import (
     InstallHistory,
     explain_unproven_add,
     parse_install_history,
 )
-from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.access.operational.parser import MODELS
+from gitops_ctl.devices.drivers.iosxe.operational.parser import MODELS
 from tests.support.devices.access.operational import tree
 
 TARGET = "17.18.03.0.5496.1776157760"

@@ -10,7 +10,6 @@ from typing import Final, TypeVar
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfReply, NetconfSession, UnusableResponse
-from gitops_ctl.devices.access.operational.install_history import InstallHistory, parse_install_history
 from gitops_ctl.devices.access.operational.model import (
     Connectivity,
     DeviceReading,
@@ -19,7 +18,8 @@ from gitops_ctl.devices.access.operational.model import (
     Platform,
     SavedConfiguration,
 )
-from gitops_ctl.devices.access.operational.parser import (
+from gitops_ctl.devices.drivers.iosxe.operational.install_history import InstallHistory, parse_install_history
+from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     MODELS,
     XmlTrees,
     parse_apps,

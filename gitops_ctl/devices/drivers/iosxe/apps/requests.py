@@ -11,9 +11,9 @@ from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSession, UnusableResponse
 from gitops_ctl.devices.access.netconf.editor import NetconfEditor, has_capability
 from gitops_ctl.devices.access.netconf.reply import BASE, redact_device_text
-from gitops_ctl.devices.access.operational.parser import MODELS
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
 from gitops_ctl.devices.apps.model import CONFIGURING, UNCONFIGURING, AppSpec, Step, Workload
+from gitops_ctl.devices.drivers.iosxe.operational.parser import MODELS
 
 _FAILURE: Final = re.compile(r"^\s*(?:%|Invalid\b|Error\b)", re.MULTILINE)
 """The RPC returns the output of the exec command, also if that failed."""

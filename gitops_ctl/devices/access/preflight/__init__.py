@@ -1,1 +1,0 @@
-"""Checks that a device must pass before an upgrade."""
