@@ -8,7 +8,7 @@ from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfReply
 from gitops_ctl.devices.apps.model import Step, Workload
-from gitops_ctl.devices.drivers.iosxe.apps.requests import build_request
+from gitops_ctl.devices.drivers.iosxe.apps.hosting import build_request
 from gitops_ctl.devices.drivers.iosxe.apps.translate import translate_pod
 from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.devices.model.apps import get_app_name

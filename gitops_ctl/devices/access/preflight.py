@@ -1,16 +1,97 @@
-"""Preflight checks of gNOI, the image source and the spool.
+"""The preflight checks that are the same for every driver. No I/O.
 
-Each is a pure function of the result of an attempt. The reasons are part of the API.
+A check that cannot be evaluated is Unknown and counts as failed. The reasons are part of the API; the message has the
+values. The checks of flash space, boot mode and saved configuration are in the driver (`UpgradeDriver`).
 """
 
+from collections.abc import Iterable
+from dataclasses import dataclass
+from enum import StrEnum
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.drivers.iosxe.upgrade import CheckStatus, PreflightCheck
+from gitops_ctl.devices.access.operational.model import (
+    DeviceReading,
+    InstallState,
+)
 from gitops_ctl.devices.model.receipt import matches_target
 
-_MAX_MESSAGE_LENGTH: Final = 256
+MAX_MESSAGE_LENGTH: Final = 256
+
+
+class CheckStatus(StrEnum):
+    """The result of a check."""
+
+    PASS = "Pass"  # noqa: S105  the word of the contract
+    WARN = "Warn"
+    FAIL = "Fail"
+    UNKNOWN = "Unknown"
+
+
+@dataclass(frozen=True, slots=True)
+class PreflightCheck:
+    """One check: its name, its result, a reason unless it passed, and a message."""
+
+    name: str
+    status: CheckStatus
+    reason: str = ""
+    message: str = ""
+
+    @property
+    def is_blocking(self) -> bool:
+        return self.status in (CheckStatus.FAIL, CheckStatus.UNKNOWN)
+
+
+def summarize_checks(checks: Iterable[PreflightCheck]) -> str:
+    """Return `Failed` if a check blocks, `Warned` if one warns, and otherwise `Passed`."""
+    results = tuple(checks)
+    if any(check.is_blocking for check in results):
+        return "Failed"
+    return "Warned" if any(check.status is CheckStatus.WARN for check in results) else "Passed"
+
+
+def check_netconf(error: GitopsError | None) -> PreflightCheck:
+    """Check that a session with the pinned host key was opened; `error` is why it was not."""
+    if error is None:
+        return PreflightCheck("Netconf", CheckStatus.PASS)
+    return fail_check("Netconf", "NetconfUnavailable", f"{error.reason}: {error.message}")
+
+
+def find_quiescence_problem(install: DeviceReading[InstallState], *, verified: str) -> str:
+    """Return why the device is not idle at a known version, or an empty string if it is.
+
+    `verified` is the running version according to OS.Verify, or empty if that call failed.
+    """
+    state = install.value
+    if not verified:
+        return "OS.Verify does not respond"
+    causes = (
+        (state.operation, "an install operation is in progress"),
+        (bool(state.pending), f"the activation of {', '.join(state.pending)} is pending"),
+        (state.timer, "the auto-abort timer is running"),
+        (bool(state.running) and not state.committed, f"the running version {state.running} is not committed"),
+        (not install.is_complete, install.gap_summary),
+        (not state.running, "the running version is unknown"),
+        (
+            not is_same_version(state.running, verified),
+            f"install-oper reports {state.running}, but OS.Verify reports {verified}",
+        ),
+    )
+    return next((detail for applies, detail in causes if applies), "")
+
+
+def check_quiescent(install: DeviceReading[InstallState], *, verified: str) -> PreflightCheck:
+    """Check that the device is idle at a known version."""
+    problem = find_quiescence_problem(install, verified=verified)
+    if not problem:
+        return PreflightCheck("Quiescent", CheckStatus.PASS, message=install.value.running)
+    return fail_check("Quiescent", "DeviceNotQuiescent", problem, unknown=not install.is_complete or not verified)
+
+
+def is_same_version(first: str, second: str) -> bool:
+    """Return True if both name one version; OS.Verify and install-oper may give it in different lengths."""
+    return first == second or first.startswith(f"{second}.") or second.startswith(f"{first}.")
 
 
 def check_gnoi(error: GitopsError | None, *, running: str = "", unsupported_call: str = "") -> PreflightCheck:
@@ -22,12 +103,12 @@ def check_gnoi(error: GitopsError | None, *, running: str = "", unsupported_call
         unsupported_call: a message if this version is known to lack a call that an upgrade needs.
     """
     if error is None and unsupported_call:
-        return PreflightCheck("Gnoi", CheckStatus.FAIL, "GnoiUnavailable", unsupported_call[:_MAX_MESSAGE_LENGTH])
+        return fail_check("Gnoi", "GnoiUnavailable", unsupported_call)
     if error is None:
         return PreflightCheck("Gnoi", CheckStatus.PASS, message=running)
     is_unprovisioned = error.code is ErrorCode.GNOI_NOT_PROVISIONED
     reason = "NotProvisioned" if is_unprovisioned else "GnoiUnavailable"
-    return PreflightCheck("Gnoi", CheckStatus.FAIL, reason, error.message[:_MAX_MESSAGE_LENGTH])
+    return fail_check("Gnoi", reason, error.message)
 
 
 def check_target_not_running(running: str, target: str) -> PreflightCheck | None:
@@ -41,7 +122,7 @@ def check_target_not_running(running: str, target: str) -> PreflightCheck | None
         f"the device already runs {target}, so it gets no receipt and the rollout could never be activated: "
         "cancel it, and create one whose plan.targets.selector excludes this device"
     )
-    return PreflightCheck("Gnoi", CheckStatus.FAIL, "TargetAlreadyRuns", message[:_MAX_MESSAGE_LENGTH])
+    return fail_check("Gnoi", "TargetAlreadyRuns", message)
 
 
 def check_source_and_spool(error: GitopsError | None, *, size: int | None) -> tuple[PreflightCheck, PreflightCheck]:
@@ -52,22 +133,22 @@ def check_source_and_spool(error: GitopsError | None, *, size: int | None) -> tu
         size: the image size in bytes, if it is in the spool.
     """
     size_text = "" if size is None else f"{size} bytes"
+    spool = PreflightCheck("Spool", CheckStatus.PASS, message=size_text)
     if error is None:
-        return PreflightCheck("Source", CheckStatus.PASS, message=size_text), PreflightCheck(
-            "Spool", CheckStatus.PASS, message=size_text
-        )
-    message = error.message[:_MAX_MESSAGE_LENGTH]
+        return PreflightCheck("Source", CheckStatus.PASS, message=size_text), spool
     if error.code is ErrorCode.SPOOL_FULL:
-        spool_full = "nothing is downloaded while the spool is full"
-        return PreflightCheck("Source", CheckStatus.UNKNOWN, "SourceUnreachable", spool_full), PreflightCheck(
-            "Spool", CheckStatus.FAIL, "SpoolFull", message
+        source = fail_check(
+            "Source", "SourceUnreachable", "nothing is downloaded while the spool is full", unknown=True
         )
-    is_mismatch = error.code is ErrorCode.IMAGE_DIGEST_MISMATCH
-    source = PreflightCheck(
-        "Source", CheckStatus.FAIL, "SourceDigestMismatch" if is_mismatch else "SourceUnreachable", message
-    )
-    if size is not None:
-        return source, PreflightCheck("Spool", CheckStatus.PASS, message=size_text)
-    return source, PreflightCheck(
-        "Spool", CheckStatus.UNKNOWN, "SpoolFull", "the image was not downloaded, so its size is unknown"
+        return source, fail_check("Spool", "SpoolFull", error.message)
+    if size is None:
+        spool = fail_check("Spool", "SpoolFull", "the image was not downloaded, so its size is unknown", unknown=True)
+    reason = "SourceDigestMismatch" if error.code is ErrorCode.IMAGE_DIGEST_MISMATCH else "SourceUnreachable"
+    return fail_check("Source", reason, error.message), spool
+
+
+def fail_check(name: str, reason: str, message: str, *, unknown: bool = False) -> PreflightCheck:
+    """Return a check that blocks: Unknown if it could not be evaluated, otherwise Fail."""
+    return PreflightCheck(
+        name, CheckStatus.UNKNOWN if unknown else CheckStatus.FAIL, reason, message[:MAX_MESSAGE_LENGTH]
     )

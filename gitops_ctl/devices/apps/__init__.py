@@ -1,1 +1,4 @@
-"""Pods as IOS-XE applications: translation, the next step, and the NETCONF requests."""
+"""Pods as applications on a device: the values (`model`), the next step (`plan`) and the Pod's status. No I/O.
+
+A driver translates the Pod and sends the steps. `worker/node/pods.py` runs the loop.
+"""

@@ -13,6 +13,7 @@ STEP_TIMEOUT_S: Final = 180
 """How long a step may take to show its effect, unless the Pod asks for more."""
 NODE_LABEL: Final = "gitops-ctl.dev/node"
 """Docker label in an application's configuration that marks it as ours."""
+DAEMON_SET: Final = "DaemonSetNotSupported"
 
 
 class Step(StrEnum):

@@ -12,6 +12,7 @@ from typing import Final, TypeAlias
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.devices.apps.model import (
     CONFIGURING,
+    DAEMON_SET,
     UNCONFIGURING,
     AppInventory,
     DeviceApp,
@@ -21,7 +22,6 @@ from gitops_ctl.devices.apps.model import (
     StepRecord,
     Workload,
 )
-from gitops_ctl.devices.drivers.iosxe.apps.translate import DAEMON_SET
 
 _STARTING: Final = {"": Step.INSTALL, "DEPLOYED": Step.ACTIVATE, "ACTIVATED": Step.START, "STOPPED": Step.START}
 _REMOVING: Final = {"RUNNING": Step.STOP, "ACTIVATED": Step.DEACTIVATE, "STOPPED": Step.DEACTIVATE}

@@ -1,14 +1,22 @@
 """Reads a workload from its Pod, and builds the Pod's status. No I/O."""
 
+import re
 from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.apps.model import STEP_TIMEOUT_S, Problem, Step, StepOutcome, StepRecord, Workload
+from gitops_ctl.devices.apps.model import (
+    STEP_TIMEOUT_S,
+    AppSpec,
+    Problem,
+    Step,
+    StepOutcome,
+    StepRecord,
+    Workload,
+)
 from gitops_ctl.devices.apps.plan import Removed, Running
-from gitops_ctl.devices.drivers.iosxe.apps.translate import get_container, parse_timeout, translate_pod
 from gitops_ctl.devices.model.apps import DEVICE_CLEAN, get_app_name, get_container_id
 from gitops_ctl.devices.model.json_fields import get_time
 
@@ -17,16 +25,19 @@ APP_STEP: Final = "cisco.vk/AppStep"
 APP_FAILED: Final = "cisco.vk/AppFailed"
 """Pod condition that says why the Pod was given up."""
 _ENDED: Final = ("Succeeded", "Failed")
+TIMEOUT_ANNOTATION: Final = "cisco.io/apphost-package-timeout"
+_MAX_TIMEOUT_S: Final = 1800
+_TIMEOUT: Final = re.compile(r"([0-9]{1,5})([sm]?)")
 
 
-def read_workload(pod: JsonObject, hosting: JsonObject) -> Workload:
-    """Return the workload of a Pod on a device with this `spec.appHosting`."""
+def read_workload(pod: JsonObject, spec: AppSpec | Problem | None) -> Workload:
+    """Return the workload of a Pod. `spec` is the Pod as the driver translates it."""
     status = get_object(pod, "status")
     failed = get_condition(status, APP_FAILED)
     return Workload(
         name=get_app_name(get_str(pod, "metadata", "uid")),
         pod=pod,
-        spec=translate_pod(pod, hosting),
+        spec=spec,
         record=_parse_record(get_condition(status, APP_STEP) or EMPTY),
         failure=Problem(get_str(failed, "reason"), get_str(failed, "message")) if failed else None,
         is_ending=bool(failed or get_str(pod, "metadata", "deletionTimestamp")) or get_str(status, "phase") in _ENDED,
@@ -108,3 +119,16 @@ def _build_container_status(workload: Workload, state: Problem | Running | Remov
 
 def _get_container_status(pod: JsonObject) -> JsonObject:
     return next(iter(get_objects(pod, "status", "containerStatuses")), EMPTY)
+
+
+def get_container(pod: JsonObject) -> JsonObject:
+    """Return the Pod's first container."""
+    return get_objects(pod, "spec", "containers")[0]
+
+
+def parse_timeout(pod: JsonObject) -> int | None:
+    """Return the seconds that each step may take, or None if the annotation is invalid."""
+    match = _TIMEOUT.fullmatch(get_str(pod, "metadata", "annotations", TIMEOUT_ANNOTATION, default="0"))
+    if match is None:
+        return None
+    return min(max(int(match[1]) * (60 if match[2] == "m" else 1), STEP_TIMEOUT_S), _MAX_TIMEOUT_S)

@@ -15,7 +15,6 @@ from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.upgrade import Admission, ManagerControl, Upgrade
 
 VERIFIED_BY_HAND: Final = "OutcomeVerifiedByHand"
-DRIVER_XE: Final = "XE"
 PROTOCOLS: Final = frozenset({names.PROTOCOL, names.PROTOCOL_PACING, names.PROTOCOL_EVIDENCE, names.PROTOCOL_STAGED})
 """Protocols that this worker supports. Any other is denied."""
 
@@ -49,6 +48,7 @@ class WorkerRuntime:
         pod_name, pod_uid: its Pod.
         loaded_revision: computed from its template and the Secrets it loaded.
         has_current_secrets: the loaded Secrets have the same resourceVersions as the live ones.
+        drivers: the names of the drivers that can upgrade a device.
         source_problem: set if the image source's Secret or endpoint differs from the bound one.
     """
 
@@ -58,6 +58,7 @@ class WorkerRuntime:
     pod_uid: str
     loaded_revision: str
     has_current_secrets: bool
+    drivers: tuple[str, ...]
     source_problem: str = ""
 
 
@@ -148,8 +149,8 @@ def _check_identity(upgrade: Upgrade, device: Device, node: DeviceNode | None, r
         yield (
             f"the CiscoDevice has generation {device.generation}, but the upgrade is bound to {bound.device_generation}"
         )
-    if device.driver.upper() != DRIVER_XE:
-        yield f"the device's driver is {device.driver!r}, not {DRIVER_XE}"
+    if device.driver.upper() not in runtime.drivers:
+        yield f"the device's driver is {device.driver!r}, not {' or '.join(runtime.drivers)}"
     if device.retired is not None:
         yield "the device is retired"
     if runtime.username != bound.network_worker_username:

@@ -10,12 +10,12 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import get_int, get_object, get_str
 from gitops_ctl.devices.access.credentials import SshEndpoint, parse_device_endpoint
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget, parse_tls_material, select_port, select_transport
+from gitops_ctl.devices.drivers.registry import DRIVERS, find_driver
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
 from gitops_ctl.devices.model.worker_revision import DeviceSecrets, get_device_secrets, worker_revision
 from gitops_ctl.devices.worker.secret_reader import ObservedSecret
 
-DRIVER = "XE"
 _MAX_PROBLEM_LENGTH = 256
 _TLS_UNCONFIGURED = "gNOI over TLS needs spec.gnoi.tls.secretRef, a Secret with ca.crt"
 _PLAINTEXT_BEHIND_JUMP_HOST = (
@@ -43,6 +43,8 @@ class DeviceCredentials:
     problem: str = ""
     device_version: tuple[str, int] = ("", 0)
     """The UID and generation of the device that the address and ports come from."""
+    driver: str = ""
+    """The `spec.driver` of that generation; empty if the spec or a Secret is unusable."""
 
     @property
     def gnoi_problem(self) -> str:
@@ -69,14 +71,13 @@ def build_credentials(
     target, gnoi_problem = _build_target(
         device, endpoint, _get_data(secrets, secret_names.tls) if secret_names.tls else None
     )
-    return DeviceCredentials(
-        revision, versions, endpoint, target, (netconf_problem or gnoi_problem)[:_MAX_PROBLEM_LENGTH], device_version
-    )
+    problem = (netconf_problem or gnoi_problem)[:_MAX_PROBLEM_LENGTH]
+    return DeviceCredentials(revision, versions, endpoint, target, problem, device_version, device.driver)
 
 
 def _find_spec_problem(device: Device, secret_names: DeviceSecrets) -> str:
-    if device.driver.upper() != DRIVER:
-        return f"driver {device.driver or 'none'} is not supported; use XE"
+    if find_driver(device.driver) is None:
+        return f"driver {device.driver or 'none'} is not supported; use {' or '.join(DRIVERS)}"
     return "" if secret_names.credential else "spec.credentialSecretRef is not set"
 
 
@@ -116,7 +117,4 @@ def _get_version(secrets: Mapping[str, ObservedSecret | None], name: str) -> str
 
 def _get_data(secrets: Mapping[str, ObservedSecret | None], name: str) -> Mapping[str, bytes]:
     secret = secrets.get(name)
-    return secret.data if secret is not None else _NO_DATA
-
-
-_NO_DATA: Mapping[str, bytes] = {}
+    return secret.data if secret is not None else {}

@@ -13,11 +13,11 @@ import pytest
 from gitops_ctl.api.proto.gnoi.system import system_pb2, system_pb2_grpc
 from gitops_ctl.api.proto.gnoi.types import types_pb2
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.devices.access import preflight as image_checks
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable, open_gnoi_channel
 from gitops_ctl.devices.access.gnoi.client import open_gnoi_session
 from gitops_ctl.devices.access.gnoi.errors import GnoiUnsupported
 from gitops_ctl.devices.access.outcome import CallAccepted, CallRejected, CallUnknown
+from gitops_ctl.devices.access.preflight import check_gnoi
 from gitops_ctl.lab.simulators.gnoi.package import write_package
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_images import FileContent, order_of, terms
@@ -68,7 +68,7 @@ async def test_a_target_without_the_service_os_is_no_device_to_upgrade(target: S
         activated = await session.activate(NEW, standby=False, no_reboot=False)
     assert isinstance(activated, CallRejected)
     assert activated.kind == "UNIMPLEMENTED"
-    check = image_checks.check_gnoi(raised.value)
+    check = check_gnoi(raised.value)
     assert (check.is_blocking, check.reason) == (True, "GnoiUnavailable")
     assert "does not support this call" in check.message
 

@@ -9,10 +9,11 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.gnoi.client import open_gnoi_session
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.netconf.client import NetconfClient
-from gitops_ctl.devices.access.operational.install import CommitState, observe_commit, send_commit
+from gitops_ctl.devices.access.operational.install import CommitState, observe_commit
 from gitops_ctl.devices.access.outcome import CallAccepted
-from gitops_ctl.devices.drivers.iosxe import upgrade as checks
+from gitops_ctl.devices.access.preflight import find_quiescence_problem
 from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.upgrade import send_commit
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_peer import LOGIN, NEW, OLD, start_switch
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
@@ -34,10 +35,7 @@ async def test_an_upgrade_is_activated_on_one_side_and_committed_on_the_other(tm
                 return (await session.verify()).version
 
         async with client.session(device.endpoint()) as session:
-            assert (
-                checks.find_quiescence_problem(await queries.read_install_state(session), verified=await verified())
-                == ""
-            )
+            assert find_quiescence_problem(await queries.read_install_state(session), verified=await verified()) == ""
         switch.set(packages=[*switch.state()["packages"], {"version": NEW, "state": "added", "file": "", "addedAt": 0}])
         async with open_gnoi_session(target, clock=SystemClock()) as session:
             await session.activate(NEW, standby=False, no_reboot=False)
@@ -49,7 +47,7 @@ async def test_an_upgrade_is_activated_on_one_side_and_committed_on_the_other(tm
             assert observe_commit(seen, version=NEW).state is CommitState.NEEDED
             assert await send_commit(session, operation_id="marker-1") == CallAccepted()
             seen = await queries.read_install_state(session)
-        assert checks.find_quiescence_problem(seen, verified=await verified()) == ""
+        assert find_quiescence_problem(seen, verified=await verified()) == ""
         state = switch.state()
         assert (state["running"], state["committed"], state["autoAbort"]) == (NEW, NEW, None)
         assert (state["previous"], len(state["commits"]), state["gnoi"]["violations"]) == (OLD, 1, [])

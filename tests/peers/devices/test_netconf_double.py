@@ -4,9 +4,9 @@ import pytest
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfClient
-from gitops_ctl.devices.access.operational.install import send_commit
 from gitops_ctl.devices.access.outcome import CallUnknown
 from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.upgrade import send_commit
 from gitops_ctl.lab.simulators.iosxe.state import activate, new_device
 from tests.doubles.netconf import DirectNetconf, MemoryDevice
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice

@@ -7,9 +7,10 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.devices.access.netconf.client import NetconfClient
-from gitops_ctl.devices.access.operational.install import CommitState, observe_commit, send_commit
+from gitops_ctl.devices.access.operational.install import CommitState, observe_commit
 from gitops_ctl.devices.access.outcome import CallAccepted, CallUnknown
 from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.upgrade import send_commit
 from gitops_ctl.lab.simulators.iosxe.state import activate, new_device
 from tests.support.devices.access.netconf_device import QUICK, NetconfDevice
 

@@ -8,6 +8,7 @@ import pytest
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused
 from gitops_ctl.devices.access.operational.model import BootMode, VersionState
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
+from gitops_ctl.devices.access.preflight import CheckStatus, check_quiescent, find_quiescence_problem
 from gitops_ctl.devices.drivers.iosxe import upgrade as checks
 from gitops_ctl.devices.drivers.iosxe.operational import queries
 from gitops_ctl.lab.simulators.iosxe.state import activate, new_device
@@ -60,7 +61,7 @@ async def test_an_activated_switch_shows_its_timer_and_both_versions(device, ses
         activate(state, NEW, now=datetime.now(UTC).timestamp())
     seen = await queries.read_install_state(session)
     assert (seen.value.running, seen.value.committed, seen.value.timer) == (NEW, False, True)
-    assert checks.find_quiescence_problem(seen, verified=NEW) == "the auto-abort timer is running"
+    assert find_quiescence_problem(seen, verified=NEW) == "the auto-abort timer is running"
 
 
 PARTIAL = [
@@ -101,7 +102,7 @@ async def test_each_check_of_the_preflight_fails_alone_with_its_reason(device, s
         healthy = new_device("FOC1234")
         device.file.create({**healthy, **change, "sessions": device.file.read()["sessions"]})
         result = await preflight(session)
-        assert [check.reason for check in result if check.status is not checks.CheckStatus.PASS] == [reason]
+        assert [check.reason for check in result if check.status is not CheckStatus.PASS] == [reason]
 
 
 async def preflight(session, *, block: bool = True):
@@ -110,7 +111,7 @@ async def preflight(session, *, block: bool = True):
     return (
         checks.check_flash_space(platform, install, needed=2**30),
         checks.check_install_mode(install),
-        checks.check_quiescent(install, verified=OLD),
+        check_quiescent(install, verified=OLD),
         checks.check_saved_configuration(saved, block=block),
     )
 

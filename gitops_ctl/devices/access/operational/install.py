@@ -1,52 +1,20 @@
-"""The IOS-XE `install commit`, which makes the running version permanent.
+"""Judges from readings whether an install or its commit took effect. No I/O.
 
-`send_commit` is the only function of this package that changes a device. The caller must first write the marker and the
-journal, send it once per marker, and then observe the outcome. The reply proves little, because the device accepts the
-request before it has finished.
+A listed package does not prove an install, because an earlier attempt may have added it. The proof is exactly one
+successful add of the package's file since the request, or two if each supervisor is installed separately. History times
+are compared with the device's own clock.
 """
 
 from dataclasses import dataclass
+from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import Final
 
-from lxml import etree
-
-from gitops_ctl.core.errors import ReplyLost, Unavailable
-from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSession, UnusableResponse
 from gitops_ctl.devices.access.operational.model import DeviceReading, InstallState
-from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
-from gitops_ctl.devices.drivers.iosxe.operational.parser import MODELS
 from gitops_ctl.devices.model.receipt import matches_target
 
-_NAMESPACE: Final = f"{MODELS}install-rpc"
-COMMIT_TIMEOUT_S: Final = 120.0
-"""Seconds to wait for the reply."""
-
-
-async def send_commit(
-    session: NetconfSession, *, operation_id: str, timeout_s: float = COMMIT_TIMEOUT_S
-) -> CallOutcome:
-    """Request that the device commit the running version.
-
-    Args:
-        session: an open session.
-        operation_id: identifies the request in the device's install history.
-        timeout_s: how long to wait for the reply.
-
-    Raises:
-        Unavailable: nothing was sent.
-    """
-    operation = etree.fromstring(f'<install-commit xmlns="{_NAMESPACE}"/>')
-    etree.SubElement(operation, f"{{{_NAMESPACE}}}uuid").text = operation_id
-    try:
-        await session.call(operation, timeout_s=timeout_s)
-    except Unavailable:
-        raise
-    except NetconfRefused as error:
-        return CallRejected(error.errors[0].tag or "rpc-error", error.message)
-    except (ReplyLost, UnusableResponse) as error:
-        return CallUnknown(error.message)
-    return CallAccepted()
+CLOCK_TOLERANCE: Final = timedelta(seconds=60)
+"""Allowed error when the worker's clock is mapped to the device's."""
 
 
 class CommitState(StrEnum):
@@ -85,3 +53,53 @@ def observe_commit(reading: DeviceReading[InstallState], *, version: str) -> Ins
         return InstallCommitObservation(CommitState.DONE, f"{state.running} is running and committed")
     detail = "the auto-abort timer is still running" if state.committed else "it is not committed"
     return InstallCommitObservation(CommitState.NEEDED, f"{state.running} is running, but {detail}")
+
+
+@dataclass(frozen=True, slots=True)
+class InstallAdd:
+    """One finished `install add` and its file. The times are from the device's clock."""
+
+    file: str
+    started_at: datetime
+    ended_at: datetime
+    succeeded: bool
+
+
+@dataclass(frozen=True, slots=True)
+class InstallHistory:
+    """The finished adds, in the order in which the device lists them.
+
+    Attributes:
+        now: the device's clock, or None if it is not reported.
+        files: pairs of a version and the base name of a file that it came from.
+    """
+
+    now: datetime | None = None
+    adds: tuple[InstallAdd, ...] = ()
+    files: frozenset[tuple[str, str]] = frozenset()
+
+
+def explain_unproven_add(
+    reading: DeviceReading[InstallHistory], version: str, *, requests: tuple[datetime, ...], now: datetime
+) -> str:
+    """Return why it is unproven that each request added the version once, or an empty string.
+
+    Args:
+        version: as the device reports it.
+        requests: when the requests were sent, by the worker's clock; at least one.
+        now: when the history was read, by the worker's clock.
+    """
+    history = reading.value
+    if not reading.is_complete or history.now is None:
+        return f"the install history cannot be read: {reading.gap_summary or 'the device does not report its time'}"
+    files = {file for name, file in history.files if name == version}
+    first, last = min(requests) + (history.now - now) - CLOCK_TOLERANCE, history.now + CLOCK_TOLERANCE
+    matching = [add for add in history.adds if add.file in files and first <= add.started_at <= add.ended_at <= last]
+    succeeded = sum(item.succeeded for item in matching)
+    if succeeded == len(matching) == len(requests):
+        return ""
+    summary = (
+        f"the install history has {len(matching)} installs of the file of {version} since the request, "
+        f"{succeeded} successful"
+    )
+    return f"{summary}, but {len(requests)} were sent"

@@ -1,8 +1,8 @@
 """The operational state of a switch, as far as an upgrade needs it.
 
 Every value comes as a `DeviceReading`, which lists what is missing. An unreadable entry is left out and named in
-`gaps`, as is a missing subtree. Nothing is guessed, so check `is_complete` before making a decision. The values follow
-the published Cisco-IOS-XE models. Sizes are in bytes; rates and speeds are in bits per second.
+`gaps`, as is a missing subtree. Nothing is guessed, so check `is_complete` before making a decision. A driver fills
+these types (`StateReader`). Sizes are in bytes; rates and speeds are in bits per second.
 """
 
 from dataclasses import dataclass, replace
@@ -53,10 +53,11 @@ class Neighbor:
 
 @dataclass(frozen=True, slots=True)
 class Connectivity:
-    """Interfaces and neighbours, each sorted."""
+    """Interfaces and neighbours, each sorted. `rate_source` names the counters that the rates come from."""
 
     interfaces: tuple[Interface, ...] = ()
     neighbors: tuple[Neighbor, ...] = ()
+    rate_source: str = ""
 
 
 class VersionState(StrEnum):

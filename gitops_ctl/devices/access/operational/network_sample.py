@@ -12,7 +12,6 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Interface, Neighbor
 
-RATE_SOURCE: Final = "cisco-ios-xe-interfaces-oper:statistics-kbps"
 _MAX_ENTRIES: Final = 64
 _MAX_NAME_LENGTH: Final = 256
 _MAX_REASON_LENGTH: Final = 256
@@ -57,7 +56,7 @@ def build_sample(reading: DeviceReading[Connectivity], *, collector: SampleColle
         sample["unknownReason"] = "; ".join(gaps)[:_MAX_REASON_LENGTH]
     sample["producerRevision"] = collector.revision
     sample["deviceIdentityHash"] = collector.identity_hash
-    sample["interfaces"] = [_encode_interface(interface) for interface in selected]
+    sample["interfaces"] = [_encode_interface(interface, reading.value.rate_source) for interface in selected]
     sample["neighbors"] = [_encode_neighbor(neighbor) for neighbor in neighbors[:_MAX_ENTRIES]]
     return sample
 
@@ -86,7 +85,7 @@ def _select_interfaces(
     return sorted(ranked[:_MAX_ENTRIES], key=lambda item: item.name)
 
 
-def _encode_interface(interface: Interface) -> JsonObject:
+def _encode_interface(interface: Interface, rate_source: str) -> JsonObject:
     entry: dict[str, JsonValue] = {"name": interface.name[:_MAX_NAME_LENGTH], "operUp": interface.up}
     headroom = _compute_headroom(interface)
     numbers = {
@@ -94,7 +93,7 @@ def _encode_interface(interface: Interface) -> JsonObject:
         "capacityBitsPerSecond": interface.speed or None,
         "ingressBitsPerSecond": interface.ingress,
         "egressBitsPerSecond": interface.egress,
-        "rateSource": RATE_SOURCE if headroom is not None else None,
+        "rateSource": rate_source if headroom is not None else None,
     }
     entry.update({name: value for name, value in numbers.items() if value is not None})
     return entry

@@ -17,7 +17,7 @@ from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependenci
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig, TransactionReason
 from gitops_ctl.devices.config.worker.transaction.run import read_running
-from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.operations import STATE, require_capability
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.worker.device_context import DeviceContext
 
@@ -30,6 +30,7 @@ class DeviceAccess:
     context: DeviceContext
     endpoint: SshEndpoint
     physical_identity: str
+    driver: str
     _is_verified: bool = False
 
     async def read(self, subtree: etree._Element) -> RunningConfig:
@@ -57,7 +58,9 @@ class DeviceAccess:
             raise ConfigBlocked("PhysicalIdentityInvalid", message, retry_s=CLUSTER_RETRY_S)
         async with self._report_errors():
             async with self.deps.netconf.session(self.endpoint) as session:
-                serial = await queries.read_chassis_serial(session, self.physical_identity)
+                serial = await require_capability(self.driver, STATE).read_chassis_serial(
+                    session, self.physical_identity
+                )
             if serial.value:
                 require_chassis(serial, expected=canonical_identity(self.physical_identity), subject=self.endpoint.name)
         self._is_verified = True
@@ -103,4 +106,4 @@ async def access_device(deps: ConfigWorkerDependencies, key: NamespacedName) -> 
                 raise ConfigBlocked("CredentialsUnusable", error.message, retry_s=CLUSTER_RETRY_S) from None
         if credentials.endpoint is None:
             raise ConfigBlocked("CredentialsUnusable", credentials.problem, retry_s=CLUSTER_RETRY_S)
-        yield DeviceAccess(deps, context, credentials.endpoint, device.physical_identity)
+        yield DeviceAccess(deps, context, credentials.endpoint, device.physical_identity, device.driver)

@@ -6,5 +6,11 @@ from gitops_ctl.devices.drivers.registry import Driver
 
 DRIVER: Final = Driver(
     name="XE",
-    capabilities={},
+    capabilities={
+        "state": f"{__name__}.operational.queries",
+        "upgrade": f"{__name__}.upgrade",
+        "releases": f"{__name__}.releases",
+        "apps": f"{__name__}.apps.hosting",
+        "pods": f"{__name__}.apps.translate",
+    },
 )

@@ -1,9 +1,10 @@
-"""Capabilities that an upgrade relies on, and how well each is verified per software train.
+"""The capability `RELEASES` for IOS-XE: which releases can be upgraded, and how well that is verified for each train.
 
 The data is in `platforms.toml`.
 """
 
 import datetime
+import re
 from collections.abc import Iterator, Mapping
 from importlib.resources import files
 from typing import Final, Literal, TypeAlias
@@ -18,6 +19,9 @@ _RELIED_ON: Final = {
     "standby-install": "a separate install on the standby supervisor, if the switch requires one",
     "commit-state": "whether the switch needs the install commit, which is sent unless it reports itself committed",
 }
+LOWEST_RELEASE: Final = (17, 8)
+"""The first release with `install-oper-hist`, which proves an install whose response was lost."""
+_RELEASE: Final = re.compile(r"([0-9]{1,9})\.([0-9]{1,9})")
 
 
 class CapabilitySource(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -48,7 +52,7 @@ def read_profiles(text: str) -> Profiles:
 PROFILES: Final = read_profiles(files(__package__).joinpath("platforms.toml").read_text(encoding="utf-8"))
 
 
-def list_unverified(version: str, profiles: Profiles) -> Iterator[str]:
+def list_unverified(version: str, profiles: Profiles = PROFILES) -> Iterator[str]:
     """Yield the unverified capabilities that an upgrade to `version` needs, including unlisted ones."""
     train = version.partition(".")[0]
     profile = profiles.get(_FAMILY, {}).get(train, {})
@@ -58,3 +62,15 @@ def list_unverified(version: str, profiles: Profiles) -> Iterator[str]:
             yield f"{description} (no entry for {_FAMILY} {train})"
         elif known.source == "unverified":
             yield f"{description} ({_FAMILY} {train}, as of {known.date})"
+
+
+def find_release_problem(version: str) -> str:
+    """Return a message if the version is too old, or "". A version without a release number passes."""
+    match = _RELEASE.match(version)
+    if match is None or (int(match[1]), int(match[2])) >= LOWEST_RELEASE:
+        return ""
+    lowest = ".".join(map(str, LOWEST_RELEASE))
+    return (
+        f"IOS-XE {version} is older than {lowest}, the lowest supported release; use another tool to upgrade to "
+        "or from it"
+    )

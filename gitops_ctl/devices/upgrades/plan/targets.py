@@ -11,6 +11,7 @@ from typing import Final
 
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.drivers.registry import list_drivers
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.health import HealthProblem, get_health_time
@@ -29,7 +30,6 @@ from gitops_ctl.devices.upgrades.plan.problem import PlanProblem, PlanReason
 from gitops_ctl.devices.upgrades.plan.sources import FrozenSource, parse_frozen_source
 from gitops_ctl.devices.upgrades.plan.spec import PlanSpec
 
-DRIVER: Final = "XE"
 _READY: Final = "Ready"
 _GUARD: Final = "InitializationGuardActive"
 _PROTECTED: Final = {
@@ -171,7 +171,7 @@ def freeze_target(target: ObservedTarget, context: PlanContext, *, source: Froze
         physical_identity=identity.physical_identity,
         node_name=identity.node_name,
         node_uid=identity.node_uid,
-        driver=DRIVER,
+        driver=device.driver,
         image_family=device.labels[names.IMAGE_FAMILY],
         source=source,
         cohort=cohort,
@@ -199,9 +199,10 @@ def check_declared(target: ObservedTarget, context: PlanContext) -> Iterator[Pla
     device, plan, policy = target.device, context.plan, context.policy
     if not matches_fleet(policy, device.labels):
         yield PlanProblem(PlanReason.OUTSIDE_FLEET, "the policy's fleet selector does not match it")
-    if device.driver != DRIVER:
+    if device.driver not in (drivers := list_drivers("upgrade")):
         yield PlanProblem(
-            PlanReason.DRIVER_UNSUPPORTED, f"its driver is {device.driver or 'not set'}, but only {DRIVER} is supported"
+            PlanReason.DRIVER_UNSUPPORTED,
+            f"its driver is {device.driver or 'not set'}, but only {' or '.join(drivers)} is supported",
         )
     protection = get_protection(policy, device.labels)
     if protection:

@@ -8,7 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import get_bool, get_int, get_object, get_str
-from gitops_ctl.devices.drivers.iosxe.releases import PROFILES, list_unverified
+from gitops_ctl.devices.drivers.registry import list_drivers, load_capability
+from gitops_ctl.devices.drivers.rules import RELEASES
 from gitops_ctl.devices.model.network_gate import NetworkRules
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
@@ -31,8 +32,10 @@ def summarize_plan(rollout: FrozenRollout, allowed: Mapping[str, Sequence[str]])
     yield from _describe_gates(rollout)
     yield from _describe_risk_groups(rollout)
     yield from _describe_networks(allowed)
-    if unproven := "; ".join(list_unverified(get_str(rollout.plan.obj, "targetVersion"), PROFILES)):
-        yield f"Unverified on real switches: {unproven}"
+    version = get_str(rollout.plan.obj, "targetVersion")
+    for driver in sorted({target.driver for target in rollout.targets}.intersection(list_drivers(RELEASES.name))):
+        if unproven := "; ".join(load_capability(driver, RELEASES).list_unverified(version)):
+            yield f"Unverified on real switches: {unproven}"
 
 
 def _describe_budgets(rollout: FrozenRollout) -> Iterator[str]:

@@ -34,15 +34,15 @@ def validate_workload(document: Document) -> Iterator[ObjectDiagnostic]:
     pod = get_object(document.tree, *path)
     if not _is_for_device(get_object(pod, "spec")) or is_run_externally(document):
         return
-    from gitops_ctl.devices.drivers.iosxe.apps import translate  # noqa: PLC0415  few repositories need it
+    from gitops_ctl.devices.drivers.rules import PODS, list_problems  # noqa: PLC0415  few repositories need it
 
     hint, base = f"change it, or {EXTERNAL_HINT}", "/".join(("", *path))
     if document.id.kind == "DaemonSet":
         yield ObjectDiagnostic(ErrorCode.RULE, "a device runs no DaemonSet", "/kind", "use a Deployment")
         return
-    for pointer, what in translate.list_unsupported(pod):
+    for pointer, what in list_problems(PODS, lambda driver: driver.list_unsupported(pod)):
         yield ObjectDiagnostic(ErrorCode.RULE, f"a device does not support {what}", base + pointer, hint)
-    for pointer, message in translate.check_values(pod):
+    for pointer, message in list_problems(PODS, lambda driver: driver.check_values(pod)):
         yield ObjectDiagnostic(ErrorCode.RULE, message, base + pointer, hint)
 
 

@@ -15,11 +15,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.drivers.registry import DRIVERS, find_driver
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.model.projection import find_label_conflicts, identity_labels
-from gitops_ctl.devices.model.releases import find_release_problem
 from gitops_ctl.devices.model.strict_json import MalformedError
 from gitops_ctl.devices.model.worker_revision import get_device_secrets
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -73,7 +73,10 @@ def validate_rollout(document: Document) -> Iterator[ObjectDiagnostic]:
 
 def check_supported(plan: JsonObject) -> Iterator[ObjectDiagnostic]:
     """Yield a diagnostic for each unsupported feature of a plan."""
-    if problem := find_release_problem(get_str(plan, "targetVersion")):
+    from gitops_ctl.devices.drivers.rules import RELEASES, list_problems  # noqa: PLC0415
+
+    version = get_str(plan, "targetVersion")
+    for problem in list_problems(RELEASES, lambda rules: filter(None, [rules.find_release_problem(version)])):
         yield ObjectDiagnostic(ErrorCode.RULE, problem, f"{_PLAN}/targetVersion", "choose a supported release")
     for index, source in enumerate(get_objects(plan, "image", "sources")):
         if "catalystCenter" in source:
@@ -162,10 +165,9 @@ def _check_provisioning(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
 def _check_connection(spec: JsonObject) -> Iterator[ObjectDiagnostic]:
     """Warn about settings that keep a worker from connecting. The device still serves as inventory."""
     secrets, gnoi, driver = get_device_secrets(spec), get_object(spec, "gnoi"), get_str(spec, "driver")
-    if driver and driver.upper() != "XE":
-        yield ObjectDiagnostic(
-            ErrorCode.RULE, f"workers do not support the driver {driver}", "/spec/driver", "use XE", "warning"
-        )
+    if driver and find_driver(driver) is None:
+        message, hint = f"workers do not support the driver {driver}", f"use {' or '.join(DRIVERS)}"
+        yield ObjectDiagnostic(ErrorCode.RULE, message, "/spec/driver", hint, "warning")
         return
     if not secrets.credential:
         hint = "set spec.credentialSecretRef.name"

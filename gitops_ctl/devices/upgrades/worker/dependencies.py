@@ -14,6 +14,13 @@ from gitops_ctl.devices.access.gnoi.client import SoftwareSessionFactory
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.images.spool import DownloadOpener, ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal
+from gitops_ctl.devices.drivers.operations import (
+    STATE,
+    UPGRADE,
+    StateReader,
+    UpgradeDriver,
+    require_capability,
+)
 from gitops_ctl.devices.model.claim_gate import WorkerRuntime
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.worker.device_context import NetconfSessionFactory
@@ -49,6 +56,7 @@ class UpgradeAccess:
         gnoi: None, like `netconf`, if its credentials are unusable; `problem` says why.
         open_download: starts a download of the image; None for an upgrade without one.
         chassis: the declared identity, in canonical form. A session with any other chassis is rejected.
+        driver: the `spec.driver` that the credentials were loaded for.
         maintenance: the device's maintenance Lease.
         lock: held during sessions with the device, except for a transfer.
     """
@@ -58,10 +66,19 @@ class UpgradeAccess:
     netconf: SshEndpoint | None
     secret_versions: SecretVersions
     chassis: str
+    driver: str
     maintenance: MaintenanceLease
     open_download: DownloadOpener | None = None
     problem: str = ""
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
+
+    @property
+    def state_reader(self) -> StateReader:
+        return require_capability(self.driver, STATE)
+
+    @property
+    def upgrade_driver(self) -> UpgradeDriver:
+        return require_capability(self.driver, UPGRADE)
 
 
 AccessProvider: TypeAlias = Callable[[Upgrade], Awaitable[UpgradeAccess]]

@@ -14,6 +14,10 @@ from gitops_ctl.core.url_policy import parse_image_url
 from gitops_ctl.devices.access.images.credentials import parse_image_login
 from gitops_ctl.devices.access.images.download import Download
 from gitops_ctl.devices.access.images.spool import DownloadOpener
+from gitops_ctl.devices.drivers.operations import (
+    UPGRADE,
+)
+from gitops_ctl.devices.drivers.registry import list_drivers
 from gitops_ctl.devices.model.claim_gate import WorkerRuntime
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.worker.dependencies import SecretVersions, UpgradeAccess, UpgradeDependencies
@@ -81,12 +85,14 @@ class UpgradeExecutor:
                 pod_uid=identity.pod_uid,
                 loaded_revision=credentials.revision,
                 has_current_secrets=is_current,
+                drivers=tuple(list_drivers(UPGRADE.name)),
                 source_problem=source_problem,
             ),
             gnoi=credentials.target if is_bound else None,
             netconf=credentials.endpoint if is_bound else None,
             secret_versions=SecretVersions(*credentials.versions),
             chassis=upgrade.admission.physical_identity if upgrade.admission is not None else "",
+            driver=credentials.driver,
             maintenance=_DeviceMaintenance(self._deps, context),
             open_download=open_download,
             problem=credentials.gnoi_problem if is_bound else _OTHER_GENERATION,

@@ -12,15 +12,14 @@ from typing import Final
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused, Unavailable
 from gitops_ctl.core.url_policy import ImageEndpoint, parse_image_url
-from gitops_ctl.devices.access import preflight as image_checks
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.images.credentials import parse_image_login
 from gitops_ctl.devices.access.images.download import MAX_IMAGE_BYTES, Download
 from gitops_ctl.devices.access.images.sources import ImageSources
 from gitops_ctl.devices.access.images.spool import ImageSpec
+from gitops_ctl.devices.access.preflight import PreflightCheck, check_source_and_spool
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
 from gitops_ctl.devices.access.timeouts import run_with_timeout
-from gitops_ctl.devices.drivers.iosxe.upgrade import PreflightCheck
 from gitops_ctl.devices.worker.device_context import NetworkWorkerDependencies
 from gitops_ctl.devices.worker.network.rollout_requests import PreflightRequest
 
@@ -102,7 +101,7 @@ class ImageChecker:
                 f"the image was not in the spool within {seconds:.0f} s: fix the source, or raise installTimeoutSeconds"
             )
             error = Unavailable(detail, code=ErrorCode.IMAGE_SOURCE_UNREACHABLE)
-            return ImageCheckResult(image_checks.check_source_and_spool(error, size=None), None)
+            return ImageCheckResult(check_source_and_spool(error, size=None), None)
 
     async def _fetch(self, request: PreflightRequest) -> ImageCheckResult:
         size: int | None = None
@@ -115,7 +114,7 @@ class ImageChecker:
             await source.require_available(size)
         except GitopsError as error:
             problem = error
-        return ImageCheckResult(image_checks.check_source_and_spool(problem, size=size), size)
+        return ImageCheckResult(check_source_and_spool(problem, size=size), size)
 
     async def _read_login(self, request: PreflightRequest) -> SshEndpoint | None:
         if not request.secret:

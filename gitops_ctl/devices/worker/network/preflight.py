@@ -11,13 +11,24 @@ from typing import Final
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.access import preflight as image_checks
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
 from gitops_ctl.devices.access.operational.model import DeviceReading, InstallState, Platform, SavedConfiguration
-from gitops_ctl.devices.drivers.iosxe import upgrade as netconf_checks
-from gitops_ctl.devices.drivers.iosxe.operational import queries
-from gitops_ctl.devices.drivers.iosxe.upgrade import CheckStatus, PreflightCheck, summarize_checks
+from gitops_ctl.devices.access.preflight import (
+    CheckStatus,
+    PreflightCheck,
+    check_gnoi,
+    check_netconf,
+    check_quiescent,
+    check_target_not_running,
+    summarize_checks,
+)
+from gitops_ctl.devices.drivers.operations import (
+    STATE,
+    UPGRADE,
+    UpgradeDriver,
+    require_capability,
+)
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.model.json_fields import get_time
@@ -162,13 +173,14 @@ class PreflightRunner:
     ) -> PreflightObservation:
         endpoint, device = require_endpoint(credentials, subject=str(self._context.key)), self._context.device
         declared = canonical_identity(device.physical_identity) if device is not None else ""
+        state = require_capability(credentials.driver, STATE)
         async with self._deps.netconf.session(endpoint) as session:
             require_chassis(
-                await queries.read_chassis_serial(session, declared), expected=declared, subject=endpoint.name
+                await state.read_chassis_serial(session, declared), expected=declared, subject=endpoint.name
             )
-            install = await queries.read_install_state(session)
-            platform = await queries.read_platform_info(session)
-            saved = await queries.read_saved_configuration(session)
+            install = await state.read_install_state(session)
+            platform = await state.read_platform_info(session)
+            saved = await state.read_saved_configuration(session)
         return PreflightObservation(None, install, platform, saved, gnoi_error, running)
 
     async def _try_verify(self, credentials: DeviceCredentials) -> tuple[str, GitopsError | None]:
@@ -203,27 +215,30 @@ def build_checks(
     observed: PreflightObservation, image: ImageCheckResult, request: PreflightRequest, *, block: bool
 ) -> tuple[PreflightCheck, ...]:
     """Return all checks of one preflight, in the order in which the status lists them."""
-    running = observed.install.value.expand_running(observed.running)
+    driver, running = (
+        require_capability(request.driver, UPGRADE),
+        observed.install.value.expand_running(observed.running),
+    )
     checks = [
-        netconf_checks.check_netconf(observed.netconf_error),
-        image_checks.check_target_not_running(running, request.version if request.prepares else "")
-        or image_checks.check_gnoi(
-            observed.gnoi_error, running=observed.running, unsupported_call=observed.unsupported_call
-        ),
+        check_netconf(observed.netconf_error),
+        check_target_not_running(running, request.version if request.prepares else "")
+        or check_gnoi(observed.gnoi_error, running=observed.running, unsupported_call=observed.unsupported_call),
     ]
     if not request.preinstalled:
-        checks += [*image.checks, _check_flash(observed, image, request.version)]
-    too_old = netconf_checks.check_releases(running=observed.running, target=request.version)
-    checks.append(too_old or netconf_checks.check_install_mode(observed.install))
-    checks.append(netconf_checks.check_quiescent(observed.install, verified=observed.running))
-    checks.append(netconf_checks.check_saved_configuration(observed.saved, block=block))
+        checks += [*image.checks, _check_flash(driver, observed, image, request.version)]
+    too_old = driver.check_releases(running=observed.running, target=request.version)
+    checks.append(too_old or driver.check_install_mode(observed.install))
+    checks.append(check_quiescent(observed.install, verified=observed.running))
+    checks.append(driver.check_saved_configuration(observed.saved, block=block))
     return tuple(checks)
 
 
-def _check_flash(observed: PreflightObservation, image: ImageCheckResult, target: str) -> PreflightCheck:
+def _check_flash(
+    driver: UpgradeDriver, observed: PreflightObservation, image: ImageCheckResult, target: str
+) -> PreflightCheck:
     if image.size is None:
         return PreflightCheck("FlashSpace", CheckStatus.UNKNOWN, "FlashSpaceInsufficient", _UNKNOWN_SIZE)
-    return netconf_checks.check_flash_space(observed.platform, observed.install, needed=image.size, target=target)
+    return driver.check_flash_space(observed.platform, observed.install, needed=image.size, target=target)
 
 
 def merge_entry(stored: Iterable[JsonObject], entry: JsonObject, *, ended: frozenset[str]) -> tuple[JsonObject, ...]:

@@ -13,8 +13,11 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.journal.store import ReportedJournal
-from gitops_ctl.devices.drivers.iosxe.operational import queries
-from gitops_ctl.devices.drivers.iosxe.upgrade import find_quiescence_problem
+from gitops_ctl.devices.access.preflight import find_quiescence_problem
+from gitops_ctl.devices.drivers.operations import (
+    STATE,
+    require_capability,
+)
 from gitops_ctl.devices.model.device import JOURNAL_READY, Device, decode_device
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.model.upgrade import Upgrade, find_retained
@@ -164,11 +167,11 @@ class WorkerReporter:
         endpoint, device = require_endpoint(credentials, subject=name), self._context.device
         if credentials is None or credentials.target is None or device is None or device.retired is not None:
             return False
-        declared = canonical_identity(device.physical_identity)
+        declared, state = canonical_identity(device.physical_identity), require_capability(credentials.driver, STATE)
         async with self._context.lock:
             async with self._deps.netconf.session(endpoint) as session:
-                require_chassis(await queries.read_chassis_serial(session, declared), expected=declared, subject=name)
-                install = await queries.read_install_state(session)
+                require_chassis(await state.read_chassis_serial(session, declared), expected=declared, subject=name)
+                install = await state.read_install_state(session)
             async with self._deps.gnoi.session(credentials.target) as software:
                 verified = await software.verify()
         if find_quiescence_problem(install, verified=verified.version):

@@ -37,6 +37,7 @@ class PreflightRequest:
     """One preflight to run. `preinstalled` skips the checks of the image.
 
     Attributes:
+        driver: the device's driver in the frozen plan.
         version: the plan's `targetVersion`.
         secret: the name of the Secret of an sftp source; empty for https.
         secret_uid: the UID of that Secret in the frozen plan.
@@ -47,6 +48,7 @@ class PreflightRequest:
 
     rollout_uid: str
     plan_hash: str
+    driver: str
     version: str
     url: str
     sha256: str
@@ -124,6 +126,7 @@ def _build_request(
     return PreflightRequest(
         rollout_uid=uid,
         plan_hash=get_str(plan, "hash"),
+        driver=get_str(targets[0], "driver"),
         version=get_str(spec_plan, "targetVersion"),
         url=get_str(source, "url"),
         sha256=get_str(source, "sha256").removeprefix("sha256:"),

@@ -15,7 +15,10 @@ from gitops_ctl.devices.access.operational.network_sample import (
     build_failed_sample,
     build_sample,
 )
-from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.operations import (
+    STATE,
+    require_capability,
+)
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
 from gitops_ctl.devices.model.json_fields import get_time
@@ -103,9 +106,10 @@ class NetworkSampler:
     ) -> tuple[DeviceReading[Connectivity], DeviceReading[str]]:
         """Read the device's connectivity and the serial number of its chassis."""
         endpoint = require_endpoint(credentials, subject=str(self._context.key))
+        state = require_capability(credentials.driver, STATE)
         async with self._context.lock, self._deps.netconf.session(endpoint) as session:
-            serial = await queries.read_chassis_serial(session, declared)
-            return await queries.read_connectivity(session), serial
+            serial = await state.read_chassis_serial(session, declared)
+            return await state.read_connectivity(session), serial
 
     def _get_next_sequence(self, device: Device) -> int:
         """Sequence numbers increase across Pods too, so readers need not know which Pod is current."""

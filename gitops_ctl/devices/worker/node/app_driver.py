@@ -13,9 +13,11 @@ from gitops_ctl.devices.access.outcome import CallRejected
 from gitops_ctl.devices.apps.model import AppInventory, Problem, Step, StepOutcome, StepRecord, Workload
 from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_app
 from gitops_ctl.devices.apps.pod_status import build_pod_status
-from gitops_ctl.devices.drivers.iosxe.apps.inventory import read_inventory
-from gitops_ctl.devices.drivers.iosxe.apps.requests import send_step
-from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.operations import (
+    APPS,
+    STATE,
+    require_capability,
+)
 from gitops_ctl.devices.model.apps import find_maintenance_blocker
 from gitops_ctl.devices.worker.device_context import DeviceContext
 from gitops_ctl.devices.worker.node.app_lease import AppLease
@@ -48,15 +50,15 @@ async def report_state(client: KubeClient, workload: Workload, state: Problem | 
     return workload
 
 
-async def fetch_inventory(session: NetconfSession) -> AppInventory:
+async def fetch_inventory(driver: str, session: NetconfSession) -> AppInventory:
     """Return a complete inventory, or raise Unavailable."""
-    reading = await read_inventory(session)
+    reading = await require_capability(driver, APPS).read_inventory(session)
     if not reading.is_complete:
         raise Unavailable(f"the applications cannot be listed: {reading.gap_summary}", subject=session.name)
     return reading.value
 
 
-class AppDriver:
+class AppRunner:
     """Sends steps in a session with the verified chassis. `inventory` is read again after each step."""
 
     def __init__(
@@ -64,6 +66,7 @@ class AppDriver:
         client: KubeClient,
         context: DeviceContext,
         *,
+        driver: str,
         session: NetconfSession,
         lease: AppLease,
         inventory: AppInventory,
@@ -71,6 +74,8 @@ class AppDriver:
         self.inventory = inventory
         self._client = client
         self._context = context
+        self._driver = driver
+        self._host = require_capability(driver, APPS)
         self._session = session
         self._lease = lease
 
@@ -87,7 +92,7 @@ class AppDriver:
                 return await self._settle(workload, wait), workload.record
             else:
                 workload, previous = await self._send(workload, action), action
-                self.inventory = await fetch_inventory(self._session)
+                self.inventory = await fetch_inventory(self._driver, self._session)
 
     async def _settle(self, workload: Workload, action: Wait | Running | Removed) -> Wait | Running | Removed:
         if not (isinstance(action, Wait) and action.is_in_flight):
@@ -104,7 +109,7 @@ class AppDriver:
         blocker = blocker or self._lease.find_blocker(workload.name)
         if not blocker:
             # Someone may also upgrade the device by hand.
-            install = await queries.read_install_state(self._session)
+            install = await require_capability(self._driver, STATE).read_install_state(self._session)
             is_upgrading = install.value.operation or install.value.timer
             blocker = install.gap_summary or ("a software upgrade is in progress" if is_upgrading else "")
         return Wait(Problem("DeviceBusy", blocker)) if blocker else None
@@ -113,7 +118,7 @@ class AppDriver:
         """Take the Lease, record the step on the Pod, and only then send it."""
         await self._lease.hold(workload, step)
         if step is Step.SAVE:  # its record is the step that made it necessary
-            await send_step(self._session, step, workload)
+            await self._host.send_step(self._session, step, workload)
             return workload
         was_running = workload.record is not None and workload.record.outcome is StepOutcome.RUNNING
         record = StepRecord(step, StepOutcome.SENT, self._client.clock.wall())
@@ -124,7 +129,7 @@ class AppDriver:
         claimed = await report_state(self._client, claimed, state)
         log.info("sending an application step", device=str(self._context.key), app=workload.name, step=step.value)
         try:
-            outcome = await send_step(self._session, step, claimed)
+            outcome = await self._host.send_step(self._session, step, claimed)
         except Unavailable as error:
             await report_state(self._client, replace(workload, pod=claimed.pod), Problem("DeviceBusy", error.message))
             await self._lease.release(workload.name)

@@ -14,7 +14,12 @@ from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.apps.model import AppInventory, Problem, StepRecord, Workload
 from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_untouched
 from gitops_ctl.devices.apps.pod_status import read_workload
-from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.operations import (
+    STATE,
+    require_capability,
+)
+from gitops_ctl.devices.drivers.registry import load_capability, supports
+from gitops_ctl.devices.drivers.rules import PODS
 from gitops_ctl.devices.model.apps import is_app_name, is_device_clean
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity
@@ -24,7 +29,7 @@ from gitops_ctl.devices.worker.device_context import (
     NetconfSessionFactory,
     require_endpoint,
 )
-from gitops_ctl.devices.worker.node.app_driver import AppDriver, fetch_inventory, report_state
+from gitops_ctl.devices.worker.node.app_driver import AppRunner, fetch_inventory, report_state
 from gitops_ctl.devices.worker.node.app_lease import AppLease
 from gitops_ctl.kube.resources import POD
 from gitops_ctl.kube.runtime.cache import CacheChange
@@ -81,10 +86,9 @@ class PodRunner:
         device = self._context.device
         if device is None:
             return None
-        hosting = get_object(device.spec, "appHosting")
         try:
             listed = await self._deps.client.collect(
-                POD.path(), keep=lambda pod: read_workload(pod, hosting), field_selector=self._selector
+                POD.path(), keep=lambda pod: _read_workload(pod, device), field_selector=self._selector
             )
             workloads = [item for item in listed.items if not await self._settle_without_device(item)]
             return await self._drive_all(device, {item.name: item for item in workloads})
@@ -108,24 +112,28 @@ class PodRunner:
         is_connected = False
         try:
             async with self._netconf.session(require_endpoint(self._context.credentials, subject=subject)) as session:
-                serial = await queries.read_chassis_serial(session, device.physical_identity)
+                serial = await require_capability(device.driver, STATE).read_chassis_serial(
+                    session, device.physical_identity
+                )
                 require_chassis(serial, expected=canonical_identity(device.physical_identity), subject=subject)
-                before, is_connected = await fetch_inventory(session), True
-                driver = AppDriver(client, self._context, session=session, lease=lease, inventory=before)
+                before, is_connected = await fetch_inventory(device.driver, session), True
+                runner = AppRunner(
+                    client, self._context, driver=device.driver, session=session, lease=lease, inventory=before
+                )
                 everything = [*workloads.values(), *self._list_orphans(before, lease, workloads)]
                 # The Lease's holder first, and removals before the installs that may need their resources.
                 for workload in sorted(everything, key=lambda item: (item.name != lease.app, not item.is_ending)):
-                    waits += self._get_wait(await self._drive(driver, workload))
+                    waits += self._get_wait(await self._drive(runner, workload))
         except GitopsError as error:
             if not is_connected:
                 await self._report_unavailable(workloads, error)
             raise
-        if driver.inventory != before:
+        if runner.inventory != before:
             self._on_change()
         return min(waits, default=None)
 
-    async def _drive(self, driver: AppDriver, workload: Workload) -> Wait | Running | Removed:
-        result, record = await driver.drive(workload)
+    async def _drive(self, runner: AppRunner, workload: Workload) -> Wait | Running | Removed:
+        result, record = await runner.drive(workload)
         if not workload.pod and record is not None and isinstance(result, Wait):
             self._records[workload.name] = record
         else:
@@ -151,6 +159,14 @@ class PodRunner:
         for workload in workloads.values():
             if get_str(workload.pod, "status", "phase") != "Running":
                 await report_state(self._deps.client, workload, Problem("DeviceUnavailable", error.message))
+
+
+def _read_workload(pod: JsonObject, device: Device) -> Workload:
+    """If the driver runs no Pods, the workload has no spec, and the attempt to connect reports why."""
+    if not supports(device.driver, PODS.name):
+        return read_workload(pod, None)
+    hosting = get_object(device.spec, "appHosting")
+    return read_workload(pod, load_capability(device.driver, PODS).translate_pod(pod, hosting))
 
 
 def _compute_trigger_key(pod: JsonObject) -> int:

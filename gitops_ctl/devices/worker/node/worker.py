@@ -15,8 +15,11 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.timestamps import format_micro_time
-from gitops_ctl.devices.drivers.iosxe.apps.inventory import read_inventory
-from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.operations import (
+    APPS,
+    STATE,
+    require_capability,
+)
 from gitops_ctl.devices.model.apps import hosts_apps
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
@@ -185,11 +188,13 @@ class NodeTasks:
         endpoint = require_endpoint(credentials, subject=str(self.context.key))
         device = self.context.device
         declared = device.physical_identity if device is not None else ""
+        state = require_capability(credentials.driver, STATE)
+        is_hosting = device is not None and hosts_apps(device.spec)
         async with self.context.lock, self._netconf.session(endpoint) as session:
-            platform = await queries.read_platform_info(session, declared)
-            install = await queries.read_install_state(session)
-            apps = await queries.read_hosted_apps(session)
-            hosting = await read_inventory(session) if device is not None and hosts_apps(device.spec) else None
+            platform = await state.read_platform_info(session, declared)
+            install = await state.read_install_state(session)
+            apps = await state.read_hosted_apps(session)
+            hosting = await require_capability(credentials.driver, APPS).read_inventory(session) if is_hosting else None
         return NodeObservation(
             platform, install, apps, inventory=hosting.value if hosting and hosting.is_complete else None
         )

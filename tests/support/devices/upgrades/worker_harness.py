@@ -168,6 +168,7 @@ class UpgradeHarness(AdmissionHarness):
             "pod_uid": "pod-uid",
             "loaded_revision": REVISION,
             "has_current_secrets": True,
+            "drivers": ("XE",),
             **self.runtime,
         }
         endpoint: Any = SimpleNamespace(name=name)
@@ -177,6 +178,7 @@ class UpgradeHarness(AdmissionHarness):
             netconf=endpoint,
             secret_versions=SecretVersions("11", "12", ""),
             chassis=self.chassis.get(name, name),
+            driver="XE",
             maintenance=self.maintenance,
             open_download=self._download,
             lock=self._turns.setdefault(name, asyncio.Lock()),

@@ -6,11 +6,12 @@ import pytest
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
-from gitops_ctl.devices.access.operational.install import CommitState, observe_commit, send_commit
+from gitops_ctl.devices.access.operational.install import CommitState, observe_commit
 from gitops_ctl.devices.access.operational.model import get_inventory_state
 from gitops_ctl.devices.access.outcome import CallAccepted
-from gitops_ctl.devices.drivers.iosxe import upgrade as checks
+from gitops_ctl.devices.access.preflight import find_quiescence_problem
 from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.upgrade import send_commit
 from gitops_ctl.lab.simulators.iosxe.state import AUTO_ABORT_S, new_device
 from tests.doubles.gnoi import DirectGnoi, MemorySwitch
 from tests.doubles.netconf import DirectNetconf
@@ -43,7 +44,7 @@ class Bench:
     async def quiescence(self) -> str:
         async with self.gnoi() as gnoi, self.netconf() as netconf:
             verified = (await gnoi.verify()).version
-            return checks.find_quiescence_problem(await queries.read_install_state(netconf), verified=verified)
+            return find_quiescence_problem(await queries.read_install_state(netconf), verified=verified)
 
     async def need(self) -> CommitState:
         async with self.netconf() as session:

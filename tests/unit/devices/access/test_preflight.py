@@ -7,9 +7,14 @@ from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, Unavailab
 from gitops_ctl.devices.access.gnoi.channel import GnoiTlsRefused, GnoiUnavailable
 from gitops_ctl.devices.access.gnoi.errors import GnoiNotProvisioned, GnoiUnsupported
 from gitops_ctl.devices.access.images.spool import SpoolFull
-from gitops_ctl.devices.access.preflight import check_gnoi, check_source_and_spool
+from gitops_ctl.devices.access.preflight import (
+    CheckStatus,
+    PreflightCheck,
+    check_gnoi,
+    check_source_and_spool,
+    summarize_checks,
+)
 from gitops_ctl.devices.access.tls_probe import TlsReason
-from gitops_ctl.devices.drivers.iosxe.upgrade import CheckStatus, PreflightCheck, summarize_checks
 
 
 def test_a_device_that_answers_passes_with_its_version() -> None:

@@ -136,6 +136,7 @@ RUNTIME = WorkerRuntime(
     pod_uid=POD_UID,
     loaded_revision=REVISION,
     has_current_secrets=True,
+    drivers=("XE",),
 )
 
 

@@ -1,1 +1,1 @@
-"""IOx applications. `translate` turns a Pod into one, `inventory` reads them, and `requests` changes them."""
+"""IOx applications: `translate` turns a Pod into one, and `hosting` reads and changes them."""

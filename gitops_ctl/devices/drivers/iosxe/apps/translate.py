@@ -1,4 +1,4 @@
-"""Translates a Pod into an application, or says why a device cannot run it. No I/O.
+"""The capability `PODS` for IOS-XE: translates a Pod into an application, or says why a device cannot run it. No I/O.
 
 A field that the device cannot honor is refused, not ignored. The defaults and units are those of
 cisco-virtual-kubelet (`internal/drivers/iosxe/pod_transforms.go`), and the limits those of
@@ -13,15 +13,12 @@ from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.devices.apps.model import NODE_LABEL, STEP_TIMEOUT_S, AppSpec, Problem, Resources
+from gitops_ctl.devices.apps.model import DAEMON_SET, NODE_LABEL, AppSpec, Problem, Resources
+from gitops_ctl.devices.apps.pod_status import TIMEOUT_ANNOTATION, get_container, parse_timeout
 from gitops_ctl.devices.model.strict_json import pointer_to
 from gitops_ctl.kube.quantity import parse_quantity
 
-TIMEOUT_ANNOTATION: Final = "cisco.io/apphost-package-timeout"
-DAEMON_SET: Final = "DaemonSetNotSupported"
 _CONTAINER: Final = "/spec/containers/0"
-_MAX_TIMEOUT_S: Final = 1800
-_TIMEOUT: Final = re.compile(r"([0-9]{1,5})([sm]?)")
 # The package and the options become part of command lines on the device.
 _PACKAGE: Final = re.compile(r"(?:(?:boot|usb)?flash[0-9]?|harddisk):/?(?:\w[\w.+-]*/)*\w[\w.+-]*", re.ASCII)
 _VARIABLE: Final = re.compile(r"[A-Za-z_][\w.-]*=[\w.,:/@%+=-]*", re.ASCII)
@@ -66,19 +63,6 @@ def find_pod_problem(pod: JsonObject, *, owners: Collection[str]) -> Problem | N
     if unsupported := [what for _, what in list_unsupported(pod)]:
         return Problem("UnsupportedPod", f"a device does not support {format_list(unsupported, limit=8)}")
     return next((Problem("InvalidPod", message) for _, message in check_values(pod)), None)
-
-
-def get_container(pod: JsonObject) -> JsonObject:
-    """Return the Pod's first container."""
-    return get_objects(pod, "spec", "containers")[0]
-
-
-def parse_timeout(pod: JsonObject) -> int | None:
-    """Return the seconds that each step may take, or None if the annotation is invalid."""
-    match = _TIMEOUT.fullmatch(get_str(pod, "metadata", "annotations", TIMEOUT_ANNOTATION, default="0"))
-    if match is None:
-        return None
-    return min(max(int(match[1]) * (60 if match[2] == "m" else 1), STEP_TIMEOUT_S), _MAX_TIMEOUT_S)
 
 
 def list_unsupported(pod: JsonObject) -> Iterator[tuple[str, str]]:

@@ -1,17 +1,12 @@
-"""Parses a switch's install history and uses it to prove who added a package. No I/O.
+"""Parses the install history of Cisco-IOS-XE-install-oper. No I/O."""
 
-A listed package proves nothing, because an earlier attempt may have added it. The proof is exactly one successful add
-of the package's file since the request, or two if each supervisor is installed separately. History times are compared
-with the device's own clock.
-"""
-
-from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Final
 
 from lxml import etree
 
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.access.operational.install import InstallAdd, InstallHistory
 from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     LeafReader,
@@ -21,35 +16,9 @@ from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     iter_entries,
 )
 
-CLOCK_TOLERANCE: Final = timedelta(seconds=60)
-"""Allowed error when the worker's clock is mapped to the device's."""
 _SUCCEEDED: Final = ("install-op-succ", "install-op-marked-succ")
 _VERSION: Final = "install-version-info"
 _IMAGE: Final = "install-pkg-img"
-
-
-@dataclass(frozen=True, slots=True)
-class InstallAdd:
-    """One finished `install add` and its file. The times are from the device's clock."""
-
-    file: str
-    started_at: datetime
-    ended_at: datetime
-    succeeded: bool
-
-
-@dataclass(frozen=True, slots=True)
-class InstallHistory:
-    """The finished adds, in the order in which the device lists them.
-
-    Attributes:
-        now: the device's clock, or None if it is not reported.
-        files: pairs of a version and the base name of a file that it came from.
-    """
-
-    now: datetime | None = None
-    adds: tuple[InstallAdd, ...] = ()
-    files: frozenset[tuple[str, str]] = frozenset()
 
 
 def parse_install_history(trees: XmlTrees) -> DeviceReading[InstallHistory]:
@@ -69,32 +38,6 @@ def parse_install_history(trees: XmlTrees) -> DeviceReading[InstallHistory]:
     ]
     files = frozenset((get_version_name(row), file) for row in rows for file in _list_files(row))
     return DeviceReading(InstallHistory(now, tuple(add for add in adds if add is not None), files), tuple(reader.gaps))
-
-
-def explain_unproven_add(
-    reading: DeviceReading[InstallHistory], version: str, *, requests: tuple[datetime, ...], now: datetime
-) -> str:
-    """Return why it is unproven that each request added the version once, or an empty string.
-
-    Args:
-        version: as the device reports it.
-        requests: when the requests were sent, by the worker's clock; at least one.
-        now: when the history was read, by the worker's clock.
-    """
-    history = reading.value
-    if not reading.is_complete or history.now is None:
-        return f"the install history cannot be read: {reading.gap_summary or 'the device does not report its time'}"
-    files = {file for name, file in history.files if name == version}
-    first, last = min(requests) + (history.now - now) - CLOCK_TOLERANCE, history.now + CLOCK_TOLERANCE
-    matching = [add for add in history.adds if add.file in files and first <= add.started_at <= add.ended_at <= last]
-    succeeded = sum(item.succeeded for item in matching)
-    if succeeded == len(matching) == len(requests):
-        return ""
-    summary = (
-        f"the install history has {len(matching)} installs of the file of {version} since the request, "
-        f"{succeeded} successful"
-    )
-    return f"{summary}, but {len(requests)} were sent"
 
 
 def _parse_add(reader: LeafReader, row: etree._Element) -> InstallAdd | None:

@@ -1,4 +1,4 @@
-"""Parses the XML of the Cisco-IOS-XE operational models into the types of `model`. No I/O.
+"""Parses the XML of the Cisco-IOS-XE operational models into the neutral types. No I/O.
 
 A list entry without its key or with an unreadable leaf is a gap, as is a missing required container. Neighbour
 containers may be absent, because a device omits empty ones; a check that needs a neighbour then finds it missing.
@@ -27,6 +27,7 @@ from gitops_ctl.devices.access.operational.model import (
 )
 
 MODELS: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
+_RATE_SOURCE: Final = "cisco-ios-xe-interfaces-oper:statistics-kbps"
 _MAX_GAPS: Final = 8
 _MAX_NUMBER: Final = 2**63
 _VERSION_STATES: Final = {
@@ -121,6 +122,7 @@ def parse_connectivity(trees: XmlTrees) -> DeviceReading[Connectivity]:
         Connectivity(
             tuple(sorted((item for item in parsed if item is not None), key=lambda item: item.name)),
             tuple(sorted(set(neighbors), key=lambda item: (item.source, item.id, item.interface))),
+            _RATE_SOURCE,
         ),
         tuple(reader.gaps),
     )

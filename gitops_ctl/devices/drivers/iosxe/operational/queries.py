@@ -1,4 +1,4 @@
-"""The NETCONF queries of an upgrade.
+"""The capability `STATE` for IOS-XE.
 
 Every query uses a subtree filter, so that replies stay small. A subtree that the device rejects, or returns in an
 unusable form, gives a reading with a gap. A closed session raises, and the caller opens a new one.
@@ -10,6 +10,7 @@ from typing import Final, TypeVar
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfReply, NetconfSession, UnusableResponse
+from gitops_ctl.devices.access.operational.install import InstallHistory
 from gitops_ctl.devices.access.operational.model import (
     Connectivity,
     DeviceReading,
@@ -18,7 +19,7 @@ from gitops_ctl.devices.access.operational.model import (
     Platform,
     SavedConfiguration,
 )
-from gitops_ctl.devices.drivers.iosxe.operational.install_history import InstallHistory, parse_install_history
+from gitops_ctl.devices.drivers.iosxe.operational.install_history import parse_install_history
 from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     MODELS,
     XmlTrees,

@@ -14,6 +14,7 @@ from typing import Final
 from gitops_ctl.core.conditions import Condition, get_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.drivers.registry import list_drivers
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
@@ -218,8 +219,8 @@ def _check_gnoi(inputs: GnoiInputs) -> tuple[DeviceReason, str]:
 def validate_gnoi_spec(device: JsonObject) -> str:
     """Return a message for a spec that passes the schema but cannot be used for gNOI, or ""."""
     spec = get_object(device, "spec")
-    if get_str(spec, "driver") != "XE":
-        return f"driver {get_str(spec, 'driver') or 'none'} does not support gNOI; only XE does"
+    if get_str(spec, "driver") not in (drivers := list_drivers("upgrade")):
+        return f"driver {get_str(spec, 'driver') or 'none'} does not support gNOI; only {' or '.join(drivers)} does"
     if any(get_str(taint, "key") == names.UNINITIALIZED for taint in get_objects(spec, "taints")):
         return f"spec.taints must not use {names.UNINITIALIZED}"
     pods = get_int(spec, "maxPods", default=16)

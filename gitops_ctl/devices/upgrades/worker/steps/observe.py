@@ -11,16 +11,19 @@ from typing import Final, TypeVar
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, TransientError
-from gitops_ctl.devices.access import preflight as image_checks
 from gitops_ctl.devices.access.chassis import ChassisMismatch, require_chassis
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
 from gitops_ctl.devices.access.gnoi.client import SoftwareSession, StandbyState, StandbySupervisor, VerifyResult
 from gitops_ctl.devices.access.netconf.client import NetconfSession
+from gitops_ctl.devices.access.operational.install import InstallHistory
 from gitops_ctl.devices.access.operational.model import DeviceReading, HostedApps, InstallState, SavedConfiguration
-from gitops_ctl.devices.drivers.iosxe import upgrade as netconf_checks
-from gitops_ctl.devices.drivers.iosxe.operational import queries
-from gitops_ctl.devices.drivers.iosxe.operational.install_history import InstallHistory
-from gitops_ctl.devices.drivers.iosxe.upgrade import PreflightCheck
+from gitops_ctl.devices.access.preflight import (
+    PreflightCheck,
+    check_gnoi,
+    check_netconf,
+    check_quiescent,
+    find_quiescence_problem,
+)
 from gitops_ctl.devices.upgrades.worker.dependencies import UpgradeAccess, UpgradeDependencies
 
 T = TypeVar("T")
@@ -64,7 +67,7 @@ class DeviceObservation:
         """Why the device is not idle at a known version; empty if it is."""
         if self.verified is None:
             return self.problem or "OS.Verify does not respond"
-        return netconf_checks.find_quiescence_problem(self.install, verified=self.verified.version)
+        return find_quiescence_problem(self.install, verified=self.verified.version)
 
 
 @asynccontextmanager
@@ -93,7 +96,7 @@ async def connect_netconf(deps: UpgradeDependencies, access: UpgradeAccess) -> A
         raise BlockedError(f"cannot open a NETCONF session: {access.problem}", code=ErrorCode.NETCONF_UNAVAILABLE)
     async with deps.netconf.session(access.netconf) as session:
         require_chassis(
-            await queries.read_chassis_serial(session, access.chassis),
+            await access.state_reader.read_chassis_serial(session, access.chassis),
             expected=access.chassis,
             subject=access.netconf.name,
         )
@@ -121,7 +124,7 @@ async def observe_device(
 async def fetch_apps(deps: UpgradeDependencies, access: UpgradeAccess) -> DeviceReading[HostedApps]:
     """Read the applications of the device. Raises the errors of the session."""
     async with access.lock, connect_netconf(deps, access) as session:
-        return await queries.read_hosted_apps(session)
+        return await access.state_reader.read_hosted_apps(session)
 
 
 async def fetch_saved_configuration(
@@ -129,7 +132,7 @@ async def fetch_saved_configuration(
 ) -> DeviceReading[SavedConfiguration]:
     """Read whether the running configuration is saved. Raises the errors of the session."""
     async with access.lock, connect_netconf(deps, access) as session:
-        return await queries.read_saved_configuration(session)
+        return await access.state_reader.read_saved_configuration(session)
 
 
 def find_standby_problem(standby: StandbySupervisor) -> str:
@@ -154,19 +157,19 @@ async def run_device_checks(
     async with access.lock:
         verified = await _verify(deps, access)
         async with connect_netconf(deps, access) as session:
-            install = await queries.read_install_state(session)
-            saved = await queries.read_saved_configuration(session)
-            platform = await queries.read_platform_info(session)
+            install = await access.state_reader.read_install_state(session)
+            saved = await access.state_reader.read_saved_configuration(session)
+            platform = await access.state_reader.read_platform_info(session)
+    driver = access.upgrade_driver
     checks = [
-        netconf_checks.check_netconf(None),
-        image_checks.check_gnoi(None, running=verified.version),
-        netconf_checks.check_releases(running=verified.version, target=target)
-        or netconf_checks.check_install_mode(install),
-        netconf_checks.check_quiescent(install, verified=verified.version),
-        netconf_checks.check_saved_configuration(saved, block=deps.block_on_unsaved),
+        check_netconf(None),
+        check_gnoi(None, running=verified.version),
+        driver.check_releases(running=verified.version, target=target) or driver.check_install_mode(install),
+        check_quiescent(install, verified=verified.version),
+        driver.check_saved_configuration(saved, block=deps.block_on_unsaved),
     ]
     if image_bytes is not None:
-        checks.append(netconf_checks.check_flash_space(platform, install, needed=image_bytes, target=target))
+        checks.append(driver.check_flash_space(platform, install, needed=image_bytes, target=target))
     return DeviceObservation(verified, install), tuple(checks)
 
 
@@ -179,8 +182,8 @@ async def _read_install(
     deps: UpgradeDependencies, access: UpgradeAccess, *, with_history: bool
 ) -> tuple[DeviceReading[InstallState], DeviceReading[InstallHistory]]:
     async with connect_netconf(deps, access) as session:
-        install = await queries.read_install_state(session)
-        return install, await queries.read_install_history(session) if with_history else NO_HISTORY
+        install = await access.state_reader.read_install_state(session)
+        return install, await access.state_reader.read_install_history(session) if with_history else NO_HISTORY
 
 
 async def _catch_error(read: Callable[[], Awaitable[T]]) -> tuple[T | None, GitopsError | None]:

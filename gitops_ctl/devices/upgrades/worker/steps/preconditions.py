@@ -9,7 +9,6 @@ from gitops_ctl.core.errors import Conflict, GitopsError, TransientError
 from gitops_ctl.core.json_value import get_bool, get_str
 from gitops_ctl.devices.access.gnoi.client import SoftwareSession, StandbySupervisor
 from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.drivers.iosxe.upgrade import check_install_mode, check_saved_configuration
 from gitops_ctl.devices.model.apps import hosts_apps
 from gitops_ctl.devices.model.network_gate import is_authorization_current
 from gitops_ctl.devices.model.receipt import matches_target
@@ -295,6 +294,10 @@ async def _recheck_preflight(
         saved = await fetch_saved_configuration(ctx.deps, ctx.access)
     except GitopsError as error:
         return ClaimDenial(error.reason, error.message)
-    checks = (check_install_mode(device.install), check_saved_configuration(saved, block=ctx.deps.block_on_unsaved))
+    driver = ctx.access.upgrade_driver
+    checks = (
+        driver.check_install_mode(device.install),
+        driver.check_saved_configuration(saved, block=ctx.deps.block_on_unsaved),
+    )
     failed = next((check for check in checks if check.is_blocking), None)
     return ClaimDenial(failed.reason, failed.message) if failed is not None else None

@@ -15,9 +15,8 @@ from gitops_ctl.devices.access.gnoi.install_stream import InstallLimits, Install
 from gitops_ctl.devices.access.images.spool import SpooledImage
 from gitops_ctl.devices.access.journal.store import JournalUnavailable
 from gitops_ctl.devices.access.netconf.client import NetconfSession
-from gitops_ctl.devices.access.operational.install import CommitState, observe_commit, send_commit
+from gitops_ctl.devices.access.operational.install import CommitState, observe_commit
 from gitops_ctl.devices.access.outcome import CallOutcome, CallUnknown
-from gitops_ctl.devices.drivers.iosxe.operational.queries import read_install_state
 from gitops_ctl.devices.model.receipt import matches_target
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT
@@ -115,12 +114,12 @@ async def send_install_commit(ctx: StepContext, observed: UpgradeObservation, _a
     is_claiming, outcome = False, None
     try:
         async with ctx.access.lock, connect_netconf(ctx.deps, ctx.access) as session:
-            if denial := await _check_commit_needed(upgrade, session):
+            if denial := await _check_commit_needed(ctx, upgrade, session):
                 return _postpone_commit(ctx, upgrade, denial)
-            is_claiming = True
+            driver, is_claiming = ctx.access.upgrade_driver, True
             upgrade = await claim_commit(ctx, upgrade)
             try:
-                outcome = await send_commit(session, operation_id=ctx.deps.new_id())
+                outcome = await driver.send_commit(session, operation_id=ctx.deps.new_id())
             except GitopsError as error:
                 outcome = CallUnknown(error.message)
     except GitopsError as error:
@@ -175,8 +174,8 @@ async def _stream_image(
                 await task
 
 
-async def _check_commit_needed(upgrade: Upgrade, session: NetconfSession) -> ClaimDenial | None:
-    install = await read_install_state(session)
+async def _check_commit_needed(ctx: StepContext, upgrade: Upgrade, session: NetconfSession) -> ClaimDenial | None:
+    install = await ctx.access.state_reader.read_install_state(session)
     is_rollback = upgrade.claim("RollbackActivation") is not None
     version = get_str(upgrade.status, "previousVersion") if is_rollback else upgrade.target_version
     commit = observe_commit(install, version=version)

@@ -12,8 +12,7 @@ from gitops_ctl.devices.access.chassis import ChassisMismatch, ChassisUnknown
 from gitops_ctl.devices.access.gnoi.errors import GnoiNotProvisioned, GnoiUnsupported
 from gitops_ctl.devices.access.images.spool import ImageSpec
 from gitops_ctl.devices.access.operational.model import get_inventory_state
-from gitops_ctl.devices.access.preflight import check_target_not_running
-from gitops_ctl.devices.drivers.iosxe.upgrade import PreflightCheck
+from gitops_ctl.devices.access.preflight import PreflightCheck, check_target_not_running
 from gitops_ctl.devices.model.receipt import matches_target
 from gitops_ctl.devices.model.upgrade import ACTIVATIONS, PREPARE_ONLY, Upgrade
 from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT

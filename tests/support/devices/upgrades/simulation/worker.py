@@ -162,7 +162,12 @@ class _DeviceContext(DeviceContext):
         endpoint: Any = SimpleNamespace(name=self.key.name)
         target, made_for = GnoiTarget(self.key.name, 9339), (self.device.uid, self.device.generation)
         self.credentials = DeviceCredentials(
-            REVISION, DeviceSecrets("11", "12", ""), endpoint, target, device_version=made_for
+            REVISION,
+            DeviceSecrets("11", "12", ""),
+            endpoint,
+            target,
+            device_version=made_for,
+            driver=self.device.driver,
         )
         return self.credentials
 

@@ -26,7 +26,7 @@ CORE = Neighbor("cdp", "core-1.example.net", "Te1/1/1")
 def seen(
     *interfaces: Interface, neighbors: tuple[Neighbor, ...] = (), gaps: tuple[str, ...] = ()
 ) -> DeviceReading[Connectivity]:
-    return DeviceReading(Connectivity(interfaces, neighbors), gaps)
+    return DeviceReading(Connectivity(interfaces, neighbors, "counters"), gaps)
 
 
 def test_a_complete_look_has_the_members_of_the_contract_in_their_order():
@@ -48,7 +48,7 @@ def test_a_complete_look_has_the_members_of_the_contract_in_their_order():
                 "capacityBitsPerSecond": 10**10,
                 "ingressBitsPerSecond": 4 * 10**9,
                 "egressBitsPerSecond": 10**9,
-                "rateSource": "cisco-ios-xe-interfaces-oper:statistics-kbps",
+                "rateSource": "counters",
             }
         ],
         "neighbors": [

@@ -3,7 +3,8 @@
 import pytest
 
 from gitops_ctl.devices.apps.model import Resources
-from gitops_ctl.devices.drivers.iosxe.apps.translate import TIMEOUT_ANNOTATION, parse_timeout, translate_pod
+from gitops_ctl.devices.apps.pod_status import TIMEOUT_ANNOTATION, parse_timeout
+from gitops_ctl.devices.drivers.iosxe.apps.translate import translate_pod
 from tests.support.devices.access.apps import a_hosting, a_pod, a_pod_spec
 
 HOSTING = a_hosting("edge")

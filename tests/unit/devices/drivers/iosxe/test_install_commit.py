@@ -5,9 +5,10 @@ from types import SimpleNamespace
 import pytest
 
 from gitops_ctl.core.errors import ReplyLost, Unavailable
-from gitops_ctl.devices.access.operational.install import CommitState, observe_commit, send_commit
+from gitops_ctl.devices.access.operational.install import CommitState, observe_commit
 from gitops_ctl.devices.access.outcome import CallAccepted, CallRejected, CallUnknown
 from gitops_ctl.devices.drivers.iosxe.operational import queries
+from gitops_ctl.devices.drivers.iosxe.upgrade import send_commit
 from gitops_ctl.lab.simulators.iosxe.state import AUTO_ABORT_S, activate, new_device
 from tests.doubles.netconf import DirectNetconf, MemoryDevice
 

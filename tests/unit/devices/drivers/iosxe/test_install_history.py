@@ -5,12 +5,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from lxml import etree
 
+from gitops_ctl.devices.access.operational.install import InstallHistory, explain_unproven_add
 from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.drivers.iosxe.operational.install_history import (
-    InstallHistory,
-    explain_unproven_add,
-    parse_install_history,
-)
+from gitops_ctl.devices.drivers.iosxe.operational.install_history import parse_install_history
 from gitops_ctl.devices.drivers.iosxe.operational.parser import MODELS
 from tests.support.devices.access.operational import tree
 

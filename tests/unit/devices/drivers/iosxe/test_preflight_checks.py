@@ -16,8 +16,15 @@ from gitops_ctl.devices.access.operational.model import (
     SoftwareVersion,
     VersionState,
 )
+from gitops_ctl.devices.access.preflight import (
+    CheckStatus,
+    PreflightCheck,
+    check_netconf,
+    check_quiescent,
+    find_quiescence_problem,
+    summarize_checks,
+)
 from gitops_ctl.devices.drivers.iosxe import upgrade as checks
-from gitops_ctl.devices.drivers.iosxe.upgrade import CheckStatus, PreflightCheck
 
 RUNNING = "17.18.02.0.4112.1766116039"
 STATE = InstallState(
@@ -37,10 +44,10 @@ def ended(check: PreflightCheck) -> tuple[str, str]:
 
 def test_a_healthy_device_passes_every_check():
     result = (
-        checks.check_netconf(None),
+        check_netconf(None),
         checks.check_flash_space(FLASH, INSTALL, needed=2_900),
         checks.check_install_mode(INSTALL),
-        checks.check_quiescent(INSTALL, verified=RUNNING),
+        check_quiescent(INSTALL, verified=RUNNING),
         checks.check_saved_configuration(DeviceReading(SavedConfiguration(saved=True)), block=True),
     )
     assert [check.name for check in result] == [
@@ -51,11 +58,11 @@ def test_a_healthy_device_passes_every_check():
         "SavedConfiguration",
     ]
     assert {check.status for check in result} == {CheckStatus.PASS}
-    assert checks.summarize_checks(result) == "Passed"
+    assert summarize_checks(result) == "Passed"
 
 
 def test_a_session_that_does_not_open_is_reported_with_its_cause():
-    check = checks.check_netconf(Unavailable("no connection to port 830", code=ErrorCode.NETCONF_UNAVAILABLE))
+    check = check_netconf(Unavailable("no connection to port 830", code=ErrorCode.NETCONF_UNAVAILABLE))
     assert ended(check) == ("Fail", "NetconfUnavailable")
     assert "port 830" in check.message
 
@@ -153,23 +160,23 @@ class TestQuiescent:
         ids=["operation", "timer", "uncommitted", "pending", "unknown"],
     )
     def test_each_thing_in_the_way_is_named(self, state, why):
-        check = checks.check_quiescent(DeviceReading(state), verified=RUNNING)
+        check = check_quiescent(DeviceReading(state), verified=RUNNING)
         assert ended(check) == ("Fail", "DeviceNotQuiescent")
         assert check.message == why
 
     def test_a_partial_answer_is_not_quiescent(self):
-        check = checks.check_quiescent(DeviceReading(STATE, ("supervisor 1/0 has no sys-activity",)), verified=RUNNING)
+        check = check_quiescent(DeviceReading(STATE, ("supervisor 1/0 has no sys-activity",)), verified=RUNNING)
         assert ended(check) == ("Unknown", "DeviceNotQuiescent")
 
     def test_a_device_without_a_response_of_os_verify_is_not_quiescent(self):
-        check = checks.check_quiescent(INSTALL, verified="")
+        check = check_quiescent(INSTALL, verified="")
         assert ended(check) == ("Unknown", "DeviceNotQuiescent")
         assert check.message == "OS.Verify does not respond"
 
     def test_both_sides_have_to_name_the_same_version(self):
-        assert "OS.Verify reports 17.18.03" in checks.find_quiescence_problem(INSTALL, verified="17.18.03")
-        assert checks.find_quiescence_problem(INSTALL, verified="17.18.02") == ""
-        assert checks.find_quiescence_problem(INSTALL, verified="17.18.0") != ""
+        assert "OS.Verify reports 17.18.03" in find_quiescence_problem(INSTALL, verified="17.18.03")
+        assert find_quiescence_problem(INSTALL, verified="17.18.02") == ""
+        assert find_quiescence_problem(INSTALL, verified="17.18.0") != ""
 
 
 class TestSavedConfiguration:
@@ -203,10 +210,10 @@ class TestSavedConfiguration:
     ],
 )
 def test_the_result_is_that_of_the_worst_check(statuses, result):
-    assert checks.summarize_checks(PreflightCheck("x", CheckStatus(status)) for status in statuses) == result
+    assert summarize_checks(PreflightCheck("x", CheckStatus(status)) for status in statuses) == result
 
 
 def test_a_message_fits_into_the_status():
     gaps = tuple(f"gap number {number} " + "x" * 50 for number in range(20))
-    check = checks.check_quiescent(DeviceReading(STATE, gaps), verified=RUNNING)
+    check = check_quiescent(DeviceReading(STATE, gaps), verified=RUNNING)
     assert 0 < len(check.message) <= 256

@@ -1,0 +1,83 @@
+"""The optional capabilities that workers use in a session: operational state, software upgrades and app hosting.
+
+A module with the functions of a protocol implements it. Results are neutral types, so no XML leaves a driver. A read
+reports what it could not get as a gap, and raises only if the session is lost.
+"""
+
+from typing import Final, Protocol, TypeVar
+
+from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.devices.access.netconf.client import NetconfSession
+from gitops_ctl.devices.access.operational.install import InstallHistory
+from gitops_ctl.devices.access.operational.model import (
+    Connectivity,
+    DeviceReading,
+    HostedApps,
+    InstallState,
+    Platform,
+    SavedConfiguration,
+)
+from gitops_ctl.devices.access.outcome import CallOutcome
+from gitops_ctl.devices.access.preflight import PreflightCheck
+from gitops_ctl.devices.apps.model import AppInventory, Step, Workload
+from gitops_ctl.devices.drivers.registry import Capability, load_capability, supports
+
+T = TypeVar("T")
+
+
+class StateReader(Protocol):
+    """Reads the operational state. A device needs it for a Ready Node and for network samples."""
+
+    async def read_chassis_serial(self, session: NetconfSession, declared: str = "") -> DeviceReading[str]:
+        """Read the serial number. Any member identifies a stack, so return `declared` if a member has it."""
+
+    async def read_platform_info(self, session: NetconfSession, declared: str = "") -> DeviceReading[Platform]: ...
+    async def read_connectivity(self, session: NetconfSession) -> DeviceReading[Connectivity]: ...
+    async def read_install_state(self, session: NetconfSession) -> DeviceReading[InstallState]: ...
+    async def read_install_history(self, session: NetconfSession) -> DeviceReading[InstallHistory]: ...
+    async def read_hosted_apps(self, session: NetconfSession) -> DeviceReading[HostedApps]: ...
+    async def read_saved_configuration(self, session: NetconfSession) -> DeviceReading[SavedConfiguration]: ...
+
+
+class UpgradeDriver(Protocol):
+    """What an upgrade needs beside gNOI. A driver that offers it also offers `STATE` and `RELEASES`."""
+
+    async def send_commit(self, session: NetconfSession, *, operation_id: str) -> CallOutcome:
+        """Make the running version permanent. Send once and never retry: the caller has recorded one request.
+
+        Raises:
+            Unavailable: nothing was sent.
+        """
+
+    def check_releases(self, *, running: str, target: str) -> PreflightCheck | None:
+        """Return a failed check if either release is unsupported. It replaces `check_install_mode` in the list."""
+
+    def check_install_mode(self, install: DeviceReading[InstallState]) -> PreflightCheck: ...
+    def check_saved_configuration(self, saved: DeviceReading[SavedConfiguration], *, block: bool) -> PreflightCheck: ...
+    def check_flash_space(
+        self, platform: DeviceReading[Platform], install: DeviceReading[InstallState], *, needed: int, target: str = ""
+    ) -> PreflightCheck: ...
+
+
+class AppHost(Protocol):
+    """Runs applications on a device. A driver that offers it also offers `STATE` and `PODS`."""
+
+    async def read_inventory(self, session: NetconfSession) -> DeviceReading[AppInventory]: ...
+    async def send_step(self, session: NetconfSession, step: Step, workload: Workload) -> CallOutcome:
+        """Send one step, once.
+
+        Raises:
+            Unavailable: the step had no effect, and may be sent again.
+        """
+
+
+STATE: Final[Capability[StateReader]] = Capability("state")
+UPGRADE: Final[Capability[UpgradeDriver]] = Capability("upgrade")
+APPS: Final[Capability[AppHost]] = Capability("apps")
+
+
+def require_capability(driver: str, capability: Capability[T]) -> T:
+    """Load a capability, or raise Unavailable, which a worker reports as it does a device that it cannot reach."""
+    if not supports(driver, capability.name):
+        raise Unavailable(f"driver {driver or 'none'} does not support the capability {capability.name}")
+    return load_capability(driver, capability)

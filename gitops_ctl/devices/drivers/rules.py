@@ -1,0 +1,47 @@
+"""The optional capabilities that need no device: which releases and Pods a driver accepts.
+
+They are apart from `operations` so that the manager and `gitops-ctl check` load no NETCONF client.
+"""
+
+from collections.abc import Callable, Iterable
+from typing import Final, Protocol, TypeVar
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.apps.model import AppSpec, Problem
+from gitops_ctl.devices.drivers.registry import Capability, list_drivers, load_capability
+
+T = TypeVar("T")
+P = TypeVar("P")
+
+
+class ReleaseRules(Protocol):
+    """Knows the software releases of a platform."""
+
+    def find_release_problem(self, version: str) -> str:
+        """Return why no upgrade to or from a version is supported, or an empty string."""
+
+    def list_unverified(self, version: str) -> Iterable[str]:
+        """Describe what an upgrade to a version relies on without proof. Approvers see it in the plan."""
+
+
+class PodTranslator(Protocol):
+    """Turns Pods into applications. A field that the device cannot honor is refused, not ignored."""
+
+    def translate_pod(self, pod: JsonObject, hosting: JsonObject) -> AppSpec | Problem:
+        """Return the application for a Pod on a device with this `spec.appHosting`."""
+
+    def list_unsupported(self, pod: JsonObject) -> Iterable[tuple[str, str]]:
+        """Return the JSON pointer and a description of each feature that devices lack."""
+
+    def check_values(self, pod: JsonObject) -> Iterable[tuple[str, str]]:
+        """Return the JSON pointer and a message for each value that devices cannot take."""
+
+
+RELEASES: Final[Capability[ReleaseRules]] = Capability("releases")
+PODS: Final[Capability[PodTranslator]] = Capability("pods")
+
+
+def list_problems(capability: Capability[T], check: Callable[[T], Iterable[P]]) -> list[P]:
+    """Check a document that names no driver. Return nothing if a driver accepts it, else what the first one finds."""
+    results = [list(check(load_capability(name, capability))) for name in list_drivers(capability.name)]
+    return results[0] if results and all(results) else []

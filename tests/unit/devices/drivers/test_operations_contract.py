@@ -1,0 +1,138 @@
+"""The contract of the optional capabilities, which runs against every driver that offers them."""
+
+import inspect
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from gitops_ctl.core.errors import ReplyLost, Unavailable
+from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfReply, RpcError
+from gitops_ctl.devices.access.operational.model import DeviceReading, InstallState, Platform, SavedConfiguration
+from gitops_ctl.devices.access.outcome import CallRejected, CallUnknown
+from gitops_ctl.devices.apps.model import Problem, Step, Workload
+from gitops_ctl.devices.drivers import registry
+from gitops_ctl.devices.drivers.operations import (
+    APPS,
+    STATE,
+    UPGRADE,
+    AppHost,
+    StateReader,
+    UpgradeDriver,
+    require_capability,
+)
+from gitops_ctl.devices.drivers.registry import find_driver, list_drivers, load_capability, supports
+from gitops_ctl.devices.drivers.rules import PODS, RELEASES, PodTranslator, ReleaseRules, list_problems
+from tests.support.devices.access.apps import a_hosting, a_pod
+
+PROTOCOLS = {STATE: StateReader, UPGRADE: UpgradeDriver, APPS: AppHost, RELEASES: ReleaseRules, PODS: PodTranslator}
+REFUSED = NetconfRefused((RpcError("application", "access-denied", "error", "", "no"),))
+EMPTY = NetconfReply((), has_data=True, ok=True, warnings=())
+OUTCOMES = [(REFUSED, CallRejected), (ReplyLost("no reply"), CallUnknown)]
+
+
+def list_methods(protocol: type) -> list[str]:
+    return [name for name in vars(protocol) if not name.startswith("_")]
+
+
+READS = [
+    *((driver, STATE, name) for driver in list_drivers(STATE.name) for name in list_methods(StateReader)),
+    *((driver, APPS, "read_inventory") for driver in list_drivers(APPS.name)),
+]
+
+
+class Session:
+    """Gives every request the same reply or error. `calls` counts those that may change the device."""
+
+    name, capabilities, login_secrets = "access-1", frozenset(), ()
+
+    def __init__(self, result: NetconfReply | Exception) -> None:
+        self.result, self.calls = result, 0
+
+    async def get(self, *_: Any) -> NetconfReply:
+        if isinstance(self.result, Exception):
+            raise self.result
+        return self.result
+
+    get_config = get
+
+    async def call(self, *_: Any, **__: Any) -> NetconfReply:
+        self.calls += 1
+        return await self.get()
+
+
+@pytest.mark.parametrize(
+    ("driver", "capability"), [(name, cap) for cap in PROTOCOLS for name in list_drivers(cap.name)]
+)
+def test_a_capability_takes_the_arguments_of_its_protocol(driver, capability):
+    for name in list_methods(PROTOCOLS[capability]):
+        declared, offered = getattr(PROTOCOLS[capability], name), getattr(load_capability(driver, capability), name)
+        expected = list(inspect.signature(declared).parameters.values())[1:]
+        actual = list(inspect.signature(offered).parameters.values())
+        assert actual[: len(expected)] == expected, name
+        assert all(extra.default is not extra.empty for extra in actual[len(expected) :]), name
+        assert inspect.iscoroutinefunction(offered) == inspect.iscoroutinefunction(declared), name
+
+
+@pytest.mark.parametrize(("capability", "needed"), [(UPGRADE, STATE), (UPGRADE, RELEASES), (APPS, STATE), (APPS, PODS)])
+def test_a_capability_comes_with_those_that_it_needs(capability, needed):
+    assert all(supports(driver, needed.name) for driver in list_drivers(capability.name))
+
+
+@pytest.mark.parametrize("result", [REFUSED, EMPTY], ids=["refused", "empty"])
+@pytest.mark.parametrize(("driver", "capability", "name"), READS)
+async def test_a_read_without_data_has_a_gap_and_changes_nothing(driver, capability, name, result):
+    session = Session(result)
+    reading = await getattr(load_capability(driver, capability), name)(session)
+    assert (reading.is_complete, session.calls) == (False, 0)
+
+
+@pytest.mark.parametrize(("driver", "capability", "name"), READS)
+async def test_a_read_in_a_lost_session_raises(driver, capability, name):
+    with pytest.raises(Unavailable):
+        await getattr(load_capability(driver, capability), name)(Session(Unavailable("closed")))
+
+
+@pytest.mark.parametrize(("error", "outcome"), OUTCOMES)
+@pytest.mark.parametrize("driver", list_drivers(UPGRADE.name))
+async def test_a_commit_that_fails_is_sent_once(driver, error, outcome):
+    session = Session(error)
+    result = await load_capability(driver, UPGRADE).send_commit(session, operation_id="1")
+    assert (type(result), session.calls) == (outcome, 1)
+
+
+@pytest.mark.parametrize(("error", "outcome"), OUTCOMES)
+@pytest.mark.parametrize("driver", list_drivers(APPS.name))
+async def test_a_step_that_fails_is_sent_once(driver, error, outcome):
+    session = Session(error)
+    result = await load_capability(driver, APPS).send_step(session, Step.STOP, Workload(name="probe"))
+    assert (type(result), session.calls) == (outcome, 1)
+
+
+@pytest.mark.parametrize("driver", list_drivers(UPGRADE.name))
+def test_a_preflight_check_of_an_unread_device_blocks(driver):
+    checks, gaps = load_capability(driver, UPGRADE), ("not read",)
+    install = DeviceReading(InstallState(), gaps)
+    assert checks.check_install_mode(install).is_blocking
+    assert checks.check_flash_space(DeviceReading(Platform(), gaps), install, needed=1).is_blocking
+    assert checks.check_saved_configuration(DeviceReading(SavedConfiguration(saved=True), gaps), block=True).is_blocking
+
+
+@pytest.mark.parametrize("driver", list_drivers(PODS.name))
+def test_a_pod_of_a_namespace_that_the_device_does_not_list_is_refused(driver):
+    result = load_capability(driver, PODS).translate_pod(a_pod("other"), a_hosting("probes"))
+    assert isinstance(result, Problem)
+    assert result.reason == "NamespaceNotAllowed"
+
+
+def test_a_missing_capability_is_reported_like_an_unreachable_device():
+    with pytest.raises(Unavailable):
+        require_capability("OTHER", STATE)
+
+
+def test_a_document_is_refused_only_if_every_driver_refuses_it(monkeypatch):
+    assert list_problems(RELEASES, lambda _: ["too old"]) == ["too old"]
+    second = replace(find_driver("XE"), name="OTHER", capabilities={RELEASES.name: f"{__name__}:EMPTY"})
+    monkeypatch.setitem(globals(), "SECOND", second)
+    monkeypatch.setitem(registry.DRIVERS, "OTHER", f"{__name__}:SECOND")
+    assert list_problems(RELEASES, lambda rules: [] if rules is EMPTY else ["too old"]) == []
