@@ -49,20 +49,34 @@ nav:
       - howto/configure-devices.md
       - howto/review-device-changes.md
       - howto/web-view.md
+      - explanation/device-configuration.md
+      - explanation/device-transactions.md
+      - Network as Code: reference/network-as-code.md
+      - reference/template-functions.md
+      - Device lists: reference/device-lists.md
   - Upgrade switches:
       - howto/managed-topology.md
       - howto/fleet-policy.md
       - howto/upgrade-switches.md
       - howto/one-switch-upgrade.md
       - howto/app-hosting.md
+      - reference/rollouts.md
+      - reference/app-hosting.md
+      - reference/worker-accounts.md
   - Network controllers:
       - howto/network-controllers.md
+      - reference/network-controllers.md
+      - reference/controller-adapters.md
   - Review and trust:
       - howto/first-repository.md
       - howto/forges.md
       - howto/ci.md
       - howto/give-consent.md
       - howto/refused-commit.md
+      - explanation/trust.md
+      - explanation/security-model.md
+      - reference/forges.md
+      - Trust documents: reference/trust.md
   - Run the controller:
       - howto/server.md
       - howto/install.md
@@ -71,43 +85,27 @@ nav:
       - howto/backup.md
       - troubleshooting.md
       - performance.md
+      - explanation/guarantees.md
+      - what-can-go-wrong.md
   - Kubernetes:
       - howto/render.md
       - howto/rights.md
       - howto/migrate.md
+      - explanation/sync.md
+      - reference/rendering.md
+      - reference/migrate.md
   - Clusters:
       - howto/cilium.md
       - howto/topology.md
       - howto/model-deployments.md
-  - How it works:
-      - explanation/security-model.md
-      - explanation/guarantees.md
-      - explanation/trust.md
-      - explanation/sync.md
-      - explanation/device-configuration.md
-      - explanation/device-transactions.md
       - explanation/kube-proxy-switch.md
-      - what-can-go-wrong.md
+      - reference/scheduling.md
   - Reference:
+      - Command line: reference/cli.md
       - Kinds: reference/kinds.md
       - Supported systems: reference/supported-systems.md
       - reference/compatibility.md
-      - reference/rendering.md
-      - Trust documents: reference/trust.md
       - reference/annotations.md
-      - reference/migrate.md
-      - reference/forges.md
-      - reference/rollouts.md
-      - reference/worker-accounts.md
-      - reference/app-hosting.md
-      - reference/scheduling.md
-      - Network as Code: reference/network-as-code.md
-      - reference/template-functions.md
-      - Mapping tables: reference/mapping-tables.md
-      - Device lists: reference/device-lists.md
-      - reference/network-controllers.md
-      - reference/controller-adapters.md
-      - Command line: reference/cli.md
       - reference/chart-values.md
       - reference/reasons.md
       - Errors: reference/errors.md
@@ -116,6 +114,7 @@ nav:
       - glossary.md
   - Develop:
       - explanation/architecture.md
+      - Mapping tables: reference/mapping-tables.md
       - howto/conformance.md
       - howto/image.md
       - Decisions: adr/README.md
