@@ -52,6 +52,7 @@ nav:
       - explanation/device-configuration.md
       - explanation/device-transactions.md
       - Network as Code: reference/network-as-code.md
+      - reference/configuration-keys.md
       - reference/template-functions.md
       - Device lists: reference/device-lists.md
   - Upgrade switches:

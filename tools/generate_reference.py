@@ -1,11 +1,12 @@
 """Generate the pages of docs/reference that are derived from the code.
 
 Run `python -m tools.generate_reference [--check]`. Kinds and trust documents come from the models' schemas, commands
-from click, and error codes, metrics and template functions from their registries. The texts of
+from click, and error codes, metrics and the keys and functions of data from their registries. The texts of
 `gitops-ctl explain REASON` go the other way, from the pages into the package.
 """
 
 import inspect
+import itertools
 import json
 import sys
 from collections.abc import Iterator, Mapping
@@ -13,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import click
+from click.testing import CliRunner
 from prometheus_client import CollectorRegistry
 
 from gitops_ctl.api.gitops.trust_policy import ConsentDocument, TrustPolicyDocument
@@ -139,6 +141,20 @@ def render_chart_values() -> str:
     return f"# Chart values\n\nThe values of the Helm chart `charts/gitops-ctl`, with their defaults.\n\n```yaml\n{values}```\n"
 
 
+def render_configuration_keys() -> str:
+    keys = CliRunner().invoke(cli, ["nac", "coverage", "-o", "name"], catch_exceptions=False).stdout.split()
+    lines = ["# Configuration keys", ""]
+    lines += [
+        "These keys may appear below `configuration` in [Network as Code data](network-as-code.md) for IOS XE.",
+        "`gitops-ctl nac schema` has their types, and some need a",
+        "[newer release or another platform](supported-systems.md#ios-xe-releases-and-platforms).",
+        "",
+    ]
+    for family, members in itertools.groupby(sorted(keys), key=lambda key: key.partition(".")[0]):
+        lines += [f"## {family}", "", "```text", *members, "```", ""]
+    return "\n".join(lines)
+
+
 def render_template_functions() -> str:
     groups = {
         "Strings": strings.FUNCTIONS.keys(),
@@ -221,6 +237,7 @@ def render_pages() -> dict[Path, str]:
         **render_commands(),
         "trust.md": render_documents(),
         "chart-values.md": render_chart_values(),
+        "configuration-keys.md": render_configuration_keys(),
         "template-functions.md": render_template_functions(),
         "errors.md": render_errors(),
         "telemetry.md": render_telemetry(),
