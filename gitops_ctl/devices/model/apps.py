@@ -11,8 +11,6 @@ TAINT_KEY: Final = "virtual-kubelet.io/provider"
 """Key of the NoSchedule taint on the Node of a device that hosts applications."""
 APP_HOSTING: Final = "CiscoVirtualKubeletAppHosting"
 """Node condition: the Node offers Pods. Only the Node of a device that opts in has it."""
-HOLDER_APP: Final = "app-write/"
-"""Prefix of the mutation Lease's holder during an application step. The hold expires, and does not taint the Node."""
 DEVICE_CLEAN: Final = "cisco.vk/DeviceClean"
 """Pod condition: a complete inventory, read after the Pod's end was decided, has no trace of its application."""
 

@@ -126,7 +126,9 @@ DEVICE_KEY: Final = "cvk-device-"
 FOREIGN_LEADER_LEASE: Final = "ciscodevice.cisco.vk"
 HOLDER_UPGRADE: Final = "software-upgrade/"  # followed by the upgrade's UID
 HOLDER_DRAIN: Final = "software-drain/"  # followed by the upgrade's UID
-HOLDER_WRITE: Final = "device-write/"
+HOLDER_WRITE: Final = "device-write/"  # followed by the IOSXEConfig's UID
+HOLDER_APP: Final = "app-write/"  # followed by the application and the step; does not taint the Node
+HOLDER_ROTATION: Final = "worker-rotation"
 MAX_LEASE_S: Final = 7 * 86400 + 26 * 3600
 
 # Conditions of Nodes, devices and upgrades.

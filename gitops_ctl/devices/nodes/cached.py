@@ -20,9 +20,9 @@ from gitops_ctl.devices.model.apps import hosts_apps
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.jump_host import list_secret_names
+from gitops_ctl.devices.model.lease import get_holder
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
-from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import get_holder, has_open_claim
-from gitops_ctl.devices.nodes.settlement import HOLDER_ROTATION
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import has_open_claim
 from gitops_ctl.kube.runtime.cache import Cache
 
 _encode: Final = msgspec.json.Encoder(order="deterministic").encode
@@ -193,7 +193,7 @@ def trim_lease(obj: JsonObject) -> CachedLease:
     """Build the informer entry for a Lease."""
     metadata = get_object(obj, "metadata")
     annotations = get_object(metadata, "annotations")
-    parts: list[JsonValue] = [get_str(obj, "spec", "holderIdentity"), metadata.get("labels"), annotations]
+    parts: list[JsonValue] = [get_holder(obj), metadata.get("labels"), annotations]
     purpose = intern(get_str(annotations, names.LEASE_PURPOSE))
     return CachedLease(
         None if purpose == names.LEASE_NODE_HEARTBEAT else _pack_lease(obj),
@@ -201,7 +201,7 @@ def trim_lease(obj: JsonObject) -> CachedLease:
         NamespacedName(intern(get_str(annotations, names.DEVICE_NAMESPACE)), get_str(annotations, names.DEVICE_NAME)),
         get_str(metadata, "labels", names.LEASE_DEVICE),
         purpose,
-        get_holder(obj) == HOLDER_ROTATION,
+        get_holder(obj) == names.HOLDER_ROTATION,
     )
 
 

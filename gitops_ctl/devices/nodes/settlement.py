@@ -1,27 +1,17 @@
 """Decides whether a device may still be changing. Account rotations and handoffs wait until it is not."""
 
 from datetime import datetime
-from typing import Final
 
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.apps import HOLDER_APP
-from gitops_ctl.devices.model.json_fields import get_time
-from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import get_holder, has_open_claim, is_open
-
-HOLDER_ROTATION: Final = "worker-rotation"
-"""The manager holds a namespace's mutation Leases under this name while it replaces the network worker."""
+from gitops_ctl.devices.model.lease import get_holder, is_expired
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import has_open_claim, is_open
 
 
 def format_object(kind: str, obj: JsonObject) -> str:
     """Return the kind with the object's namespace and name."""
     location = (get_str(obj, "metadata", field) for field in ("namespace", "name"))
     return f"{kind} {'/'.join(filter(None, location))}"
-
-
-def is_mutation_lease(lease: JsonObject) -> bool:
-    """Return True for the Lease that a worker holds while it changes a device."""
-    return get_str(lease, "metadata", "annotations", names.LEASE_PURPOSE) == names.LEASE_MUTATION
 
 
 def awaits_outcome(upgrade: JsonObject) -> bool:
@@ -46,17 +36,8 @@ def find_device_blocker(device: JsonObject) -> str:
 
 
 def find_lease_blocker(lease: JsonObject, *, now: datetime) -> str:
-    """Return a message if a worker holds the Lease.
-
-    As for the workers, the hold of a configuration write or an application step expires, and that of an upgrade does
-    not.
-    """
+    """Return a message if a worker holds the Lease."""
     holder = get_holder(lease)
-    if holder in ("", HOLDER_ROTATION):
-        return ""
-    spec = get_object(lease, "spec")
-    renewed = get_time(spec, "renewTime")
-    is_expired = renewed is not None and (now - renewed).total_seconds() >= get_int(spec, "leaseDurationSeconds")
-    if is_expired and holder.startswith((names.HOLDER_WRITE, HOLDER_APP)):
+    if holder in ("", names.HOLDER_ROTATION) or is_expired(lease, now=now):
         return ""
     return f"{format_object('Lease', lease)} is held by {holder}"

@@ -1,58 +1,77 @@
-"""Reads and writes a device's mutation Lease, for both planes."""
+"""Takes and releases a device's mutation Lease, for both workers. `devices/model/lease.py` explains the Lease."""
 
-from datetime import datetime
-from typing import Final
+from collections.abc import Mapping
+from typing import Self
 
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.timestamps import format_micro_time
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import device_key, mutation_lease_name
-from gitops_ctl.devices.model.json_fields import get_time
+from gitops_ctl.devices.model.lease import get_holder, get_requester, is_expired, is_mutation_lease
 from gitops_ctl.kube.client import KubeClient
-
-NO_REQUEST: Final[JsonObject] = {f"{names.MAINTENANCE}{field_name}": None for field_name in names.MAINTENANCE_FIELDS}
-
-
-async def find_lease(client: KubeClient, device: NamespacedName, *, namespace: str) -> JsonObject | None:
-    """Return the canonical Lease, or one with another name that has the device's key and this purpose."""
-    key = device_key(device.namespace, device.name)
-    path = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases"
-    canonical = await client.find(f"{path}/{mutation_lease_name(device.namespace, device.name)}")
-    if canonical is not None:
-        return canonical
-    selector = f"{names.LEASE_DEVICE}={key}"
-    others = (await client.list_all(path, label_selector=selector)).items
-    matching = (
-        lease
-        for lease in others
-        if get_str(lease, "metadata", "annotations", names.LEASE_PURPOSE) == names.LEASE_MUTATION
-        and get_str(lease, "metadata", "name").startswith(key)
-    )
-    return next(matching, None)
+from gitops_ctl.kube.resources import LEASE, UPGRADE
+from gitops_ctl.kube.retry import with_preconditions
 
 
-def get_seconds_left(lease: JsonObject, *, now: datetime) -> float | None:
-    """Return the time until the hold expires; None for one without a renewal time, which no worker wrote."""
-    renewed = get_time(get_object(lease, "spec"), "renewTime")
-    duration_s = get_int(lease, "spec", "leaseDurationSeconds")
-    return None if renewed is None else duration_s - (now - renewed).total_seconds()
+class MutationLease:
+    """The Lease as it was last read or written. A write raises Conflict if there is a newer version.
 
+    Attributes:
+        obj: empty while the manager has not created the Lease.
+    """
 
-async def release_lease(client: KubeClient, lease: JsonObject) -> JsonObject:
-    """Clear the holder and its request, and return the new version."""
-    spec: JsonObject = {"holderIdentity": None, "acquireTime": None, "renewTime": None}
-    return await patch_lease(client, lease, annotations=NO_REQUEST, spec=spec)
+    def __init__(self, client: KubeClient, obj: JsonObject) -> None:
+        self._client = client
+        self.obj = obj
 
+    @classmethod
+    async def fetch(cls, client: KubeClient, device: NamespacedName, *, namespace: str) -> Self:
+        """Read the canonical Lease, or else one with another name that has the device's key and this purpose."""
+        if canonical := await client.find(LEASE.path(namespace, mutation_lease_name(*device))):
+            return cls(client, canonical)
+        key = device_key(*device)
+        page = await client.list_all(LEASE.path(namespace), label_selector=f"{names.LEASE_DEVICE}={key}")
+        own = (obj for obj in page.items if is_mutation_lease(obj) and get_str(obj, "metadata", "name").startswith(key))
+        return cls(client, next(own, EMPTY))
 
-async def patch_lease(
-    client: KubeClient, lease: JsonObject, *, annotations: JsonObject, spec: JsonObject
-) -> JsonObject:
-    """Patch the Lease, provided that it is unchanged since it was read."""
-    metadata = get_object(lease, "metadata")
-    preconditions = {field_name: get_str(metadata, field_name) for field_name in ("uid", "resourceVersion")}
-    path = (
-        f"/apis/coordination.k8s.io/v1/namespaces/{get_str(metadata, 'namespace')}/leases/{get_str(metadata, 'name')}"
-    )
-    body: JsonObject = {"metadata": {**preconditions, "annotations": annotations}, "spec": spec}
-    return await client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER)
+    @property
+    def holder(self) -> str:
+        return get_holder(self.obj)
+
+    @property
+    def is_expired(self) -> bool:
+        return is_expired(self.obj, now=self._client.clock.wall())
+
+    async def is_orphaned(self) -> bool:
+        """Return True if the hold has expired, or is that of an upgrade which has been deleted."""
+        ref = get_requester(self.obj)
+        if ref is None or not ref.uid or self.holder != f"{names.HOLDER_UPGRADE}{ref.uid}":
+            return self.is_expired
+        upgrade = await self._client.find(UPGRADE.path(ref.namespace, ref.name))
+        return upgrade is None or get_str(upgrade, "metadata", "uid") != ref.uid
+
+    async def is_available(self, holder: str) -> bool:
+        """Return True if `holder` has the Lease or may take it."""
+        return bool(self.obj) and (self.holder in ("", holder) or await self.is_orphaned())
+
+    async def hold(self, holder: str, *, duration_s: int, request: Mapping[str, str] | None) -> None:
+        """Take or renew the Lease, which the caller has found available. A `request` replaces the stored one."""
+        now = format_micro_time(self._client.clock.wall())
+        acquired = {} if holder == self.holder else {"acquireTime": now}
+        spec: JsonObject = {"holderIdentity": holder, "leaseDurationSeconds": duration_s, "renewTime": now, **acquired}
+        await self._patch(spec, request)
+
+    async def release(self, holder: str) -> None:
+        """Clear the holder and its request, if the Lease is held by `holder`."""
+        if self.holder == holder:
+            await self._patch({"holderIdentity": None, "acquireTime": None, "renewTime": None}, {})
+
+    async def _patch(self, spec: JsonObject, request: Mapping[str, str] | None) -> None:
+        annotations = (
+            {} if request is None else {names.MAINTENANCE + key: request.get(key) for key in names.MAINTENANCE_FIELDS}
+        )
+        body = with_preconditions(self.obj, {"metadata": {"annotations": annotations}, "spec": spec})
+        path = LEASE.path(*NamespacedName.from_object(self.obj))
+        self.obj = await self._client.patch_merge(path, body, manager=FIELD_MANAGER_DEVICE_WORKER)

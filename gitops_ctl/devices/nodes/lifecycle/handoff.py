@@ -15,11 +15,12 @@ from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import RECORD, HandoffPhase, get_handoff_phase, get_request
 from gitops_ctl.devices.model.identity import device_key
+from gitops_ctl.devices.model.lease import is_mutation_lease
 from gitops_ctl.devices.nodes.lifecycle.plan import handoff as plan
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import get_node_name
 from gitops_ctl.devices.nodes.lifecycle.plan.node import is_guarded
 from gitops_ctl.devices.nodes.reasons import DeviceReason
-from gitops_ctl.devices.nodes.settlement import find_lease_blocker, is_mutation_lease
+from gitops_ctl.devices.nodes.settlement import find_lease_blocker
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE, LEASE, NODE, POD, UPGRADE
 from gitops_ctl.kube.retry import with_preconditions

@@ -10,15 +10,9 @@ from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.apps import HOLDER_APP
-from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import get_holder
-from gitops_ctl.devices.nodes.settlement import (
-    HOLDER_ROTATION,
-    find_device_blocker,
-    find_lease_blocker,
-    find_upgrade_blocker,
-    is_mutation_lease,
-)
+from gitops_ctl.devices.model.lease import get_holder, is_mutation_lease
+from gitops_ctl.devices.model.names import HOLDER_APP, HOLDER_ROTATION
+from gitops_ctl.devices.nodes.settlement import find_device_blocker, find_lease_blocker, find_upgrade_blocker
 from gitops_ctl.devices.nodes.workers.plan import WorkerNamespace
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE, LEASE, UPGRADE

@@ -1,31 +1,21 @@
-"""The worker's side of a maintenance session: it takes the mutation Lease and states the purpose.
+"""The network worker's holds on the mutation Lease: those of upgrades, and those of configuration writes.
 
-The manager then guards the Node and acknowledges the session in the device's status. The Lease is released once the
-outcome is resolved. Expiry does not end an upgrade's hold, so a worker that was down resumes it.
+An upgrade states its purpose in the Lease. The manager then taints the Node and acknowledges a maintenance session in the
+device's status. The Lease is released once the outcome is resolved.
 """
 
-from collections.abc import Callable
-from dataclasses import dataclass
-from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import BlockedError, Conflict
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
-from gitops_ctl.core.timestamps import format_micro_time, to_rfc3339
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.apps import HOLDER_APP
 from gitops_ctl.devices.model.device import Device, LeaseRef, MaintenanceSession, OperationRef, decode_device
-from gitops_ctl.devices.model.json_fields import get_str_map, get_time
-from gitops_ctl.devices.model.upgrade import Upgrade, upgrade_path
+from gitops_ctl.devices.model.lease import get_renew_time, get_seconds_left, parse_request
+from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
-from gitops_ctl.devices.worker.mutation_lease import (
-    NO_REQUEST,
-    find_lease,
-    get_seconds_left,
-    patch_lease,
-    release_lease,
-)
+from gitops_ctl.devices.worker.mutation_lease import MutationLease
 
 DURATION_S: Final = 24 * 3600
 """The duration of the Lease. It is renewed after a third of this time."""
@@ -50,11 +40,11 @@ async def request_session(
     device = decode_device(await deps.client.get(deps.get_device_path(context.key)))
     session = device.session
     is_open = session is not None and session.phase != "Settled"
-    lease = await find_lease(deps.client, context.key, namespace=deps.lease_namespace)
-    if lease is None or (session is not None and is_open and session.operation.uid != upgrade.uid):
+    lease = await _fetch_lease(deps, context)
+    if session is not None and is_open and session.operation.uid != upgrade.uid:
         return None
-    token = await _hold(deps, lease, upgrade, tokens=_TokenSource(session, deps.new_id))
-    return session if token and is_acknowledged(device, lease, upgrade, token) else None
+    token = await _hold_for_upgrade(deps, lease, upgrade, session)
+    return session if token and is_acknowledged(device, lease.obj, upgrade, token) else None
 
 
 def is_acknowledged(device: Device, lease: JsonObject, upgrade: Upgrade, token: str) -> bool:
@@ -79,7 +69,7 @@ async def release_for_upgrade(deps: NetworkWorkerDependencies, context: DeviceCo
     Raises:
         GitopsError: the Lease cannot be read or written.
     """
-    await _release_if_held(deps, context, get_holder_identity(upgrade))
+    await (await _fetch_lease(deps, context)).release(get_holder_identity(upgrade))
 
 
 async def release_if_orphaned(deps: NetworkWorkerDependencies, context: DeviceContext) -> float | None:
@@ -98,14 +88,10 @@ async def release_if_orphaned(deps: NetworkWorkerDependencies, context: DeviceCo
         return None
     if is_true(device.status, names.MAINTENANCE_READY):
         return None
-    lease = await find_lease(deps.client, context.key, namespace=deps.lease_namespace)
-    if lease is None:
-        return None
-    holder = get_str(lease, "spec", "holderIdentity")
-    if await _is_orphaned(deps, lease, holder):
-        await release_lease(deps.client, lease)
-        return None
-    return get_seconds_left(lease, now=deps.clock.wall()) if holder.startswith(names.HOLDER_WRITE) else None
+    lease = await _fetch_lease(deps, context)
+    if await lease.is_orphaned():
+        await lease.release(lease.holder)
+    return get_seconds_left(lease.obj, now=deps.clock.wall()) if lease.holder.startswith(names.HOLDER_WRITE) else None
 
 
 async def hold_for_write(deps: NetworkWorkerDependencies, context: DeviceContext, *, uid: str, duration_s: int) -> None:
@@ -117,20 +103,15 @@ async def hold_for_write(deps: NetworkWorkerDependencies, context: DeviceContext
         LeaseUnavailable: the Lease does not exist yet, or has another holder.
         GitopsError: it cannot be read or written.
     """
-    lease = await find_lease(deps.client, context.key, namespace=deps.lease_namespace)
-    if lease is None:
+    lease, holder = await _fetch_lease(deps, context), f"{names.HOLDER_WRITE}{uid}"
+    if not lease.obj:
         raise LeaseUnavailable(
             "the manager has not created the device's mutation Lease yet; "
             "if this lasts, the conditions of the CiscoDevice name the cause, such as a missing label"
         )
-    own, holder = f"{names.HOLDER_WRITE}{uid}", get_str(lease, "spec", "holderIdentity")
-    if holder not in ("", own) and not await _is_orphaned(deps, lease, holder):
-        raise LeaseUnavailable(f"the device's mutation Lease is held by {holder}")
-    timestamp = format_micro_time(deps.clock.wall())
-    spec: dict[str, JsonValue] = {"holderIdentity": own, "leaseDurationSeconds": duration_s, "renewTime": timestamp}
-    if holder != own:
-        spec["acquireTime"] = timestamp
-    await patch_lease(deps.client, lease, annotations=NO_REQUEST, spec=spec)
+    if not await lease.is_available(holder):
+        raise LeaseUnavailable(f"the device's mutation Lease is held by {lease.holder}")
+    await lease.hold(holder, duration_s=duration_s, request={})
 
 
 async def release_after_write(deps: NetworkWorkerDependencies, context: DeviceContext, *, uid: str) -> None:
@@ -139,13 +120,7 @@ async def release_after_write(deps: NetworkWorkerDependencies, context: DeviceCo
     Raises:
         GitopsError: the Lease cannot be read or written.
     """
-    await _release_if_held(deps, context, f"{names.HOLDER_WRITE}{uid}")
-
-
-async def _release_if_held(deps: NetworkWorkerDependencies, context: DeviceContext, holder: str) -> None:
-    lease = await find_lease(deps.client, context.key, namespace=deps.lease_namespace)
-    if lease is not None and get_str(lease, "spec", "holderIdentity") == holder:
-        await release_lease(deps.client, lease)
+    await (await _fetch_lease(deps, context)).release(f"{names.HOLDER_WRITE}{uid}")
 
 
 def get_holder_identity(upgrade: Upgrade) -> str:
@@ -153,75 +128,32 @@ def get_holder_identity(upgrade: Upgrade) -> str:
     return f"{names.HOLDER_UPGRADE}{upgrade.uid}"
 
 
-@dataclass(frozen=True, slots=True)
-class _TokenSource:
-    """Chooses a request's token: the open session's, else the requested one unless it is used up."""
-
-    session: MaintenanceSession | None
-    new: Callable[[], str]
-
-    def choose(self, requested: str) -> str:
-        session = self.session
-        if session is not None and session.phase != "Settled":
-            return session.session_token
-        used = session.session_token if session is not None else ""
-        return requested if requested and requested != used else self.new()
+async def _fetch_lease(deps: NetworkWorkerDependencies, context: DeviceContext) -> MutationLease:
+    return await MutationLease.fetch(deps.client, context.key, namespace=deps.lease_namespace)
 
 
-async def _hold(deps: NetworkWorkerDependencies, lease: JsonObject, upgrade: Upgrade, *, tokens: _TokenSource) -> str:
+async def _hold_for_upgrade(
+    deps: NetworkWorkerDependencies, lease: MutationLease, upgrade: Upgrade, session: MaintenanceSession | None
+) -> str:
     """Hold the Lease with this upgrade's request. Return its token, or an empty string on failure."""
-    holder = get_str(lease, "spec", "holderIdentity")
-    if holder not in ("", get_holder_identity(upgrade)):
-        if not await _is_orphaned(deps, lease, holder):
-            return ""
-        holder = ""
-    now = deps.clock.wall()
-    requested = get_str_map(lease, "metadata", "annotations")
-    token = tokens.choose(requested.get(f"{names.MAINTENANCE}session-token", "") if holder else "")
-    desired = _build_request(
-        upgrade, token, requested.get(f"{names.MAINTENANCE}requested-at", "") if holder else "", now=now
-    )
-    if holder and desired.items() <= requested.items() and not _is_renewal_due(lease, now=now):
-        return token
-    timestamp = format_micro_time(now)
-    spec: dict[str, JsonValue] = {
-        "holderIdentity": get_holder_identity(upgrade),
-        "leaseDurationSeconds": DURATION_S,
-        "renewTime": timestamp,
-    }
-    if not holder:
-        spec["acquireTime"] = timestamp
-    try:
-        await patch_lease(deps.client, lease, annotations=dict(desired), spec=spec)
-    except Conflict:
+    holder = get_holder_identity(upgrade)
+    if not await lease.is_available(holder):
         return ""
-    return token
-
-
-async def _is_orphaned(deps: NetworkWorkerDependencies, lease: JsonObject, holder: str) -> bool:
-    """Return True if the holder is a deleted upgrade or an expired configuration write or application step."""
-    if holder.startswith((names.HOLDER_WRITE, HOLDER_APP)):
-        left_s = get_seconds_left(lease, now=deps.clock.wall())
-        return left_s is not None and left_s <= 0
-    requested = get_str_map(lease, "metadata", "annotations")
-    namespace, name, uid = (
-        requested.get(f"{names.MAINTENANCE}operation-{item}", "") for item in ("namespace", "name", "uid")
-    )
-    if not (namespace and name and uid) or holder != f"{names.HOLDER_UPGRADE}{uid}":
-        return False
-    obj = await deps.client.find(upgrade_path(namespace, name))
-    return obj is None or get_str(obj, "metadata", "uid") != uid
-
-
-def _build_request(upgrade: Upgrade, token: str, requested_at: str, *, now: datetime) -> dict[str, str]:
+    now, stored = deps.clock.wall(), parse_request(lease.obj) if lease.holder == holder else {}
+    token = stored.get("session-token", "")
+    if session is not None and session.phase != "Settled":
+        token = session.session_token
+    elif not token or (session is not None and token == session.session_token):
+        token = deps.new_id()  # a token opens one session only
     control = upgrade.admission.control_revision if upgrade.admission is not None else None
     values = (
-        *(names.PROTOCOL, token, requested_at or to_rfc3339(now), upgrade.namespace, upgrade.name, upgrade.uid),
-        *(str(control or 0), PURPOSE),
+        *(names.PROTOCOL, token, stored.get("requested-at") or to_rfc3339(now)),
+        *(upgrade.namespace, upgrade.name, upgrade.uid, str(control or 0), PURPOSE),
     )
-    return {f"{names.MAINTENANCE}{name}": value for name, value in zip(names.MAINTENANCE_FIELDS, values, strict=True)}
-
-
-def _is_renewal_due(lease: JsonObject, *, now: datetime) -> bool:
-    renewed = get_time(get_object(lease, "spec"), "renewTime")
-    return renewed is None or not 0 <= (now - renewed).total_seconds() < DURATION_S / 3
+    request, renewed = dict(zip(names.MAINTENANCE_FIELDS, values, strict=True)), get_renew_time(lease.obj)
+    if request != stored or renewed is None or not 0 <= (now - renewed).total_seconds() < DURATION_S / 3:
+        try:
+            await lease.hold(holder, duration_s=DURATION_S, request=request)
+        except Conflict:
+            return ""
+    return token

@@ -96,7 +96,7 @@ class AppRunner:
 
     async def _settle(self, workload: Workload, action: Wait | Running | Removed) -> Wait | Running | Removed:
         if not (isinstance(action, Wait) and action.is_in_flight):
-            await self._lease.release(workload.name)
+            await self._lease.release_for_app(workload.name)
         record = workload.record
         if isinstance(action, Running) and (record is None or record.outcome is not StepOutcome.RUNNING):
             workload = replace(workload, record=StepRecord(Step.START, StepOutcome.RUNNING, self._client.clock.wall()))
@@ -116,7 +116,7 @@ class AppRunner:
 
     async def _send(self, workload: Workload, step: Step) -> Workload:
         """Take the Lease, record the step on the Pod, and only then send it."""
-        await self._lease.hold(workload, step)
+        await self._lease.hold_for_step(workload, step)
         if step is Step.SAVE:  # its record is the step that made it necessary
             await self._host.send_step(self._session, step, workload)
             return workload
@@ -132,7 +132,7 @@ class AppRunner:
             outcome = await self._host.send_step(self._session, step, claimed)
         except Unavailable as error:
             await report_state(self._client, replace(workload, pod=claimed.pod), Problem("DeviceBusy", error.message))
-            await self._lease.release(workload.name)
+            await self._lease.release_for_app(workload.name)
             raise
         if not isinstance(outcome, CallRejected):
             return claimed

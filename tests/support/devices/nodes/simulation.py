@@ -14,13 +14,14 @@ from typing import Any
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import NODE_MARKER, REQUEST, HandoffPhase, get_handoff_phase
+from gitops_ctl.devices.model.lease import get_holder
+from gitops_ctl.devices.model.names import HOLDER_ROTATION
 from gitops_ctl.devices.nodes.cached import trim_device, trim_lease
 from gitops_ctl.devices.nodes.lifecycle.handoff import DeviceHandoff
-from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import get_holder
 from gitops_ctl.devices.nodes.lifecycle.plan.node import is_guarded
 from gitops_ctl.devices.nodes.lifecycle.plan.taints import GUARD
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.settlement import HOLDER_ROTATION, awaits_outcome
+from gitops_ctl.devices.nodes.settlement import awaits_outcome
 from gitops_ctl.devices.nodes.workers.audit import GRANTS
 from gitops_ctl.devices.nodes.workers.plan import ACCOUNT_EPOCH
 from gitops_ctl.devices.nodes.workers.reconciler import WorkersReconciler

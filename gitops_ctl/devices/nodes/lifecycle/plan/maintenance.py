@@ -18,7 +18,9 @@ from gitops_ctl.core.conditions import Condition, is_true
 from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.device import OperationRef
 from gitops_ctl.devices.model.identity import device_key
+from gitops_ctl.devices.model.lease import get_holder, get_requester, parse_request
 from gitops_ctl.devices.nodes.reasons import DeviceReason
 
 _TERMINAL: Final = frozenset(
@@ -61,20 +63,6 @@ class MaintenanceStep:
     condition: Condition
 
 
-@dataclass(frozen=True, slots=True)
-class UpgradeRef:
-    """The upgrade that a Lease or session refers to."""
-
-    namespace: str
-    name: str
-    uid: str
-
-
-def get_holder(lease: JsonObject | None) -> str:
-    """Return the Lease's holder, or ""."""
-    return get_str(lease or {}, "spec", "holderIdentity")
-
-
 def is_disruptive(holder: str) -> bool:
     """Return True if the holder may change the device."""
     return holder.startswith(_DISRUPTIVE)
@@ -85,24 +73,13 @@ def is_open(session: JsonObject) -> bool:
     return bool(session) and get_str(session, "phase") != "Settled"
 
 
-def get_upgrade_ref(device: JsonObject, lease: JsonObject | None) -> UpgradeRef | None:
+def get_upgrade_ref(device: JsonObject, lease: JsonObject | None) -> OperationRef | None:
     """Return the upgrade to read before planning: that of the open session, else that of the request."""
     session = get_object(device, "status", "maintenanceSession")
     if is_open(session):
         named = get_object(session, "operation")
-        return UpgradeRef(*(get_str(named, key) for key in ("namespace", "name", "uid")))
-    if lease is None or not get_holder(lease).startswith(names.HOLDER_UPGRADE):
-        return None
-    request = parse_request(lease)
-    ref = UpgradeRef(*(request.get(f"operation-{key}", "") for key in ("namespace", "name", "uid")))
-    return ref if ref.namespace and ref.name else None
-
-
-def parse_request(lease: JsonObject) -> Mapping[str, str]:
-    """Return the request fields that are present in the Lease's annotations."""
-    annotations = get_object(lease, "metadata", "annotations")
-    values = {key: get_str(annotations, f"{names.MAINTENANCE}{key}") for key in names.MAINTENANCE_FIELDS}
-    return {key: value for key, value in values.items() if value}
+        return OperationRef(*(get_str(named, key) for key in ("namespace", "name", "uid")))
+    return get_requester(lease or {})
 
 
 def plan_maintenance(inputs: MaintenanceInputs) -> MaintenanceStep:
