@@ -1,61 +1,51 @@
-"""Counts disrupted devices against the `maxUnavailable` limits of the fleet policy."""
+"""Applies the `maxUnavailable` limits of the fleet policy to configuration writes. See `devices/model/budgets.py`."""
 
-from collections import Counter
 from collections.abc import Iterator, Mapping
-from typing import NamedTuple
 
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.model.budgets import FLEET, Occupant, Scope, list_scopes
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 
 Labels = Mapping[str, str]
-
-
-class _Scope(NamedTuple):
-    """A set of devices with a limit. `value` is None for a device that lacks the label of a topology domain."""
-
-    name: str
-    value: str | None
-    limit: int
 
 
 class Budgets:
     """The devices that are being written to or upgraded. Without a fleet policy, the limit is one."""
 
     def __init__(self, policy: FleetPolicy | None) -> None:
-        self._policy = policy
         self._fleet_limit = policy.max_unavailable if policy is not None else 1
-        self._busy: set[NamespacedName] = set()
-        self._used: Counter[tuple[str, str | None]] = Counter()
+        self._domain_limits = policy.domain_unavailable if policy is not None else {}
+        self._groups = {group.name: group for group in (policy.risk_groups if policy is not None else ())}
+        self._busy: dict[NamespacedName, Occupant] = {}
+        self._full: set[Scope] = set()
+        """A full scope stays full, so the many devices that wait for it need no count of their own."""
 
     def occupy(self, device: NamespacedName, labels: Labels) -> None:
         """Count a device, once."""
-        if device not in self._busy:
-            self._busy.add(device)
-            self._used.update((scope.name, scope.value) for scope in self._list_scopes(labels))
+        self._busy.setdefault(device, Occupant(device, device.name, labels, tuple(self._list_groups(labels))))
 
     def has_capacity(self, device: NamespacedName, labels: Labels) -> bool:
         """Return True if the device is idle and every limit that applies to it allows one more."""
-        if device in self._busy or len(self._busy) >= self._fleet_limit:
-            return False
-        return all(self._count(scope) < scope.limit for scope in self._list_scopes(labels))
+        for scope, limit in self._list_limits(labels):
+            if scope in self._full or len(scope.list_holders(self._busy.values())) >= limit:
+                self._full.add(scope)
+                return False
+        return device not in self._busy
 
     def describe_limits(self, labels: Labels) -> str:
         """Name the limits that apply to a device."""
-        scopes = self._list_scopes(labels)
-        named = (f"{limit} in {name} {'(label missing)' if value is None else value}" for name, value, limit in scopes)
-        return ", ".join((f"{self._fleet_limit} in the fleet", *named))
+        return ", ".join(f"{limit} in {_describe_scope(scope)}" for scope, limit in self._list_limits(labels))
 
-    def _count(self, scope: _Scope) -> int:
-        # A device without the label could be in any domain, so it counts in all of them, and all of them count for it.
-        if scope.value is None:
-            return len(self._busy)
-        return self._used[scope.name, scope.value] + self._used[scope.name, None]
+    def _list_groups(self, labels: Labels) -> Iterator[str]:
+        return (name for name, group in self._groups.items() if group.selector.matches(labels))
 
-    def _list_scopes(self, labels: Labels) -> Iterator[_Scope]:
-        if self._policy is None:
-            return
-        for key, limit in sorted(self._policy.domain_unavailable.items()):
-            yield _Scope(key, labels.get(key) or None, limit)
-        for group in self._policy.risk_groups:
-            if group.selector.matches(labels):
-                yield _Scope("risk group", group.name, group.max_unavailable)
+    def _list_limits(self, labels: Labels) -> Iterator[tuple[Scope, int]]:
+        for scope in list_scopes(self._domain_limits, labels, self._list_groups(labels)):
+            group = self._groups.get(scope.group)
+            yield scope, group.max_unavailable if group else self._domain_limits.get(scope.key, self._fleet_limit)
+
+
+def _describe_scope(scope: Scope) -> str:
+    if scope == FLEET:
+        return "the fleet"
+    return f"risk group {scope.group}" if scope.group else f"{scope.key} {scope.value or '(label missing)'}"

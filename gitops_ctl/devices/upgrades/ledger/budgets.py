@@ -1,18 +1,18 @@
-"""Budget checks for a reservation: fleet, rollout, domains and risk groups.
+"""Decides whether a reservation may enter the ledger. `devices/model/budgets.py` explains how budgets are counted.
 
 The checks run in a fixed order and the first failure is returned. Every record counts as one transfer and one
-unavailable device for its whole life, even when Revoked. Missing data counts against the request: a record or member
-without a domain's label counts in every value of that domain.
+unavailable device for its whole life, even when Revoked.
 """
 
 import dataclasses
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.name_formats import is_lock_id
+from gitops_ctl.devices.model.budgets import FLEET, Occupant, list_scopes
 from gitops_ctl.devices.model.health import FleetMember
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation, ReservationState, encode_ledger
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
@@ -125,38 +125,16 @@ def reserve(ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, request: Rese
     if existing is not None:
         return ledger if _is_same_request(existing, record) else _already_reserved(existing, record)
     blocker = fleet.conflict or _check_target(fleet, policy, request) or _check_capacity(ledger, policy, record)
-    for rule in (_check_fleet_budgets, _check_domain_budgets, _check_group_budgets):
-        blocker = blocker or rule(ledger, policy, fleet, request)
-    return blocker or _insert(ledger, policy, record)
+    return blocker or next(_list_exhausted(ledger, policy, fleet, request), None) or _insert(ledger, policy, record)
 
 
 def recount_unavailable(
     ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, record: Reservation, *, exclude: Collection[str] = ()
 ) -> Blocker | None:
     """Recheck the unavailability budgets for an existing record, ignoring its chassis and `exclude`."""
-    excluded = {record.physical_id, *exclude}
-    others = dataclasses.replace(
-        ledger,
-        reservations=tuple(
-            reservation for reservation in ledger.reservations if reservation.physical_id not in excluded
-        ),
-    )
-    remaining = Fleet(fleet.members, tuple(item for item in fleet.unavailable if item.physical_id not in excluded))
-    limits = dataclasses.replace(
-        policy,
-        fleet=BudgetLimits(unavailable=policy.fleet.unavailable),
-        domains={key: BudgetLimits(unavailable=item.unavailable) for key, item in policy.domains.items()},
-        risk_groups={name: BudgetLimits(unavailable=item.unavailable) for name, item in policy.risk_groups.items()},
-    )
-    request = ReserveRequest(record, BudgetLimits())
-    blockers = (
-        rule(others, limits, remaining, request)
-        for rule in (_check_fleet_budgets, _check_domain_budgets, _check_group_budgets)
-    )
-    return next(
-        (blocker for blocker in blockers if blocker is not None and blocker.reason is BlockReason.UNAVAILABLE_BUDGET),
-        None,
-    )
+    request, excluded = ReserveRequest(record, BudgetLimits()), {record.physical_id, *exclude}
+    blockers = _list_exhausted(ledger, policy, fleet, request, excluded)
+    return next((blocker for blocker in blockers if blocker.reason is BlockReason.UNAVAILABLE_BUDGET), None)
 
 
 def _check_identity(policy: EffectivePolicy, request: ReserveRequest) -> Blocker | None:
@@ -285,125 +263,59 @@ def _check_capacity(ledger: Ledger, policy: EffectivePolicy, record: Reservation
     )
 
 
-def _check_fleet_budgets(
-    ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, request: ReserveRequest
-) -> Blocker | None:
-    everything = _Scope("fleet", "the fleet", ledger.reservations, fleet.unavailable)
-    own = _narrow_to_rollout(everything, request, "rollout", "the rollout")
-    return (
-        _check_unavailable(everything, policy.fleet.unavailable)
-        or _check_unavailable(own, _min_limit(policy.fleet.unavailable, request.rollout_limits.unavailable))
-        or _check_transfers(everything, policy.fleet.transfers)
-        or _check_transfers(own, _min_limit(policy.fleet.transfers, request.rollout_limits.transfers))
-    )
+def _list_exhausted(
+    ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, request: ReserveRequest, exclude: Collection[str] = ()
+) -> Iterator[Blocker]:
+    """Yield each budget that has no room for the request. Those of the rollout count only its own records."""
+    record, unlimited = request.record, BudgetLimits()
+    records = [item for item in ledger.reservations if item.physical_id not in exclude]
+    reserved = [_to_occupant(item, fleet) for item in records]
+    own = [held for held, item in zip(reserved, records, strict=True) if item.campaign_uid == record.campaign_uid]
+    unavailable = [
+        Occupant(member.physical_id, f"chassis {member.physical_id}", dict(member.domains), member.groups)
+        for member in fleet.unavailable
+        if member.physical_id not in exclude
+    ] + reserved
+    keys = {*policy.domains, *request.rollout_domains}
+    for scope in list_scopes(keys, dict(record.domains), sorted(record.risk_groups)):
+        name = f"risk group {scope.group}" if scope.group else f"{scope.key.rpartition('/')[2]} {scope.value}"
+        shared, alone = _BudgetName(name, name), _BudgetName(f"rollout in {name}", f"{name} for the rollout")
+        limits, own_limits = policy.domains.get(scope.key, unlimited), request.rollout_domains.get(scope.key, unlimited)
+        if scope == FLEET:
+            shared, alone = _BudgetName("fleet", "the fleet"), _BudgetName("rollout", "the rollout")
+            limits, own_limits = policy.fleet, request.rollout_limits
+        elif scope.group in policy.risk_groups:
+            limits = policy.risk_groups[scope.group]
+        elif scope.group:
+            yield Blocker(BlockReason.IDENTITY, f"the policy has no risk group {scope.group}")
+        for reason, budget, limit, occupants in (
+            (BlockReason.UNAVAILABLE_BUDGET, shared, limits.unavailable, unavailable),
+            (BlockReason.UNAVAILABLE_BUDGET, alone, own_limits.unavailable, own),
+            (BlockReason.TRANSFER_BUDGET, shared, limits.transfers, reserved),
+            (BlockReason.TRANSFER_BUDGET, alone, own_limits.transfers, own),
+        ):
+            if limit is not None and len(holders := scope.list_holders(occupants)) >= limit:
+                yield _describe_exhausted(reason, budget, limit, holders)
 
 
-def _check_domain_budgets(
-    ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, request: ReserveRequest
-) -> Blocker | None:
-    """Check each domain, in key order."""
-    values = dict(request.record.domains)
-    for key in sorted({*policy.domains, *request.rollout_domains}):
-        name = f"{key.rpartition('/')[2]} {values[key]}"
-        within = _within(key, values[key])
-        scope = _Scope(
-            name,
-            name,
-            tuple(record for record in ledger.reservations if within(dict(record.domains))),
-            tuple(member for member in fleet.unavailable if within(dict(member.domains))),
-        )
-        own = _narrow_to_rollout(scope, request, f"rollout in {name}", f"{name} for the rollout")
-        limits, requested = policy.domains.get(key, BudgetLimits()), request.rollout_domains.get(key, BudgetLimits())
-        blocker = (
-            _check_unavailable(scope, limits.unavailable)
-            or _check_unavailable(own, _min_limit(limits.unavailable, requested.unavailable))
-            or _check_transfers(scope, limits.transfers)
-            or _check_transfers(own, _min_limit(limits.transfers, requested.transfers))
-        )
-        if blocker is not None:
-            return blocker
-    return None
-
-
-def _within(key: str, value: str) -> Callable[[Mapping[str, str]], bool]:
-    return lambda domains: domains.get(key, value) == value
-
-
-def _check_group_budgets(
-    ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, request: ReserveRequest
-) -> Blocker | None:
+def _to_occupant(record: Reservation, fleet: Fleet) -> Occupant:
     """A record counts in the groups that it names and in its device's current groups."""
-    for name in sorted(request.record.risk_groups):
-        limits = policy.risk_groups.get(name)
-        if limits is None:
-            return Blocker(BlockReason.IDENTITY, f"the policy has no risk group {name}")
-        scope = _Scope(
-            f"risk group {name}",
-            f"risk group {name}",
-            tuple(record for record in ledger.reservations if name in _get_groups(record, fleet)),
-            tuple(member for member in fleet.unavailable if name in member.groups),
-        )
-        blocker = _check_unavailable(scope, limits.unavailable) or _check_transfers(scope, limits.transfers)
-        if blocker is not None:
-            return blocker
-    return None
-
-
-def _get_groups(record: Reservation, fleet: Fleet) -> tuple[str, ...]:
     member = fleet.members.get(record.physical_id)
-    return record.risk_groups if member is None else (*record.risk_groups, *member.groups)
+    groups = record.risk_groups if member is None else (*record.risk_groups, *member.groups)
+    return Occupant(record.physical_id, format_holder(record), dict(record.domains), groups)
 
 
-@dataclass(frozen=True, slots=True)
-class _Scope:
-    """The records and unavailable members that count against one budget."""
-
-    name: str
-    label: str
-    records: tuple[Reservation, ...]
-    unavailable: tuple[FleetMember, ...] = ()
+class _BudgetName(NamedTuple):
+    scope: str
+    in_message: str
 
 
-def _narrow_to_rollout(scope: _Scope, request: ReserveRequest, name: str, text: str) -> _Scope:
-    """Keep only the rollout's own records. Unavailable members do not count against a rollout's budget."""
-    uid = request.record.campaign_uid
-    return _Scope(name, text, tuple(record for record in scope.records if record.campaign_uid == uid))
-
-
-def _check_unavailable(scope: _Scope, limit: int | None) -> Blocker | None:
-    if limit is None:
-        return None
-    names = {member.physical_id: f"chassis {member.physical_id}" for member in scope.unavailable}
-    names |= {record.physical_id: format_holder(record) for record in scope.records}
-    return _check_limit(BlockReason.UNAVAILABLE_BUDGET, "unavailable", scope, limit=limit, holders=names.values())
-
-
-def _check_transfers(scope: _Scope, limit: int | None) -> Blocker | None:
-    if limit is None:
-        return None
-    return _check_limit(
-        BlockReason.TRANSFER_BUDGET,
-        "transfers in use",
-        scope,
-        limit=limit,
-        holders=[format_holder(record) for record in scope.records],
-    )
-
-
-def _check_limit(
-    reason: BlockReason, noun: str, scope: _Scope, *, limit: int, holders: Iterable[str]
-) -> Blocker | None:
-    """Return a blocker if there is no capacity for one more."""
+def _describe_exhausted(reason: BlockReason, budget: _BudgetName, limit: int, holders: Iterable[str]) -> Blocker:
     names = tuple(sorted(holders))
-    if len(names) < limit:
-        return None
-    text = f"{len(names)} of {limit} {noun} in {scope.label}" + (f": {format_list(names, limit=5)}" if names else "")
-    return Blocker(reason, text, scope=scope.name, used=len(names), limit=limit, holders=names)
-
-
-def _min_limit(administrator: int | None, rollout: int | None) -> int | None:
-    limits = [number for number in (administrator, rollout) if number is not None]
-    return min(limits, default=None)
+    noun = "unavailable" if reason is BlockReason.UNAVAILABLE_BUDGET else "transfers in use"
+    listed = f": {format_list(names, limit=5)}" if names else ""
+    text = f"{len(names)} of {limit} {noun} in {budget.in_message}{listed}"
+    return Blocker(reason, text, scope=budget.scope, used=len(names), limit=limit, holders=names)
 
 
 def _insert(ledger: Ledger, policy: EffectivePolicy, record: Reservation) -> Ledger | Blocker:
