@@ -1,25 +1,24 @@
 """Typed view of a CiscoDevice.
 
 Decoding never fails: a malformed field counts as absent, and an absent field proves nothing. It runs for every device
-in the fleet, so network samples stay JSON until `network_gate.parse_sample` needs them, and the records are frozen
-structs. A frozen dataclass costs one call per field, and a device with its Node has over a hundred.
+in the fleet, so network samples stay JSON until `network_gate.parse_sample` needs them.
 """
 
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Final
 
-from msgspec import Struct
+from msgspec import Struct, field
 
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_objects
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
 from gitops_ctl.devices.model.json_fields import (
-    get_int_field,
-    get_optional_object,
+    Record,
+    decode_list,
+    decode_optional,
+    decode_record,
     get_str_field,
     get_str_map,
-    get_strings,
-    get_time,
 )
 
 MAINTENANCE_PHASES: Final = frozenset({"Acknowledged", "Active"})
@@ -29,18 +28,18 @@ LOCK_RELEASING: Final = "Releasing"
 JOURNAL_READY: Final = "Ready"
 
 
-class DeviceCondition(Struct, frozen=True):
+class DeviceCondition(Record, frozen=True):
     """A stored condition. `last_transition` stays a string because it is hashed."""
 
     type: str
     status: str
     observed_generation: int
-    last_transition: str
+    last_transition: str = field(name="lastTransitionTime")
     reason: str
     message: str
 
 
-class NodeIdentity(Struct, frozen=True):
+class NodeIdentity(Record, frozen=True):
     """The Node and chassis that the device is bound to. Written once."""
 
     node_name: str
@@ -49,15 +48,15 @@ class NodeIdentity(Struct, frozen=True):
     physical_identity: str
 
 
-class ProjectionStatus(Struct, frozen=True):
+class ProjectionStatus(Record, frozen=True):
     """The last label projection that was applied to the Node."""
 
-    label_hash: str
+    label_hash: str = field(name="effectiveLabelHash")
     source_resource_version: str
-    last_successful: datetime | None
+    last_successful: datetime | None = field(name="lastSuccessfulTime")
 
 
-class ConditionObservation(Struct, frozen=True):
+class ConditionObservation(Record, frozen=True):
     """The time at which a condition was last checked by its producer."""
 
     type: str
@@ -66,18 +65,18 @@ class ConditionObservation(Struct, frozen=True):
     observed_at: datetime | None
 
 
-class HealthObservation(Struct, frozen=True):
+class HealthObservation(Record, frozen=True):
     """Health evidence. `network` is the latest sample, `accepted` the one the manager accepted."""
 
     observed_at: datetime | None
-    heartbeat: datetime | None
-    conditions_hash: str
-    observations: tuple[ConditionObservation, ...]
+    heartbeat: datetime | None = field(name="nodeReadyHeartbeatTime")
+    conditions_hash: str = field(name="deviceConditionsHash")
+    observations: tuple[ConditionObservation, ...] = field(name="conditionObservations")
     network: JsonObject | None
-    accepted: JsonObject | None
+    accepted: JsonObject | None = field(name="acceptedNetwork")
 
 
-class TopologyLock(Struct, frozen=True):
+class TopologyLock(Record, frozen=True):
     """Lock that freezes the device for one acquisition by one rollout."""
 
     state: str
@@ -95,7 +94,7 @@ class TopologyLock(Struct, frozen=True):
     acquired_at: datetime | None
 
 
-class LeaseRef(Struct, frozen=True):
+class LeaseRef(Record, frozen=True):
     """The Lease of a maintenance session and its holder."""
 
     namespace: str
@@ -104,7 +103,7 @@ class LeaseRef(Struct, frozen=True):
     holder: str
 
 
-class OperationRef(Struct, frozen=True):
+class OperationRef(Record, frozen=True):
     """The upgrade that a maintenance session is for."""
 
     namespace: str
@@ -112,7 +111,7 @@ class OperationRef(Struct, frozen=True):
     uid: str
 
 
-class MaintenanceSession(Struct, frozen=True):
+class MaintenanceSession(Record, frozen=True):
     """The manager's response to a maintenance request."""
 
     phase: str
@@ -135,19 +134,19 @@ class MaintenanceSession(Struct, frozen=True):
         return self.phase in MAINTENANCE_PHASES
 
 
-class WorkerRevision(Struct, frozen=True):
+class WorkerRevision(Record, frozen=True):
     """Record of which worker Pod loaded which configuration.
 
     `ready_at` is a heartbeat time for the node plane, and the Pod's ready time for the network plane.
     """
 
-    desired: str
-    observed: str
+    desired: str = field(name="desiredRevision")
+    observed: str = field(name="observedRevision")
     deployment_uid: str
     deployment_generation: int
     pod_uid: str
-    pod_started: datetime | None
-    ready_at: datetime | None
+    pod_started: datetime | None = field(name="podStartTime")
+    ready_at: datetime | None = field(name="readyHeartbeatTime")
     observed_at: datetime | None
 
     @property
@@ -158,7 +157,7 @@ class WorkerRevision(Struct, frozen=True):
         return self.pod_started is not None and self.ready_at is not None and self.ready_at >= self.pod_started
 
 
-class JournalStatus(Struct, frozen=True):
+class JournalStatus(Record, frozen=True):
     """State of the network worker's claim journal."""
 
     id: str
@@ -166,7 +165,7 @@ class JournalStatus(Struct, frozen=True):
     state: str
 
 
-class WorkerReport(Struct, frozen=True):
+class WorkerReport(Record, frozen=True):
     """The network worker's report of what it loaded for the device."""
 
     pod_uid: str
@@ -178,7 +177,7 @@ class WorkerReport(Struct, frozen=True):
     journal: JournalStatus | None
 
 
-class PreflightCheck(Struct, frozen=True):
+class PreflightCheck(Record, frozen=True):
     """One preflight check. `status` is Pass, Warn, Fail or Unknown."""
 
     name: str
@@ -186,7 +185,7 @@ class PreflightCheck(Struct, frozen=True):
     message: str
 
 
-class Preflight(Struct, frozen=True):
+class Preflight(Record, frozen=True):
     """The read-only checks for one rollout. `result` is Passed, Warned or Failed."""
 
     rollout_uid: str
@@ -200,7 +199,7 @@ class Preflight(Struct, frozen=True):
     checks: tuple[PreflightCheck, ...]
 
 
-class Retirement(Struct, frozen=True):
+class Retirement(Record, frozen=True):
     """Record that two people declared the chassis permanently gone."""
 
     rollout_name: str
@@ -268,7 +267,7 @@ def decode_device(obj: JsonObject) -> Device:
         namespace=get_str_field(meta, "namespace"),
         name=name,
         uid=get_str_field(meta, "uid"),
-        generation=get_int_field(meta, "generation"),
+        generation=get_int(meta, "generation"),
         resource_version=get_str_field(meta, "resourceVersion"),
         labels=get_str_map(meta, "labels"),
         annotations=get_str_map(meta, "annotations"),
@@ -276,17 +275,17 @@ def decode_device(obj: JsonObject) -> Device:
         physical_identity=get_str_field(spec, "physicalIdentity"),
         node_name=get_str_field(spec, "nodeName") or name,
         phase=get_str_field(status, "phase"),
-        conditions=tuple(map(_parse_condition, get_objects(status, "conditions"))),
-        node_identity=_parse_node_identity(get_optional_object(status, "nodeIdentity")),
-        projection=_parse_projection(get_optional_object(status, "topologyProjection")),
-        health=_parse_health(get_optional_object(status, "healthObservation")),
-        lock=_parse_lock(get_optional_object(status, "topologyLock")),
-        session=_parse_session(get_optional_object(status, "maintenanceSession")),
-        worker_revision=_parse_revision(get_optional_object(status, "workerRevision"), "readyHeartbeatTime"),
-        network_worker_revision=_parse_revision(get_optional_object(status, "networkWorkerRevision"), "podReadyTime"),
-        worker_report=_parse_report(get_optional_object(status, "workerReport")),
-        preflight=tuple(map(_parse_preflight, get_objects(status, "preflight"))),
-        retired=_parse_retirement(get_optional_object(status, "retired")),
+        conditions=decode_list(DeviceCondition, status, "conditions"),
+        node_identity=decode_optional(NodeIdentity, status, "nodeIdentity"),
+        projection=decode_optional(ProjectionStatus, status, "topologyProjection"),
+        health=decode_optional(HealthObservation, status, "healthObservation"),
+        lock=decode_optional(TopologyLock, status, "topologyLock"),
+        session=decode_optional(MaintenanceSession, status, "maintenanceSession"),
+        worker_revision=decode_optional(WorkerRevision, status, "workerRevision"),
+        network_worker_revision=_decode_network_revision(get_object(status, "networkWorkerRevision")),
+        worker_report=decode_optional(WorkerReport, status, "workerReport"),
+        preflight=decode_list(Preflight, status, "preflight"),
+        retired=decode_optional(Retirement, status, "retired"),
         deleting="deletionTimestamp" in meta,
         spec=spec,
         status=status,
@@ -294,159 +293,5 @@ def decode_device(obj: JsonObject) -> Device:
     )
 
 
-def _parse_condition(obj: JsonObject) -> DeviceCondition:
-    return DeviceCondition(
-        get_str_field(obj, "type"),
-        get_str_field(obj, "status"),
-        get_int_field(obj, "observedGeneration"),
-        get_str_field(obj, "lastTransitionTime"),
-        get_str_field(obj, "reason"),
-        get_str_field(obj, "message"),
-    )
-
-
-def _parse_node_identity(obj: JsonObject | None) -> NodeIdentity | None:
-    if obj is None:
-        return None
-    return NodeIdentity(
-        get_str_field(obj, "nodeName"),
-        get_str_field(obj, "nodeUID"),
-        get_str_field(obj, "deviceUID"),
-        get_str_field(obj, "physicalIdentity"),
-    )
-
-
-def _parse_projection(obj: JsonObject | None) -> ProjectionStatus | None:
-    if obj is None:
-        return None
-    return ProjectionStatus(
-        get_str_field(obj, "effectiveLabelHash"),
-        get_str_field(obj, "sourceResourceVersion"),
-        get_time(obj, "lastSuccessfulTime"),
-    )
-
-
-def _parse_health(obj: JsonObject | None) -> HealthObservation | None:
-    if obj is None:
-        return None
-    return HealthObservation(
-        observed_at=get_time(obj, "observedAt"),
-        heartbeat=get_time(obj, "nodeReadyHeartbeatTime"),
-        conditions_hash=get_str_field(obj, "deviceConditionsHash"),
-        observations=tuple(
-            ConditionObservation(
-                get_str_field(item, "type"),
-                get_str_field(item, "status"),
-                get_int_field(item, "observedGeneration"),
-                get_time(item, "observedAt"),
-            )
-            for item in get_objects(obj, "conditionObservations")
-        ),
-        network=get_optional_object(obj, "network"),
-        accepted=get_optional_object(obj, "acceptedNetwork"),
-    )
-
-
-def _parse_lock(obj: JsonObject | None) -> TopologyLock | None:
-    if not obj:
-        return None
-    return TopologyLock(
-        state=get_str_field(obj, "state"),
-        policy_epoch=get_int_field(obj, "policyEpoch"),
-        acquisition_id=get_str_field(obj, "acquisitionID"),
-        campaign_namespace=get_str_field(obj, "campaignNamespace"),
-        campaign_name=get_str_field(obj, "campaignName"),
-        campaign_uid=get_str_field(obj, "campaignUID"),
-        plan_hash=get_str_field(obj, "planHash"),
-        reservation_id=get_str_field(obj, "reservationID"),
-        device_uid=get_str_field(obj, "deviceUID"),
-        device_generation=get_int_field(obj, "deviceGeneration"),
-        node_uid=get_str_field(obj, "nodeUID"),
-        projection_hash=get_str_field(obj, "projectionHash"),
-        acquired_at=get_time(obj, "acquiredAt"),
-    )
-
-
-def _parse_session(obj: JsonObject | None) -> MaintenanceSession | None:
-    if obj is None:
-        return None
-    lease, operation = get_optional_object(obj, "lease") or EMPTY, get_optional_object(obj, "operation") or EMPTY
-    return MaintenanceSession(
-        phase=get_str_field(obj, "phase"),
-        protocol_version=get_str_field(obj, "protocolVersion"),
-        purpose=get_str_field(obj, "purpose"),
-        session_token=get_str_field(obj, "sessionToken"),
-        lease=LeaseRef(*(get_str_field(lease, name) for name in ("namespace", "name", "uid", "holder"))),
-        operation=OperationRef(*(get_str_field(operation, name) for name in ("namespace", "name", "uid"))),
-        device_uid=get_str_field(obj, "deviceUID"),
-        node_name=get_str_field(obj, "nodeName"),
-        node_uid=get_str_field(obj, "nodeUID"),
-        requested_at=get_time(obj, "requestedAt"),
-        acknowledged_at=get_time(obj, "acknowledgedAt"),
-        control_revision=get_int_field(obj, "controlRevision"),
-        message=get_str_field(obj, "message"),
-    )
-
-
-def _parse_revision(obj: JsonObject | None, ready_field: str) -> WorkerRevision | None:
-    if obj is None:
-        return None
-    return WorkerRevision(
-        desired=get_str_field(obj, "desiredRevision"),
-        observed=get_str_field(obj, "observedRevision"),
-        deployment_uid=get_str_field(obj, "deploymentUID"),
-        deployment_generation=get_int_field(obj, "deploymentGeneration"),
-        pod_uid=get_str_field(obj, "podUID"),
-        pod_started=get_time(obj, "podStartTime"),
-        ready_at=get_time(obj, ready_field),
-        observed_at=get_time(obj, "observedAt"),
-    )
-
-
-def _parse_report(obj: JsonObject | None) -> WorkerReport | None:
-    if obj is None:
-        return None
-    journal = get_optional_object(obj, "journal")
-    return WorkerReport(
-        pod_uid=get_str_field(obj, "podUID"),
-        observed_revision=get_str_field(obj, "observedRevision"),
-        loaded_at=get_time(obj, "loadedAt"),
-        material_valid=get_bool(obj, "materialValid"),
-        message=get_str_field(obj, "message"),
-        image_source_allow=get_strings(obj, "imageSourceAllow"),
-        journal=None
-        if journal is None
-        else JournalStatus(
-            get_str_field(journal, "id"), get_int_field(journal, "sequence"), get_str_field(journal, "state")
-        ),
-    )
-
-
-def _parse_preflight(obj: JsonObject) -> Preflight:
-    return Preflight(
-        rollout_uid=get_str_field(obj, "rolloutUID"),
-        plan_hash=get_str_field(obj, "planHash"),
-        observed_at=get_time(obj, "observedAt"),
-        worker_pod_uid=get_str_field(obj, "workerPodUID"),
-        worker_revision=get_str_field(obj, "workerRevision"),
-        result=get_str_field(obj, "result"),
-        image_size=get_int_field(obj, "imageSize"),
-        running_version=get_str_field(obj, "runningVersion"),
-        checks=tuple(
-            PreflightCheck(get_str_field(item, "name"), get_str_field(item, "status"), get_str_field(item, "message"))
-            for item in get_objects(obj, "checks")
-        ),
-    )
-
-
-def _parse_retirement(obj: JsonObject | None) -> Retirement | None:
-    if obj is None:
-        return None
-    return Retirement(
-        rollout_name=get_str_field(obj, "rolloutName"),
-        rollout_uid=get_str_field(obj, "rolloutUID"),
-        leaf_uid=get_str_field(obj, "leafUID"),
-        persons=get_strings(obj, "persons"),
-        commit=get_str_field(obj, "commit"),
-        at=get_time(obj, "at"),
-    )
+def _decode_network_revision(obj: JsonObject) -> WorkerRevision | None:
+    return decode_record(WorkerRevision, {**obj, "readyHeartbeatTime": obj.get("podReadyTime")}) if obj else None

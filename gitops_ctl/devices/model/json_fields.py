@@ -1,9 +1,19 @@
-"""Lenient field getters shared by the device, Node and upgrade decoders."""
+"""Lenient reading of live objects: a field that is missing or malformed counts as absent, and nothing fails.
 
-from collections.abc import Mapping
+The models in `api/` are not used for this. They reject a whole object for one bad field, which would stop a fleet for one
+device, and they are too slow for ten thousand devices. A `Record` declares only the fields that planners read, and its
+decoder follows from their types.
+"""
+
+import inspect
+from collections.abc import Callable, Mapping
 from datetime import datetime
+from functools import cache, partial
+from typing import Annotated, Any, Final, TypeVar, cast, get_args, get_origin
 
-from gitops_ctl.core.json_value import JsonObject, get_object
+from msgspec import Struct
+
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects
 from gitops_ctl.core.timestamps import from_rfc3339
 
 
@@ -15,13 +25,7 @@ def get_str_map(obj: JsonObject, *path: str) -> Mapping[str, str]:
 def get_str_field(obj: JsonObject, name: str) -> str:
     """Return a string field, or "". Takes no path, which makes it fast enough for fleet-wide decoding."""
     value = obj.get(name)
-    return value if type(value) is str else ""
-
-
-def get_int_field(obj: JsonObject, name: str) -> int:
-    """Return an integer field, or 0. A boolean does not count as an integer."""
-    value = obj.get(name)
-    return value if type(value) is int else 0
+    return value if isinstance(value, str) else ""
 
 
 def get_time(obj: JsonObject, name: str) -> datetime | None:
@@ -48,3 +52,71 @@ def get_optional_object(obj: JsonObject, name: str) -> JsonObject | None:
         return None
     # Decoded JSON is almost always a dict, so try the cheap check first.
     return value if type(value) is dict or isinstance(value, Mapping) else None
+
+
+def _to_json_name(attribute: str) -> str:
+    first, *rest = attribute.split("_")
+    return first + "".join(word.upper() if word in ("id", "uid") else word.title() for word in rest)
+
+
+class Record(Struct, frozen=True, rename=_to_json_name):
+    """A part of a live object. A struct, because a frozen dataclass costs one call per field.
+
+    `pod_uid` is read from `podUID`, unless `field(name=...)` gives another name. A field has one of the types in
+    `_READERS`, or is a record, an optional record or a tuple of records. Any other is `Annotated` with its own reader,
+    which gets the JSON object and the field's name.
+    """
+
+
+_R = TypeVar("_R", bound=Record)
+_Reader = Callable[[JsonObject, str], object]
+_READERS: Final[Mapping[object, _Reader]] = {
+    str: get_str_field,
+    int: get_int,
+    bool: get_bool,
+    datetime | None: get_time,
+    tuple[str, ...]: get_strings,
+    JsonObject | None: get_optional_object,
+}
+
+
+def decode_record(record: type[_R], obj: JsonObject) -> _R:
+    """Decode a JSON object."""
+    return _build_decoder(record)(obj)
+
+
+def decode_optional(record: type[_R], parent: JsonObject, name: str) -> _R | None:
+    """Decode an object field. Return None if it is missing, empty or not an object."""
+    obj = get_optional_object(parent, name)
+    return None if obj is None else _build_decoder(record)(obj)
+
+
+def decode_list(record: type[_R], parent: JsonObject, name: str) -> tuple[_R, ...]:
+    """Decode the objects in a list field."""
+    return tuple(map(_build_decoder(record), get_objects(parent, name)))
+
+
+@cache
+def _build_decoder(record: type[_R]) -> Callable[[JsonObject], _R]:
+    """Compile one expression for the record, as `dataclasses` does. A loop over the fields takes a third longer."""
+    scope: dict[str, Any] = {"record": record}
+    arguments = []
+    for (attribute, kind), name in zip(
+        inspect.get_annotations(record).items(), record.__struct_encode_fields__, strict=True
+    ):
+        scope[f"read_{attribute}"] = _READERS.get(kind) or _build_reader(kind)
+        # Most values already have the field's type, and then need no call.
+        shortcut = (
+            f"value if type(value := obj.get({name!r})) is {kind.__name__} else " if kind in (str, int, bool) else ""
+        )
+        arguments.append(f"{shortcut}read_{attribute}(obj, {name!r})")
+    return eval(f"lambda obj: record({', '.join(arguments)})", scope)  # noqa: S307  made of the class alone
+
+
+def _build_reader(kind: Any) -> _Reader:
+    origin, args = get_origin(kind), get_args(kind)
+    if origin is Annotated:
+        return cast("_Reader", args[1])
+    if origin is None:
+        return lambda obj, name: decode_record(kind, get_object(obj, name))
+    return partial(decode_list if origin is tuple else decode_optional, args[0])

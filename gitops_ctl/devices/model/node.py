@@ -2,25 +2,38 @@
 
 from collections.abc import Mapping
 from datetime import datetime
+from typing import Annotated
 
-from msgspec import Struct
+from msgspec import Struct, field
 
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects
-from gitops_ctl.devices.model.json_fields import get_str_field, get_str_map, get_time
+from gitops_ctl.devices.model.json_fields import (
+    Record,
+    decode_list,
+    decode_optional,
+    get_str_field,
+    get_str_map,
+    get_time,
+)
 from gitops_ctl.devices.model.names import APP_INVENTORY, MANAGED_WRITER, NO_SCHEDULE, UNINITIALIZED
 
 
-class NodeCondition(Struct, frozen=True):
+def _read_time(obj: JsonObject, name: str) -> datetime | None:
+    timestamp = get_time(obj, name)
+    return None if timestamp is None or timestamp.year <= 1 else timestamp
+
+
+class NodeCondition(Record, frozen=True):
     """A Node condition. The API server's zero time is decoded as None."""
 
     status: str
     reason: str
     message: str
-    heartbeat: datetime | None
-    transition: datetime | None
+    heartbeat: Annotated[datetime | None, _read_time] = field(name="lastHeartbeatTime")
+    transition: Annotated[datetime | None, _read_time] = field(name="lastTransitionTime")
 
 
-class NodeTaint(Struct, frozen=True):
+class NodeTaint(Record, frozen=True):
     """A Node taint."""
 
     key: str
@@ -67,32 +80,13 @@ def decode_node(obj: JsonObject) -> DeviceNode:
         resource_version=get_str_field(meta, "resourceVersion"),
         labels=get_str_map(meta, "labels"),
         annotations=get_str_map(meta, "annotations"),
-        taints=tuple(
-            NodeTaint(get_str_field(item, "key"), get_str_field(item, "value"), get_str_field(item, "effect"))
-            for item in get_objects(spec, "taints")
-        ),
+        taints=decode_list(NodeTaint, spec, "taints"),
         unschedulable=get_bool(spec, "unschedulable"),
-        ready=_parse_condition(conditions.get("Ready")),
-        managed_writer=_parse_condition(conditions.get(MANAGED_WRITER)),
-        app_inventory=_parse_condition(conditions.get(APP_INVENTORY)),
+        ready=decode_optional(NodeCondition, conditions, "Ready"),
+        managed_writer=decode_optional(NodeCondition, conditions, MANAGED_WRITER),
+        app_inventory=decode_optional(NodeCondition, conditions, APP_INVENTORY),
         machine_id=get_str_field(info, "machineID"),
         system_uuid=get_str_field(info, "systemUUID"),
         kernel_version=get_str_field(info, "kernelVersion"),
         deleting="deletionTimestamp" in meta,
     )
-
-
-def _parse_condition(obj: JsonObject | None) -> NodeCondition | None:
-    if obj is None:
-        return None
-    return NodeCondition(
-        get_str_field(obj, "status"),
-        get_str_field(obj, "reason"),
-        get_str_field(obj, "message"),
-        _drop_zero_time(get_time(obj, "lastHeartbeatTime")),
-        _drop_zero_time(get_time(obj, "lastTransitionTime")),
-    )
-
-
-def _drop_zero_time(timestamp: datetime | None) -> datetime | None:
-    return None if timestamp is None or timestamp.year <= 1 else timestamp

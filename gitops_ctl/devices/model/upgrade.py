@@ -7,11 +7,23 @@ import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Final
+from typing import Annotated, Final
 
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from msgspec import field
+
+from gitops_ctl.core.conditions import is_true
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.json_fields import get_optional_object, get_str_map, get_strings, get_time
+from gitops_ctl.devices.model.json_fields import (
+    Record,
+    decode_list,
+    decode_optional,
+    decode_record,
+    get_optional_object,
+    get_str_map,
+    get_strings,
+    get_time,
+)
 
 ACTIVATION_PHASES: Final = frozenset({"Activating", "AwaitingReachability", "Verifying", "RollingBack"})
 FAILED: Final = frozenset({"Failed", "PreflightFailed", "ValidationFailed", "RolledBack", "RebootTimeout", "Cancelled"})
@@ -30,36 +42,41 @@ ACTIVATIONS: Final = frozenset({"StandbyActivation", "PrimaryActivation", "Rollb
 _DECIMAL: Final = re.compile(r"[1-9][0-9]{0,18}")
 
 
-@dataclass(frozen=True, slots=True)
-class UpgradeBinding:
+def _read_generation(annotations: JsonObject, name: str) -> int:
+    """A generation that is not a plain decimal counts as missing."""
+    text = get_str(annotations, name)
+    return int(text) if _DECIMAL.fullmatch(text) else 0
+
+
+class UpgradeBinding(Record, frozen=True):
     """Annotations that bind an upgrade to its rollout, device, Node and worker. Missing ones are empty."""
 
-    managed: bool
-    campaign_namespace: str
-    campaign_name: str
-    campaign_uid: str
-    plan_hash: str
-    ledger_uid: str
-    reservation_id: str
-    device_namespace: str
-    device_name: str
-    device_uid: str
-    device_generation: int
-    node_name: str
-    node_uid: str
-    worker_username: str
-    network_worker_username: str
-    worker_protocol: str
-    source_secret_uid: str
-    app_worker_username: str
-    app_worker_pod_name: str
-    app_worker_pod_uid: str
-    app_worker_config_revision: str
-    network_worker_pod_name: str
-    network_worker_pod_uid: str
-    prepared_upgrade_uid: str
-    prepared_receipt_hash: str
-    activation_hash: str
+    managed: Annotated[bool, lambda obj, name: obj.get(name) == "true"] = field(name=names.MANAGED)
+    campaign_namespace: str = field(name=names.CAMPAIGN_NAMESPACE)
+    campaign_name: str = field(name=names.CAMPAIGN_NAME)
+    campaign_uid: str = field(name=names.CAMPAIGN_UID)
+    plan_hash: str = field(name=names.PLAN_HASH)
+    ledger_uid: str = field(name=names.LEDGER_UID)
+    reservation_id: str = field(name=names.RESERVATION_ID)
+    device_namespace: str = field(name=names.DEVICE_NAMESPACE)
+    device_name: str = field(name=names.DEVICE_NAME)
+    device_uid: str = field(name=names.DEVICE_UID)
+    device_generation: Annotated[int, _read_generation] = field(name=names.DEVICE_GENERATION)
+    node_name: str = field(name=names.NODE_NAME)
+    node_uid: str = field(name=names.NODE_UID)
+    worker_username: str = field(name=names.WORKER_USERNAME)
+    network_worker_username: str = field(name=names.NETWORK_WORKER_USERNAME)
+    worker_protocol: str = field(name=names.WORKER_PROTOCOL)
+    source_secret_uid: str = field(name=names.SOURCE_SECRET_UID)
+    app_worker_username: str = field(name=names.APP_WORKER_USERNAME)
+    app_worker_pod_name: str = field(name=names.APP_WORKER_POD_NAME)
+    app_worker_pod_uid: str = field(name=names.APP_WORKER_POD_UID)
+    app_worker_config_revision: str = field(name=names.APP_WORKER_CONFIG_REVISION)
+    network_worker_pod_name: str = field(name=names.NETWORK_WORKER_POD_NAME)
+    network_worker_pod_uid: str = field(name=names.NETWORK_WORKER_POD_UID)
+    prepared_upgrade_uid: str = field(name=names.PREPARED_UPGRADE_UID)
+    prepared_receipt_hash: str = field(name=names.PREPARED_RECEIPT_HASH)
+    activation_hash: str = field(name=names.ACTIVATION_HASH)
 
     @property
     def is_complete(self) -> bool:
@@ -74,19 +91,23 @@ class UpgradeBinding:
         )
 
 
-@dataclass(frozen=True, slots=True)
-class NetworkAuthorization:
+class NetworkAuthorization(Record, frozen=True):
     """The accepted network sample that a grant is based on."""
 
-    evidence_hash: str
-    producer_revision: str
-    worker_pod_uid: str
-    sample_sequence: int
-    not_after: datetime | None
+    evidence_hash: str = field(name="networkEvidenceHash")
+    producer_revision: str = field(name="networkEvidenceProducerRevision")
+    worker_pod_uid: str = field(name="networkEvidenceWorkerPodUID")
+    sample_sequence: int = field(name="networkEvidenceSampleSequence")
+    not_after: datetime | None = field(name="networkEvidenceNotAfter")
 
 
-@dataclass(frozen=True, slots=True)
-class Admission:
+def _read_network_authorization(admission: JsonObject, _name: str) -> NetworkAuthorization | None:
+    """If only some of the fields are set, the result matches no sample."""
+    is_absent = admission.keys().isdisjoint(NetworkAuthorization.__struct_encode_fields__)
+    return None if is_absent else decode_record(NetworkAuthorization, admission)
+
+
+class Admission(Record, frozen=True):
     """`status.managerAdmission`. `control_revision` is None if absent."""
 
     state: str
@@ -94,7 +115,7 @@ class Admission:
     campaign_uid: str
     plan_hash: str
     policy_uid: str
-    policy_version: str
+    policy_version: str = field(name="policyResourceVersion")
     policy_epoch: int
     ledger_uid: str
     reservation_id: str
@@ -104,14 +125,13 @@ class Admission:
     physical_identity: str
     node_uid: str
     device_generation: int
-    control_revision: int | None
+    control_revision: Annotated[int | None, lambda obj, name: get_int(obj, name) if name in obj else None]
     revocation_reason: str
-    network: NetworkAuthorization | None
+    network: Annotated[NetworkAuthorization | None, _read_network_authorization]
     updated_at: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
-class ManagerControl:
+class ManagerControl(Record, frozen=True):
     """The pause or cancel request from the manager to the worker."""
 
     revision: int
@@ -121,21 +141,19 @@ class ManagerControl:
     updated_at: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
-class WorkerControl:
+class WorkerControl(Record, frozen=True):
     """The worker's acknowledgement of the admission and control."""
 
-    admission_state: str
-    policy_epoch: int
-    control_revision: int
-    worker_config_revision: str
+    admission_state: str = field(name="observedAdmissionState")
+    policy_epoch: int = field(name="observedPolicyEpoch")
+    control_revision: int = field(name="observedControlRevision")
+    worker_config_revision: str = field(name="observedWorkerConfigRevision")
     effective_state: str
     message: str
     updated_at: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
-class MutationClaim:
+class MutationClaim(Record, frozen=True):
     """A stage whose mutation the worker has claimed.
 
     `claimed_at_text` is the timestamp as stored, because a recovery must quote it exactly.
@@ -146,11 +164,10 @@ class MutationClaim:
     policy_epoch: int
     control_revision: int
     claimed_at: datetime | None
-    claimed_at_text: str
+    claimed_at_text: Annotated[str, lambda obj, _name: get_str(obj, "claimedAt")]
 
 
-@dataclass(frozen=True, slots=True)
-class InstallCommit:
+class InstallCommit(Record, frozen=True):
     """State of the install commit: Requested before it is sent, Committed once the device confirms it."""
 
     state: str
@@ -158,16 +175,14 @@ class InstallCommit:
     observed_at: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
-class RecoveredClaim:
+class RecoveredClaim(Record, frozen=True):
     """A claim that a recovery refers to."""
 
     stage: str
-    claimed_at_text: str
+    claimed_at_text: str = field(name="claimedAt")
 
 
-@dataclass(frozen=True, slots=True)
-class ManagerRecovery:
+class ManagerRecovery(Record, frozen=True):
     """The outcome of an upgrade as attested by two people."""
 
     outcome: str
@@ -322,165 +337,23 @@ def decode_upgrade(obj: JsonObject) -> Upgrade:
         max_bytes_per_s=get_int(spec, "maxTransferBytesPerSecond"),
         binding=parse_binding(annotations),
         phase=get_str(status, "phase"),
-        admission=_parse_admission(get_optional_object(status, "managerAdmission")),
-        manager_control=_parse_manager_control(get_optional_object(status, "managerControl")),
-        worker_control=_parse_worker_control(get_optional_object(status, "workerControl")),
-        claims=tuple(map(_parse_claim, get_objects(status, "managedMutationClaims"))),
+        admission=decode_optional(Admission, status, "managerAdmission"),
+        manager_control=decode_optional(ManagerControl, status, "managerControl"),
+        worker_control=decode_optional(WorkerControl, status, "workerControl"),
+        claims=decode_list(MutationClaim, status, "managedMutationClaims"),
         receipt=get_optional_object(status, "preparedReceipt"),
         completion_time=get_time(status, "completionTime"),
-        settled=_is_settled(status),
-        install_commit=_parse_install_commit(get_optional_object(status, "installCommit")),
-        recovery=_parse_recovery(get_optional_object(status, "managerRecovery")),
+        settled=is_true(status, names.MUTATION_SETTLED),
+        install_commit=decode_optional(InstallCommit, status, "installCommit"),
+        recovery=decode_optional(ManagerRecovery, status, "managerRecovery"),
         spec=spec,
         status=status,
     )
 
 
 def parse_binding(annotations: Mapping[str, str]) -> UpgradeBinding:
-    """Parse the binding annotations. A generation that is not a plain decimal counts as missing."""
-    generation = annotations.get(names.DEVICE_GENERATION, "")
-
-    def at(key: str) -> str:
-        return annotations.get(key, "")
-
-    return UpgradeBinding(
-        managed=at(names.MANAGED) == "true",
-        campaign_namespace=at(names.CAMPAIGN_NAMESPACE),
-        campaign_name=at(names.CAMPAIGN_NAME),
-        campaign_uid=at(names.CAMPAIGN_UID),
-        plan_hash=at(names.PLAN_HASH),
-        ledger_uid=at(names.LEDGER_UID),
-        reservation_id=at(names.RESERVATION_ID),
-        device_namespace=at(names.DEVICE_NAMESPACE),
-        device_name=at(names.DEVICE_NAME),
-        device_uid=at(names.DEVICE_UID),
-        device_generation=int(generation) if _DECIMAL.fullmatch(generation) else 0,
-        node_name=at(names.NODE_NAME),
-        node_uid=at(names.NODE_UID),
-        worker_username=at(names.WORKER_USERNAME),
-        network_worker_username=at(names.NETWORK_WORKER_USERNAME),
-        worker_protocol=at(names.WORKER_PROTOCOL),
-        source_secret_uid=at(names.SOURCE_SECRET_UID),
-        app_worker_username=at(names.APP_WORKER_USERNAME),
-        app_worker_pod_name=at(names.APP_WORKER_POD_NAME),
-        app_worker_pod_uid=at(names.APP_WORKER_POD_UID),
-        app_worker_config_revision=at(names.APP_WORKER_CONFIG_REVISION),
-        network_worker_pod_name=at(names.NETWORK_WORKER_POD_NAME),
-        network_worker_pod_uid=at(names.NETWORK_WORKER_POD_UID),
-        prepared_upgrade_uid=at(names.PREPARED_UPGRADE_UID),
-        prepared_receipt_hash=at(names.PREPARED_RECEIPT_HASH),
-        activation_hash=at(names.ACTIVATION_HASH),
-    )
-
-
-def _parse_admission(obj: JsonObject | None) -> Admission | None:
-    if obj is None:
-        return None
-    return Admission(
-        state=get_str(obj, "state"),
-        protocol_version=get_str(obj, "protocolVersion"),
-        campaign_uid=get_str(obj, "campaignUID"),
-        plan_hash=get_str(obj, "planHash"),
-        policy_uid=get_str(obj, "policyUID"),
-        policy_version=get_str(obj, "policyResourceVersion"),
-        policy_epoch=get_int(obj, "policyEpoch"),
-        ledger_uid=get_str(obj, "ledgerUID"),
-        reservation_id=get_str(obj, "reservationID"),
-        topology_lock_id=get_str(obj, "topologyLockID"),
-        leaf_uid=get_str(obj, "leafUID"),
-        device_uid=get_str(obj, "deviceUID"),
-        physical_identity=get_str(obj, "physicalIdentity"),
-        node_uid=get_str(obj, "nodeUID"),
-        device_generation=get_int(obj, "deviceGeneration"),
-        control_revision=get_int(obj, "controlRevision") if "controlRevision" in obj else None,
-        revocation_reason=get_str(obj, "revocationReason"),
-        network=_parse_network_authorization(obj),
-        updated_at=get_time(obj, "updatedAt"),
-    )
-
-
-_NETWORK_FIELDS: Final = (
-    *("networkEvidenceHash", "networkEvidenceProducerRevision", "networkEvidenceWorkerPodUID"),
-    *("networkEvidenceSampleSequence", "networkEvidenceNotAfter"),
-)
-
-
-def _parse_network_authorization(obj: JsonObject) -> NetworkAuthorization | None:
-    """If only some of the five fields are set, the result matches no sample."""
-    if not any(name in obj for name in _NETWORK_FIELDS):
-        return None
-    evidence, producer, pod, sequence, not_after = _NETWORK_FIELDS
-    return NetworkAuthorization(
-        get_str(obj, evidence),
-        get_str(obj, producer),
-        get_str(obj, pod),
-        get_int(obj, sequence),
-        get_time(obj, not_after),
-    )
-
-
-def _parse_manager_control(obj: JsonObject | None) -> ManagerControl | None:
-    if obj is None:
-        return None
-    return ManagerControl(
-        get_int(obj, "revision"),
-        get_bool(obj, "pause"),
-        get_bool(obj, "cancel"),
-        get_str(obj, "reason"),
-        get_time(obj, "updatedAt"),
-    )
-
-
-def _parse_worker_control(obj: JsonObject | None) -> WorkerControl | None:
-    if obj is None:
-        return None
-    return WorkerControl(
-        admission_state=get_str(obj, "observedAdmissionState"),
-        policy_epoch=get_int(obj, "observedPolicyEpoch"),
-        control_revision=get_int(obj, "observedControlRevision"),
-        worker_config_revision=get_str(obj, "observedWorkerConfigRevision"),
-        effective_state=get_str(obj, "effectiveState"),
-        message=get_str(obj, "message"),
-        updated_at=get_time(obj, "updatedAt"),
-    )
-
-
-def _parse_claim(obj: JsonObject) -> MutationClaim:
-    return MutationClaim(
-        stage=get_str(obj, "stage"),
-        reservation_id=get_str(obj, "reservationID"),
-        policy_epoch=get_int(obj, "policyEpoch"),
-        control_revision=get_int(obj, "controlRevision"),
-        claimed_at=get_time(obj, "claimedAt"),
-        claimed_at_text=get_str(obj, "claimedAt"),
-    )
-
-
-def _is_settled(status: JsonObject) -> bool:
-    return any(
-        get_str(item, "type") == names.MUTATION_SETTLED and get_str(item, "status") == "True"
-        for item in get_objects(status, "conditions")
-    )
-
-
-def _parse_install_commit(obj: JsonObject | None) -> InstallCommit | None:
-    if obj is None:
-        return None
-    return InstallCommit(get_str(obj, "state"), get_time(obj, "requestedAt"), get_time(obj, "observedAt"))
-
-
-def _parse_recovery(obj: JsonObject | None) -> ManagerRecovery | None:
-    if obj is None:
-        return None
-    return ManagerRecovery(
-        outcome=get_str(obj, "outcome"),
-        claims=tuple(
-            RecoveredClaim(get_str(item, "stage"), get_str(item, "claimedAt")) for item in get_objects(obj, "claims")
-        ),
-        persons=get_strings(obj, "persons"),
-        commit=get_str(obj, "commit"),
-        recorded_at=get_time(obj, "recordedAt"),
-    )
+    """Parse the binding annotations."""
+    return decode_record(UpgradeBinding, annotations)
 
 
 def upgrade_path(namespace: str, name: str = "") -> str:

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from gitops_ctl.api.cisco.upgrade import UpgradePhase
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.device import LOCK_ACTIVE, WorkerRevision, _parse_lock, decode_device
+from gitops_ctl.devices.model.device import LOCK_ACTIVE, WorkerRevision, decode_device
 from gitops_ctl.devices.model.json_fields import get_optional_object, get_strings, get_time
 from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.model.upgrade import (
@@ -155,11 +155,11 @@ def test_a_lock_is_read_and_an_empty_one_is_none():
         "projectionHash": "p",
         "acquiredAt": before(5),
     }
-    lock = _parse_lock(obj)
+    lock = decode_device({"status": {"topologyLock": obj}}).lock
     assert lock is not None
     assert (lock.state, lock.acquisition_id, lock.device_generation) == (LOCK_ACTIVE, "a" * 32, 3)
-    assert _parse_lock({}) is None
-    assert _parse_lock(None) is None
+    assert decode_device({"status": {"topologyLock": {}}}).lock is None
+    assert decode_device({"status": {"topologyLock": None}}).lock is None
 
 
 PROVEN = WorkerRevision(REVISION, REVISION, "d", 1, POD_UID, NOW, NOW, NOW)

@@ -1,9 +1,9 @@
 """The network gate's checks and their order, and the network authorization of a grant."""
 
-from dataclasses import replace
 from datetime import timedelta
 
 import pytest
+from msgspec.structs import replace
 
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device

@@ -6,6 +6,7 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from msgspec import structs
 
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
@@ -269,7 +270,7 @@ def test_a_receipt_whose_activation_was_claimed_is_not_given_up() -> None:
     reference = prepared.approval["receipts"][0]
     upgrade = _cancelled(next(item for item in prepared.leaves.values() if item.uid == reference["upgradeUID"]))
     claimed = decode_upgrade({"status": {"managedMutationClaims": [{"stage": "PrimaryActivation"}]}})
-    child = replace(claimed, name="child", binding=replace(upgrade.binding, prepared_upgrade_uid=upgrade.uid))
+    child = replace(claimed, name="child", binding=structs.replace(upgrade.binding, prepared_upgrade_uid=upgrade.uid))
     output = check_receipt(prepared.state, reference, upgrade, {upgrade.name: upgrade, "child": child})
     assert output == "the activation of edge-1 was claimed by upgrade child"
 
