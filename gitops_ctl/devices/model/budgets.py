@@ -14,8 +14,10 @@ counts in all of them, and all devices count for it.
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 from typing import Final, NamedTuple
 
+from msgspec import Struct
 
-class Occupant(NamedTuple):
+
+class Occupant(Struct, frozen=True):
     """One reason why a device counts.
 
     Attributes:

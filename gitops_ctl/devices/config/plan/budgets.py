@@ -1,6 +1,6 @@
 """Applies the `maxUnavailable` limits of the fleet policy to configuration writes. See `devices/model/budgets.py`."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model.budgets import FLEET, Occupant, Scope, list_scopes
@@ -17,35 +17,34 @@ class Budgets:
         self._domain_limits = policy.domain_unavailable if policy is not None else {}
         self._groups = {group.name: group for group in (policy.risk_groups if policy is not None else ())}
         self._busy: dict[NamespacedName, Occupant] = {}
-        self._full: set[Scope] = set()
-        """A full scope stays full, so the many devices that wait for it need no count of their own."""
+        self._used: dict[Scope, int] = {}
+        """The counts since the last `occupy`, which all waiting devices share."""
 
     def occupy(self, device: NamespacedName, labels: Labels) -> None:
         """Count a device, once."""
-        self._busy.setdefault(device, Occupant(device, device.name, labels, tuple(self._list_groups(labels))))
+        self._busy.setdefault(device, Occupant(device, device.name, labels, self._list_groups(labels)))
+        self._used.clear()
 
     def has_capacity(self, device: NamespacedName, labels: Labels) -> bool:
         """Return True if the device is idle and every limit that applies to it allows one more."""
-        for scope, limit in self._list_limits(labels):
-            if scope in self._full or len(scope.list_holders(self._busy.values())) >= limit:
-                self._full.add(scope)
-                return False
-        return device not in self._busy
+        if device in self._busy or not self._has_room(FLEET):
+            return False
+        return all(map(self._has_room, list_scopes(self._domain_limits, labels, self._list_groups(labels))))
 
     def describe_limits(self, labels: Labels) -> str:
         """Name the limits that apply to a device."""
-        return ", ".join(f"{limit} in {_describe_scope(scope)}" for scope, limit in self._list_limits(labels))
+        domains = (
+            f"{n} in {key} {labels.get(key) or '(label missing)'}" for key, n in sorted(self._domain_limits.items())
+        )
+        groups = (f"{self._groups[name].max_unavailable} in risk group {name}" for name in self._list_groups(labels))
+        return ", ".join((f"{self._fleet_limit} in the fleet", *domains, *groups))
 
-    def _list_groups(self, labels: Labels) -> Iterator[str]:
-        return (name for name, group in self._groups.items() if group.selector.matches(labels))
+    def _list_groups(self, labels: Labels) -> list[str]:
+        return [name for name, group in self._groups.items() if group.selector.matches(labels)]
 
-    def _list_limits(self, labels: Labels) -> Iterator[tuple[Scope, int]]:
-        for scope in list_scopes(self._domain_limits, labels, self._list_groups(labels)):
-            group = self._groups.get(scope.group)
-            yield scope, group.max_unavailable if group else self._domain_limits.get(scope.key, self._fleet_limit)
-
-
-def _describe_scope(scope: Scope) -> str:
-    if scope == FLEET:
-        return "the fleet"
-    return f"risk group {scope.group}" if scope.group else f"{scope.key} {scope.value or '(label missing)'}"
+    def _has_room(self, scope: Scope) -> bool:
+        if scope not in self._used:
+            self._used[scope] = len(scope.list_holders(self._busy.values()))
+        if scope.group:
+            return self._used[scope] < self._groups[scope.group].max_unavailable
+        return self._used[scope] < self._domain_limits.get(scope.key, self._fleet_limit)
