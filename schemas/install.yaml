@@ -1584,7 +1584,7 @@ spec:
                     kind:
                       maxLength: 63
                       minLength: 1
-                      pattern: ^[A-Z][A-Za-z0-9]*$
+                      pattern: ^[A-Za-z][A-Za-z0-9]*$
                       type: string
                       description: Kind of the objects. Defaults to any.
                     namespace:
@@ -1624,6 +1624,8 @@ spec:
                   x-kubernetes-validations:
                   - message: give paths, or managers, or both
                     rule: (has(self.paths) && size(self.paths) > 0) || (has(self.managers) && size(self.managers) > 0)
+                  - message: a kind starts with a capital letter, unless group is that of a CRD
+                    rule: '!has(self.kind) || self.kind.matches(''^[A-Z]'') || (has(self.group) && self.group.contains(''.''))'
                 maxItems: 64
                 type: array
               takeOverFrom:
@@ -1731,7 +1733,7 @@ spec:
                       description: Kind of the object.
                       maxLength: 63
                       minLength: 1
-                      pattern: ^[A-Z][A-Za-z0-9]*$
+                      pattern: ^[A-Za-z][A-Za-z0-9]*$
                       type: string
                     namespace:
                       maxLength: 63
@@ -1768,6 +1770,8 @@ spec:
                     rule: has(self.name) || has(self.current)
                   - message: inProgress and failed need the expression current beside them
                     rule: has(self.current) || !(has(self.inProgress) || has(self.failed))
+                  - message: a kind starts with a capital letter, unless group is that of a CRD
+                    rule: '!has(self.kind) || self.kind.matches(''^[A-Z]'') || (has(self.group) && self.group.contains(''.''))'
                 maxItems: 64
                 type: array
               suspend:
@@ -2247,7 +2251,7 @@ spec:
                       description: Kind of the object.
                       maxLength: 63
                       minLength: 1
-                      pattern: ^[A-Z][A-Za-z0-9]*$
+                      pattern: ^[A-Za-z][A-Za-z0-9]*$
                       type: string
                     namespace:
                       description: Namespace of the object. Empty for cluster-scoped objects.

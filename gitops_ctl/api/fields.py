@@ -18,6 +18,7 @@ DnsLabel = Annotated[str, Field(min_length=1, max_length=63, pattern=patterns.LA
 DnsName = Annotated[str, Field(min_length=1, max_length=253, pattern=patterns.NAME)]
 DataKey = Annotated[str, Field(min_length=1, max_length=253, pattern=patterns.DATA_KEY)]
 KindName = Annotated[str, Field(min_length=1, max_length=63, pattern=patterns.KIND)]
+CustomKindName = Annotated[str, Field(min_length=1, max_length=63, pattern=patterns.CUSTOM_KIND)]
 GroupName = Annotated[str, Field(max_length=253, pattern=patterns.OPTIONAL_NAME)]
 """An API group; the empty string is the core group."""
 

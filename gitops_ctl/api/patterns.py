@@ -34,7 +34,9 @@ NAME: Final = rf"^{_LABEL}(\.{_LABEL})*$"
 OPTIONAL_NAME: Final = rf"^({_LABEL}(\.{_LABEL})*)?$"
 DATA_KEY: Final = r"^[-._a-zA-Z0-9]+$"
 KIND: Final = r"^[A-Z][A-Za-z0-9]*$"
-"""Kinds, condition types and reasons."""
+"""Built-in kinds, condition types and reasons."""
+CUSTOM_KIND: Final = r"^[A-Za-z][A-Za-z0-9]*$"
+"""A CRD may name its kind in lower case, like Zalando's `postgresql`."""
 KIND_AND_GROUP: Final = rf"^[A-Z][A-Za-z0-9]*(\.{_LABEL})*$"
 # Numbers up to 65535.
 _PORT: Final = r"([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])"
@@ -116,6 +118,7 @@ MESSAGES: Final[Mapping[str, str]] = {
     OPTIONAL_NAME: "must be lower-case letters, digits, dashes and dots",
     DATA_KEY: "must be letters, digits, dashes, dots and underscores",
     KIND: "must be one CamelCase word",
+    CUSTOM_KIND: "must be one word of letters and digits",
     KIND_AND_GROUP: "must be <Kind>.<group>, or <Kind> of the core group",
     HOST_AND_PORT: "must be an IP address or a host name, with an optional port",
     IMAGE_TEMPLATE: "must be an image reference; {version} is replaced by the Kubernetes version",

@@ -11,7 +11,7 @@ from functools import cache, lru_cache
 from typing import Final
 
 from gitops_ctl.api import patterns
-from gitops_ctl.api.names import API_VERSION, CONTROLLER_OWNED_KEYS, GROUP
+from gitops_ctl.api.names import API_VERSION, CONTROLLER_OWNED_KEYS, GROUP, OWN_GROUPS
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
@@ -110,10 +110,11 @@ def _check_gvk(gvk: GroupVersionKind) -> tuple[ObjectDiagnostic, ...]:
         diagnostics.append(
             ObjectDiagnostic(ErrorCode.SCHEMA, "apiVersion is not <group>/<version>, or v1", pointer="/apiVersion")
         )
-    if not _matches(gvk.kind, patterns.KIND, 63):
-        diagnostics.append(
-            ObjectDiagnostic(ErrorCode.SCHEMA, f"kind {patterns.MESSAGES[patterns.KIND]}", pointer="/kind")
-        )
+    # In the groups of Kubernetes and in our own, a lower-case kind is a typo.
+    is_custom = "." in gvk.group and not gvk.group.endswith("k8s.io") and gvk.group not in OWN_GROUPS
+    pattern = patterns.CUSTOM_KIND if is_custom else patterns.KIND
+    if not _matches(gvk.kind, pattern, 63):
+        diagnostics.append(ObjectDiagnostic(ErrorCode.SCHEMA, f"kind {patterns.MESSAGES[pattern]}", pointer="/kind"))
     return tuple(diagnostics)
 
 

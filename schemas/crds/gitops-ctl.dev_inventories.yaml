@@ -94,7 +94,7 @@ spec:
                       description: Kind of the object.
                       maxLength: 63
                       minLength: 1
-                      pattern: ^[A-Z][A-Za-z0-9]*$
+                      pattern: ^[A-Za-z][A-Za-z0-9]*$
                       type: string
                     namespace:
                       description: Namespace of the object. Empty for cluster-scoped objects.

@@ -10,7 +10,7 @@ from pydantic import Field
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model
 from gitops_ctl.api.custom_kind import AGE, Column, CustomKind
-from gitops_ctl.api.fields import Count, DnsName, GroupName, KindName, ObjectMeta
+from gitops_ctl.api.fields import Count, CustomKindName, DnsName, GroupName, ObjectMeta
 from gitops_ctl.api.gitops.hook_run import HookRun
 
 MAX_ENTRIES = 2000
@@ -41,7 +41,7 @@ class InventoryEntry(Model):
     """API group of the object. Empty for the core group."""
     version: Annotated[str, Field(min_length=1, max_length=63, pattern=patterns.LABEL)]
     """API version of the object."""
-    kind: KindName
+    kind: CustomKindName
     """Kind of the object."""
     namespace: Annotated[str, Field(max_length=63, pattern=patterns.OPTIONAL_LABEL)] = ""
     """Namespace of the object. Empty for cluster-scoped objects."""

@@ -12,6 +12,7 @@ from gitops_ctl.api.fields import (
     CommitId,
     Conditions,
     Count,
+    CustomKindName,
     Delay,
     Digest,
     DirectoryPath,
@@ -19,7 +20,6 @@ from gitops_ctl.api.fields import (
     DnsName,
     Generation,
     GroupName,
-    KindName,
     LongText,
     ObjectMeta,
     ObjectName,
@@ -33,7 +33,7 @@ from gitops_ctl.api.fields import (
 )
 from gitops_ctl.api.gitops.hook_run import HookRun
 from gitops_ctl.api.gitops.render import Render
-from gitops_ctl.api.gitops.sync_controls import IgnoreRule, ManagerNames, SyncWindow
+from gitops_ctl.api.gitops.sync_controls import KIND_CASE_MESSAGE, KIND_CASE_RULE, IgnoreRule, ManagerNames, SyncWindow
 
 MAX_LISTED_OBJECTS = 50
 """Maximum number of held, drifted or recreated objects that a status lists. The counts have the totals."""
@@ -77,7 +77,7 @@ class HealthCheck(Model):
 
     group: GroupName = ""
     """API group of the object. Empty for the core group."""
-    kind: KindName
+    kind: CustomKindName
     """Kind of the object."""
     namespace: DnsLabel | None = None
     """Namespace of the object."""
@@ -100,6 +100,10 @@ class HealthCheck(Model):
     )
     def _expressions_are_complete(self) -> bool:
         return self.current is not None or (self.in_progress is None and self.failed is None)
+
+    @rule(KIND_CASE_RULE, message=KIND_CASE_MESSAGE)
+    def _has_a_possible_kind(self) -> bool:
+        return self.kind[0].isupper() or "." in self.group
 
 
 class Decryption(Model):

@@ -1,12 +1,12 @@
 """The parts of a Sync that limit what it writes and when: ignore rules and windows."""
 
-from typing import Annotated, Literal
+from typing import Annotated, Final, Literal
 
 from pydantic import Field
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model, rule
-from gitops_ctl.api.fields import UNIQUE, DnsLabel, GroupName, KindName, ValueRule, WindowDuration
+from gitops_ctl.api.fields import UNIQUE, CustomKindName, DnsLabel, GroupName, ValueRule, WindowDuration
 
 _FOREIGN = ValueRule(
     "!self.startsWith('gitops-ctl')",
@@ -18,12 +18,18 @@ ManagerNames = Annotated[tuple[_ManagerName, ...], Field(max_length=16), UNIQUE]
 FieldPointer = Annotated[str, Field(min_length=2, max_length=512, pattern=patterns.POINTER)]
 
 
+KIND_CASE_RULE: Final = (
+    "!has(self.kind) || self.kind.matches('^[A-Z]') || (has(self.group) && self.group.contains('.'))"
+)
+KIND_CASE_MESSAGE: Final = "a kind starts with a capital letter, unless group is that of a CRD"
+
+
 class IgnoreRule(Model):
     """Fields that Git sets only when it creates the object. Later changes are not drift."""
 
     group: GroupName | None = None
     """API group of the objects; empty for the core group. Defaults to any."""
-    kind: KindName | None = None
+    kind: CustomKindName | None = None
     """Kind of the objects. Defaults to any."""
     namespace: DnsLabel | None = None
     """Namespace of the objects. Defaults to any."""
@@ -40,6 +46,10 @@ class IgnoreRule(Model):
     )
     def _selects_fields(self) -> bool:
         return bool(self.paths or self.managers)
+
+    @rule(KIND_CASE_RULE, message=KIND_CASE_MESSAGE)
+    def _has_a_possible_kind(self) -> bool:
+        return self.kind is None or self.kind[0].isupper() or "." in (self.group or "")
 
 
 class SyncWindow(Model):

@@ -334,9 +334,20 @@ SYNC_CASES = (
     _sync(
         "health kind",
         {"healthChecks": [{"group": "apps", "kind": "Deployment", "namespace": "a", "name": "b"}]},
-        {"healthChecks": [{"kind": "job", "name": "a"}]},
+        {"healthChecks": [{"kind": "Job/", "name": "a"}]},
         SHOULD_MATCH,
         {"healthChecks": [{"group": "Apps", "kind": "Job", "name": "a"}]},
+    ),
+    *(
+        _sync(
+            f"{name} kind in lower case",
+            {name: [{"group": "acid.zalan.do", "kind": "postgresql", **fields}]},
+            {name: [{"kind": "job", **fields}]},
+            "starts with a capital letter",
+            {name: [{"group": "batch", "kind": "job", **fields}]},
+            cel=True,
+        )
+        for name, fields in (("healthChecks", {"name": "a"}), ("ignoreFields", {"paths": ["/spec"]}))
     ),
     _sync(
         "health expression",
@@ -399,7 +410,7 @@ INVENTORY_CASES = (
     ),
     _entry("group", {"group": "apps"}, {"group": "Apps"}, SHOULD_MATCH),
     _entry("version", {"version": "v1beta1"}, {"version": "V1"}, SHOULD_MATCH),
-    _entry("kind", {"kind": "Deployment"}, {"kind": "deploy"}, SHOULD_MATCH),
+    _entry("kind", {"kind": "postgresql"}, {"kind": "de/ploy"}, SHOULD_MATCH),
     _entry("namespace", {"namespace": ""}, {"namespace": "A"}, SHOULD_MATCH),
     _entry("name", {"name": "system:basic-user"}, {"name": ""}, "at least 1"),
     _entry("uid", {"uid": ""}, {"uid": "a b"}, SHOULD_MATCH),

@@ -36,6 +36,8 @@ def test_what_names_no_object_is_an_error(text):
         ("x" * 254 + "/v1", "Foo", '{name: "a"}', "/apiVersion"),
         ("v1?", "Foo", '{name: "a"}', "/apiVersion"),
         ("v1", "Foo/Bar", '{name: "a"}', "/kind"),
+        ("apps/v1", "deployment", '{name: "a"}', "/kind"),
+        ("rbac.authorization.k8s.io/v1", "role", '{name: "a"}', "/kind"),
         ("v1", "K" * 64, '{name: "a"}', "/kind"),
         ("v1", "Foo", '{name: "../secrets/a"}', "/metadata/name"),
         ("v1", "Foo", '{name: ".."}', "/metadata/name"),
@@ -54,6 +56,11 @@ def test_an_identity_that_no_server_can_have_is_an_error_of_its_document_alone(a
     assert [(result.code, result.pointer, result.object) for result in loaded.problems] == [
         (ErrorCode.SCHEMA, pointer, None)
     ]
+
+
+def test_the_kind_of_a_crd_may_be_in_lower_case():
+    loaded = load_text("apiVersion: acid.zalan.do/v1\nkind: postgresql\nmetadata: {name: db}\n")
+    assert ([result.id.kind for result in loaded.documents], loaded.problems) == (["postgresql"], ())
 
 
 def test_names_with_the_signs_that_some_kinds_allow_are_sound():
