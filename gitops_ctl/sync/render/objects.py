@@ -1,6 +1,6 @@
 """Decide what becomes of each rendered object: it is applied, held or left out. No I/O."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -31,7 +31,13 @@ _RANDOM_HINT: Final = "give the chart a fixed value or an existing Secret, or se
 
 
 def build_document_set(
-    output: Loaded, *, settings: Render, path: str, plain: Sequence[Document], unstable: Collection[ObjectId]
+    output: Loaded,
+    *,
+    settings: Render,
+    path: str,
+    plain: Sequence[Document],
+    unstable: Collection[ObjectId],
+    locate: Callable[[str], str] = str,
 ) -> DocumentSet:
     """Return the set that a Sync applies.
 
@@ -41,6 +47,7 @@ def build_document_set(
         path: the Sync's `spec.path`.
         plain: the documents that kustomizations list. One under `path` stands for an equal object in the output.
         unstable: the objects that differ between two renders.
+        locate: adds to a value of a hook annotation where it is written.
     """
     unchanged = {(item.id, item.digest): item for item in plain if not path or item.file.startswith(f"{path}/")}
     documents: dict[ObjectId, Document] = {}
@@ -56,7 +63,9 @@ def build_document_set(
         document = _add_metadata(rendered, settings, is_unstable=rendered.id in unstable, copies=copies)
         original = None if document.encrypted else unchanged.get((document.id, document.digest))
         first = documents.setdefault(document.id, original or document)
-        found = _check_object(document, settings, is_plain=original is not None, is_unstable=document.id in unstable)
+        found = _check_object(
+            document, settings, is_plain=original is not None, is_unstable=document.id in unstable, locate=locate
+        )
         if first.digest != document.digest:
             found = iter(
                 [(ErrorCode.DUPLICATE_IDENTITY, f"{document.id} is rendered twice with different content", "")]
@@ -70,13 +79,13 @@ def build_document_set(
         path=path,
         documents=tuple(documents.values()),
         problems=sort_diagnostics(problems),
-        warnings=sort_diagnostics(_warn_of_hooks(output.documents, settings)),
+        warnings=sort_diagnostics(_warn_of_hooks(output.documents, settings, locate)),
         hidden_ids=frozenset(hidden.union(item.id for item in output.documents) - documents.keys()),
     )
 
 
 def _check_object(
-    document: Document, settings: Render, *, is_plain: bool, is_unstable: bool
+    document: Document, settings: Render, *, is_plain: bool, is_unstable: bool, locate: Callable[[str], str]
 ) -> Iterator[tuple[ErrorCode, str, str]]:
     kind = document.id.group_kind
     if kind in list_registered_kinds() - _ORDINARY_KINDS:
@@ -91,7 +100,8 @@ def _check_object(
     if is_unstable and not (runs_hooks and settings.random_values == "CreateOnce"):
         yield ErrorCode.RENDER_UNSTABLE, "the chart renders the object differently each time", _RANDOM_HINT
     if (events := list_hook_events(document.tree)) and not (runs_hooks and events & RUN_EVENTS):
-        message = f"the object is a hook ({', '.join(sorted(events))}), which is not run"
+        names = sorted(events) if events & RUN_EVENTS else map(locate, sorted(events))
+        message = f"the object is a hook ({', '.join(names)}), which is not run"
         yield ErrorCode.NOT_RESOLVED, message, _HOOK_HINT if events & RUN_EVENTS else _EVENT_HINT
 
 
@@ -100,10 +110,13 @@ def _is_left_out(document: Document, settings: Render) -> bool:
     return bool(events) and (settings.hooks == "Skip" or events <= IDLE_EVENTS | UNSUPPORTED_EVENTS)
 
 
-def _warn_of_hooks(documents: Sequence[Document], settings: Render) -> Iterator[Diagnostic]:
+def _warn_of_hooks(
+    documents: Sequence[Document], settings: Render, locate: Callable[[str], str]
+) -> Iterator[Diagnostic]:
     for item in documents if settings.hooks == "Run" else ():
         if list_hook_events(item.tree) & RUN_EVENTS and (unknown := list_unknown_values(item.tree)):
-            message = f"the hook has an unknown event, weight or delete policy, which is ignored: {', '.join(unknown)}"
+            values = ", ".join(map(locate, unknown))
+            message = f"the hook has an unknown event, weight or delete policy, which is ignored: {values}"
             yield Diagnostic(
                 ErrorCode.ANNOTATION_INVALID,
                 message,

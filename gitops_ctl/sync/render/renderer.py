@@ -1,10 +1,12 @@
 """Render one Sync from a tree: collect the inputs, run the programs unless the output is cached, and parse it."""
 
 import base64
+import re
 import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, ExitStack, nullcontext
 from dataclasses import dataclass, field
+from functools import cache, partial
 from pathlib import Path
 from threading import Lock
 from typing import Final
@@ -230,7 +232,8 @@ class Renderer:
             item for entry in (() if settings.helm else files) for item in self._parse_input(mount, entry).documents
         ]
         output = mark_encrypted(output, list(_list_encrypted_files(mount)) if decrypts else None)
-        return build_document_set(output, settings=settings, path=path, plain=plain, unstable=unstable)
+        locate = cache(partial(_locate_hook_value, mount))
+        return build_document_set(output, settings=settings, path=path, plain=plain, unstable=unstable, locate=locate)
 
     def _run_programs(self, job: _Job, root: Path, settings: Render) -> bytes:
         for run in job.runs:
@@ -255,6 +258,15 @@ class Renderer:
             if problem.is_error and problem.object is None:
                 raise build_render_error(f"document {problem.document} of the output is invalid: {problem.message}")
         return loaded
+
+
+def _locate_hook_value(mount: Mount, value: str) -> str:
+    """Add the file and line of a misspelt value, if an input has it. The output does not tell where it comes from."""
+    pattern = re.compile(rb"/(hook|sync-wave)[\w-]*\W[^\n]{0,200}?(?<![\w-])%b(?![\w-])" % re.escape(value.encode()))
+    for name in sorted(mount.files.keys() - set(mount.links)):
+        if match := pattern.search(data := mount.tree.read(mount.files[name])):
+            return f"{value} at {name}:{len(data[: match.end()].splitlines())}"
+    return value
 
 
 def _list_encrypted_files(mount: Mount) -> Iterator[EncryptedFile]:

@@ -1,5 +1,6 @@
 """Rendering with the real Kustomize and Helm: their output, their inputs and their limits."""
 
+import re
 import subprocess
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -199,6 +200,16 @@ def test_hooks_are_held_or_left_out_and_excluded_objects_are_hidden(checkout: Ch
         (),
     )
     assert {item.object.name for item in run.warnings if item.object} == {"install", "cleanup"}
+
+
+def test_a_misspelt_hook_is_located_in_its_template(checkout: Checkout) -> None:
+    hooks = {"held": "Presync", "run": "PostSync,PreSyn", "sound": "PreSync"}
+    templates = {
+        f"{name}.yaml": config_map(name, annotations={"argocd.argoproj.io/hook": hook}) for name, hook in hooks.items()
+    }
+    documents = checkout.render(chart("app", templates), {**HELM, "hooks": "Run"})
+    places = [re.findall(r"app/\S+:\d+", item.message) for item in (*documents.problems, *documents.warnings)]
+    assert places == [["app/templates/held.yaml:8"], ["app/templates/run.yaml:8"]]
 
 
 @pytest.mark.parametrize("programs", [HELM, KUSTOMIZE, HELM | KUSTOMIZE], ids=["helm", "kustomize", "both"])
