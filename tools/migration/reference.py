@@ -1,7 +1,7 @@
 """What Flux and Argo CD would apply, from bare `kustomize build` and `helm template`.
 
-The settings are read from the former tool's objects, not from the Sync. Only the directory, the pins and the
-Applications of an ApplicationSet are taken from the migration.
+The settings are read from the former tool's objects, not from the Sync. Only the directory, the pins and what an
+ApplicationSet or ResourceSet generates are taken from the migration.
 """
 
 import io
@@ -11,6 +11,7 @@ import shutil
 import subprocess
 import tarfile
 import tempfile
+from base64 import b64decode
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
@@ -67,9 +68,13 @@ class ReferenceBuilder:
 
     def build(self, draft: SyncDraft) -> list[Tree]:
         """Return the objects for the origin of a draft."""
+        if draft.generated is not None:
+            raise NoReferenceError("this tool does not build ResourceSets")
         if draft not in self._outputs:
-            origin = draft.origin
-            siblings = self.build(draft.parent) if draft.parent is not None else []
+            origin, parent = draft.origin, draft.parent
+            if parent is not None and parent.generated is not None:
+                self._outputs[parent] = json.loads(json.dumps(parent.generated))
+            siblings = [] if parent is None else self._outputs.get(parent) or self.build(parent)
             same = (obj for obj in siblings if (obj["kind"], obj["metadata"]["name"]) == (origin.kind, origin.name))
             found = (obj for obj in same if obj["metadata"].get("namespace", origin.namespace) == origin.namespace)
             spec: Any = next(found, draft.manifest)["spec"]
@@ -127,14 +132,13 @@ class ReferenceBuilder:
         origin, target = draft.origin, spec.get("targetNamespace")
         name = spec.get("releaseName") or (f"{target}-{origin.name}" if target else origin.name)
         values = [
-            self._find_data(item, origin.namespace).get(item.get("valuesKey", "values.yaml"), "")
+            b64decode(text).decode() if item["kind"] == "Secret" else text
             for item in spec.get("valuesFrom", ())
+            if (text := self._find_data(item, origin.namespace).get(item.get("valuesKey", "values.yaml")))
         ]
         flags = [f"--namespace={target or origin.namespace}"]
         flags += [] if spec.get("install", {}).get("crds") == "Skip" else ["--include-crds"]
-        flags += (
-            ["--no-hooks"] if all(spec.get(step, {}).get("disableHooks") for step in ("install", "upgrade")) else []
-        )
+        flags += ["--no-hooks"] if spec.get("upgrade", {}).get("disableHooks") else []  # the switch is an upgrade
         text = self._template(draft, name, [*values, yaml.safe_dump(spec.get("values", {}))], flags)
         for renderer in spec.get("postRenderers", ()):
             with tempfile.TemporaryDirectory() as directory:
@@ -155,6 +159,8 @@ class ReferenceBuilder:
             values = [(directory / name).read_text() for name in helm.get("valueFiles", ())]
             values += [yaml.safe_dump(helm["valuesObject"]) if "valuesObject" in helm else helm.get("values", "")]
             return parse_objects(self._template(draft, helm.get("releaseName") or draft.origin.name, values, flags))
+        if "plugin" in source and has_kustomization and "helm" in get_object(draft.spec, "render"):
+            return parse_objects(self._kustomize_chart(draft, directory, spec["destination"]["namespace"]))
         if has_kustomization:
             return parse_objects(self._kustomize(directory, source.get("kustomize", {}), draft))
         options = source.get("directory", {})
@@ -172,6 +178,13 @@ class ReferenceBuilder:
             if file.suffix in (".yaml", ".yml", ".json", ".jsonnet")
         )
         return [obj for text in texts for obj in parse_objects(text)]
+
+    def _kustomize_chart(self, draft: SyncDraft, directory: Path, namespace: str) -> str:
+        file = next(directory / name for name in _NAMES if (directory / name).exists())
+        output = directory / yaml.safe_load(file.read_text())["resources"][0]
+        crds = [] if get_object(draft.spec, "render", "helm").get("skipCrds") else ["--include-crds"]
+        output.write_text(self._template(draft, draft.origin.name, [], [f"--namespace={namespace}", *crds]))
+        return self._kustomize(directory, {}, draft)
 
     def _evaluate(self, file: Path, directory: Path, options: Tree) -> str:
         import _gojsonnet  # noqa: PLC0415 - it starts Go's runtime

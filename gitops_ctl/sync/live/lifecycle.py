@@ -12,6 +12,7 @@ from gitops_ctl.sync.model import PLAIN_LIFECYCLE, KeepMarker, ObjectLifecycle
 _KEEP: Final = (
     ("kustomize.toolkit.fluxcd.io/prune", "disabled"),
     ("kustomize.toolkit.fluxcd.io/reconcile", "disabled"),
+    ("fluxcd.controlplane.io/prune", "disabled"),
     ("helm.sh/resource-policy", "keep"),
 )
 # A comma-separated list; see Argo CD's sync options. `Delete` refers to deleting the whole application.

@@ -2,12 +2,15 @@
 
 import hashlib
 import re
-from collections.abc import Callable, Sequence
+import tempfile
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.api.gitops.kinds import parse_sync
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
@@ -16,6 +19,7 @@ from gitops_ctl.sync.migrate.checkout import Checkout, Location, RepositoryFiles
 from gitops_ctl.sync.migrate.model import Finding, MigrateOptions, Severity, SyncDraft, drop_empty
 from gitops_ctl.sync.migrate.remote_files import RemoteOpener, describe_remote
 from gitops_ctl.sync.migrate.source_object import SourceObject
+from gitops_ctl.sync.render.workspace import write_file
 
 RenderFunction = Callable[[Path, Sync], DocumentSet]
 """Renders a Sync in a directory. Raises GitopsError."""
@@ -36,6 +40,7 @@ class ClusterContext:
         unresolved: variables whose values are not readable in Git.
     """
 
+    cluster: str
     checkout: Checkout
     options: MigrateOptions
     render: RenderFunction
@@ -69,6 +74,19 @@ class ClusterContext:
         )
         self.drafts.append(draft)
         return draft
+
+    def render_files(self, files: Mapping[str, str], spec: JsonObject) -> DocumentSet:
+        """Render files that are not in the checkout.
+
+        Raises:
+            GitopsError: the spec is invalid, or the render failed.
+        """
+        metadata = {"name": "scratch", "namespace": self.options.namespace}
+        sync = parse_sync({"apiVersion": API_VERSION, "kind": "Sync", "metadata": metadata, "spec": spec})
+        with tempfile.TemporaryDirectory() as root:
+            for name, text in files.items():
+                write_file(Path(root, name), text.encode())
+            return self.render(Path(root), sync)
 
     def get_capabilities(self) -> dict[str, JsonValue]:
         """Return the Helm options that describe the cluster."""

@@ -18,7 +18,7 @@ from gitops_ctl.documents.files.ignore import IGNORE_FILE, parse_ignore
 from gitops_ctl.documents.files.renderers import list_parents
 from gitops_ctl.documents.parsing.scalars import is_string_scalar
 from gitops_ctl.sync.migrate.checkout import Checkout
-from gitops_ctl.sync.migrate.model import ClusterMigration, MigrateOptions, SyncDraft
+from gitops_ctl.sync.migrate.model import ClusterMigration, MigrateOptions, SyncDraft, identify, is_tool_kind
 
 PENDING_SUFFIX: Final = ".pending"
 """Nothing reads a file with this suffix, so an incomplete Sync is never applied."""
@@ -66,6 +66,11 @@ def _format_documents(documents: Sequence[JsonObject], *, comment: str) -> str:
     return _add_header(f"# {line}\n{yaml.dump_all(documents, Dumper=_Dumper, sort_keys=False, width=120)}")
 
 
+def format_generated(draft: SyncDraft, objects: Sequence[JsonObject]) -> tuple[str, str]:
+    """Return the path and the text of the file with a draft's generated objects."""
+    return f"{draft.spec['path']}/objects.yaml", _format_documents(objects, comment=f"Generated from {draft.origin}.")
+
+
 def _add_header(body: str) -> str:
     return f"{_HEADER}{hashlib.sha256(body.encode()).hexdigest()[:12]}\n{body}"
 
@@ -109,6 +114,10 @@ def _build_cluster_files(cluster: ClusterMigration, options: MigrateOptions) -> 
         path = f"{cluster.directory}/{draft.name}.yaml{PENDING_SUFFIX if draft.is_blocked else ''}"
         document = draft.build_document(namespace=options.namespace)
         yield path, _format_documents([document], comment=f"Replaces {draft.origin}.")
+        if draft.generated:
+            yield format_generated(
+                draft, [obj for obj in draft.generated if not is_tool_kind(identify(obj).group_kind)]
+            )
     # `check` learns from this document that the same names in another cluster's directory are other objects.
     root = SyncDraft(
         options.source, ObjectId(*SYNC, options.namespace, options.source), "", 0, options.build_common_spec()

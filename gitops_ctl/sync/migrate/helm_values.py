@@ -14,10 +14,15 @@ _WORDS: Final[JsonObject] = {"true": True, "false": False, "null": None}
 
 def set_value(values: JsonObject, name: str, text: str, *, as_string: bool = False) -> dict[str, JsonValue]:
     """Return the values with one more, named as in `a.b[0].c`."""
-    steps = [int(index) if index else re.sub(r"\\(.)", r"\1", key) for index, key in _STEP.findall(name)]
     is_list = text.startswith("{") and text.endswith("}")
     items = [part if as_string else _parse_scalar(part) for part in (text[1:-1].split(",") if is_list else [text])]
-    result = _set(values, steps, items if is_list else items[0])
+    return set_literal(values, name, items if is_list else items[0])
+
+
+def set_literal(values: JsonObject, name: str, value: JsonValue) -> dict[str, JsonValue]:
+    """Like `set_value`, for a value that is not parsed."""
+    steps = [int(index) if index else re.sub(r"\\(.)", r"\1", key) for index, key in _STEP.findall(name)]
+    result = _set(values, steps, value)
     return result if isinstance(result, dict) else dict(values)
 
 

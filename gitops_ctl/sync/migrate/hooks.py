@@ -3,7 +3,7 @@
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.rules.hooks import ARGO_HOOK, HELM_HOOK, INSTALL_EVENTS, list_hook_events, parse_hook
-from gitops_ctl.sync.migrate.model import Severity, SyncDraft
+from gitops_ctl.sync.migrate.model import APPLICATION, Severity, SyncDraft
 from gitops_ctl.sync.migrate.source_object import SourceObject
 
 
@@ -25,6 +25,11 @@ def report_hooks(source: SourceObject, output: DocumentSet) -> None:
     hooks = {item.id.name: hook for item in output.documents if (hook := parse_hook(item.tree))}
     if due := sorted(name for name, hook in hooks.items() if hook.events - INSTALL_EVENTS):
         source.report(Severity.TODO, "", f"the switch counts as an upgrade, so these hooks run once: {', '.join(due)}")
+    # Argo CD cannot tell an install from an upgrade, and runs the hooks of both at every sync.
+    once = sorted(name for name, hook in hooks.items() if hook.events <= INSTALL_EVENTS)
+    if once and source.id.group_kind == APPLICATION:
+        text = f"these install hooks ran at every sync, and now stop: add an upgrade event to keep {', '.join(once)}"
+        source.report(Severity.TODO, "", text)
     for warning in output.warnings:
-        if warning.code is ErrorCode.NOT_RESOLVED:
+        if warning.code in (ErrorCode.NOT_RESOLVED, ErrorCode.ANNOTATION_INVALID):
             source.report(Severity.DROPPED, "", f"{warning.object}: {warning.message}")

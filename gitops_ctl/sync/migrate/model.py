@@ -14,13 +14,15 @@ HELM_RELEASE: Final = GroupKind("helm.toolkit.fluxcd.io", "HelmRelease")
 APPLICATION: Final = GroupKind("argoproj.io", "Application")
 APPLICATION_SET: Final = GroupKind("argoproj.io", "ApplicationSet")
 PROJECT: Final = GroupKind("argoproj.io", "AppProject")
-CONVERTED_KINDS: Final = frozenset({KUSTOMIZATION, HELM_RELEASE, APPLICATION, APPLICATION_SET})
+RESOURCE_SET: Final = GroupKind("fluxcd.controlplane.io", "ResourceSet")
+INPUT_PROVIDER: Final = GroupKind(RESOURCE_SET.group, "ResourceSetInputProvider")
+CONVERTED_KINDS: Final = frozenset({KUSTOMIZATION, HELM_RELEASE, RESOURCE_SET, APPLICATION, APPLICATION_SET})
 FLUX_NAMESPACE: Final = "flux-system"
 
 
 def is_tool_kind(kind: GroupKind) -> bool:
     """Return True for a kind that only Flux or Argo CD acts on."""
-    is_flux = kind.group.endswith(".fluxcd.io") or kind.group == "fluxcd.controlplane.io"
+    is_flux = kind.group.endswith(".fluxcd.io") or kind.group == RESOURCE_SET.group
     return is_flux or kind in (APPLICATION, APPLICATION_SET, PROJECT)
 
 
@@ -28,6 +30,14 @@ def identify(obj: JsonObject, *, namespace: str = "") -> ObjectId:
     """Return the ID of an object, with a default for its namespace."""
     kind = GroupVersionKind.from_object(obj).group_kind
     return ObjectId(*kind, get_str(obj, "metadata", "namespace") or namespace, get_str(obj, "metadata", "name"))
+
+
+@dataclass(frozen=True, slots=True)
+class ChartPlugin:
+    """An Argo CD plugin that writes the output of `helm template` into a file, and then runs `kustomize build`."""
+
+    output: str
+    has_crds: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +49,7 @@ class MigrateOptions:
         urls: the URLs of this repository; empty if they are unknown.
         branch: the branch that is checked out, if known.
         plain_plugins: Argo CD plugins that only run Kustomize or Helm.
+        chart_plugins: those that run both, by name.
         variables: values for the variables of Flux that are not readable in Git.
     """
 
@@ -51,6 +62,7 @@ class MigrateOptions:
     kube_version: str = ""
     api_versions: tuple[str, ...] = ()
     plain_plugins: tuple[str, ...] = ()
+    chart_plugins: Mapping[str, ChartPlugin] = field(default_factory=dict)
     variables: Mapping[str, str] = field(default_factory=dict)
 
     def build_common_spec(self) -> dict[str, JsonValue]:
@@ -91,6 +103,7 @@ class SyncDraft:
         needs: the objects that `origin` depends on.
         awaits: the children that must be ready for `origin` to be; None for all.
         objects: what it renders besides the objects of the former tool; None if that is unknown.
+        generated: the objects that the migration writes into `spec.path`; None if they are in Git already.
         ignored: the lines of an ignore file in `spec.path`.
         is_blocked: it is incomplete, and must not be applied as it is.
     """
@@ -105,6 +118,7 @@ class SyncDraft:
     needs: list[ObjectId] = field(default_factory=list)
     awaits: set[ObjectId] | None = field(default_factory=set)
     objects: list[JsonObject] | None = None
+    generated: list[JsonObject] | None = None
     ignored: tuple[str, ...] = ()
     is_blocked: bool = False
 

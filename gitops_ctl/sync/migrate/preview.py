@@ -12,18 +12,19 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic
-from gitops_ctl.documents.document_set import DocumentSet, load_directory
+from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file, load_directory
 from gitops_ctl.documents.files.ignore import parse_ignore
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.rules.foreign_tools import check_foreign
 from gitops_ctl.documents.rules.hooks import parse_hook
 from gitops_ctl.sync.desired.waves import ANNOTATION_WAVE
 from gitops_ctl.sync.migrate.context import ClusterContext
-from gitops_ctl.sync.migrate.files import PENDING_SUFFIX
+from gitops_ctl.sync.migrate.files import PENDING_SUFFIX, format_generated
 from gitops_ctl.sync.migrate.hooks import apply_hooks_as_objects, may_have_hooks, report_hooks
 from gitops_ctl.sync.migrate.model import (
     APPLICATION,
     KUSTOMIZATION,
+    RESOURCE_SET,
     Severity,
     SyncDraft,
     drop_empty,
@@ -35,6 +36,7 @@ from gitops_ctl.sync.migrate.source_object import SourceObject
 
 PinFinder = Callable[[Sync], tuple[list[PinnedChart], list[PinnedRemote]]]
 
+_WITHOUT_HOOKS: Final = (KUSTOMIZATION, RESOURCE_SET)
 _FLUX: Final = "kustomize.toolkit.fluxcd.io"
 _APPLY_MODES: Final = (
     (f"{_FLUX}/ssa", "ifnotpresent", "IfNotPresent"),
@@ -63,7 +65,7 @@ class Previewer:
         output = None if source.is_blocked else self._render_with_hooks(source, draft)
         if get_list(draft.spec, "render", "charts") or "helm" in get_object(draft.spec, "render"):
             draft.get_section("render")["randomValues"] = "CreateOnce"
-        if output is None and "render" in draft.spec and source.id.group_kind != KUSTOMIZATION:
+        if output is None and "render" in draft.spec and source.id.group_kind not in _WITHOUT_HOOKS:
             draft.get_section("render").setdefault("hooks", "Run")
         if output is not None:
             draft.objects = [item.tree for item in output.documents if not _is_left_to_tool(item)]
@@ -110,7 +112,7 @@ class Previewer:
 
     def _render_with_hooks(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
         """Turn hooks on only where there are some, because one invalid object then holds all changes of the Sync."""
-        is_flux, is_plain = source.id.group_kind == KUSTOMIZATION, "render" not in draft.spec
+        is_flux, is_plain = source.id.group_kind in _WITHOUT_HOOKS, "render" not in draft.spec
         if is_flux or is_plain:
             output = self._render(source, draft)
             if output is None or not may_have_hooks(output):
@@ -128,6 +130,8 @@ class Previewer:
 
     def _render(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
         try:
+            if draft.generated is not None:
+                return self.context.render_files(dict([format_generated(draft, draft.generated)]), draft.spec)
             sync = self._parse(draft)
             if sync.spec.render is None:
                 return self._load_plain(draft)
@@ -169,7 +173,7 @@ class Previewer:
         variables = get_object(draft.spec, "render", "substitute", "variables")
         own = {name for name, value in variables.items() if value == f"${{{name}}}"}
         rest = {**get_object(draft.spec, "render"), "substitute": [variables[name] for name in variables.keys() - own]}
-        used = _find_variables([draft.spec.get("targetNamespace"), rest]) & self.context.unresolved
+        used = _find_variables([draft.spec.get("targetNamespace"), rest, draft.generated]) & self.context.unresolved
         if names := sorted(used | (_find_variables(draft.objects) & own)):
             text = f"the values of {', '.join(names)} are not readable in Git: pass each as --variable NAME=VALUE if it may be committed, or else refer to a Secret by name"
             source.report(Severity.BLOCKED, "", text)
@@ -213,7 +217,8 @@ def _report_problem(source: SourceObject, output: DocumentSet, problem: Diagnost
             text = f"the chart renders {problem.object} differently each time, so it is created once and never updated"
             source.report(Severity.TODO, "", text)
     else:
-        source.report(Severity.BLOCKED, "", f"{problem.place}: {problem.message}: {problem.advice}")
+        place = problem.object if problem.object and is_rendered_file(problem.file) else problem.place
+        source.report(Severity.BLOCKED, "", f"{place}: {problem.message}: {problem.advice}")
 
 
 def _report_renamed_secrets(source: SourceObject, documents: Sequence[Document]) -> None:

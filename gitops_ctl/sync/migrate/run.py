@@ -2,14 +2,14 @@
 
 from collections.abc import Sequence
 from contextlib import ExitStack
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.documents.files.renderers import list_parents
-from gitops_ctl.sync.migrate.argo.plugins import find_plain_plugins
+from gitops_ctl.sync.migrate.argo.plugins import add_plugins
 from gitops_ctl.sync.migrate.checkout import Checkout, find_entries, name_flux_entries
 from gitops_ctl.sync.migrate.context import ClusterContext, RenderFunction
 from gitops_ctl.sync.migrate.files import FileChange, plan_files
@@ -60,12 +60,14 @@ def plan_migration(
             hint="" if unreadable else "pass the directory that Flux reads, or export the Applications into a file",
         )
     clusters, reached = [], set[str]()
-    options = replace(options, plain_plugins=(*options.plain_plugins, *find_plain_plugins(checkout)))
+    options = add_plugins(options, checkout)
     with ExitStack() as stores:
         opener = RemoteOpener(tools.remotes, stores)
         for entry in entries:
             directory = f"{options.output}/{entry.name}"
-            context = ClusterContext(checkout, options, tools.render, opener, _read_remotes(checkout, directory))
+            context = ClusterContext(
+                entry.name, checkout, options, tools.render, opener, _read_remotes(checkout, directory)
+            )
             walk = ClusterWalk(Previewer(context, pinner, tools.find_missing_pins, directory), entry)
             clusters.append(walk.run())
             reached |= walk.list_reached_files()

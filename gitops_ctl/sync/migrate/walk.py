@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.rules.document_rules import check_rules
@@ -18,6 +18,7 @@ from gitops_ctl.sync.migrate.context import ClusterContext
 from gitops_ctl.sync.migrate.dependencies import link_drafts, report_blocked_dependencies
 from gitops_ctl.sync.migrate.flux.helm_release import convert_helm_release
 from gitops_ctl.sync.migrate.flux.kustomization import convert_kustomization, list_variable_sources
+from gitops_ctl.sync.migrate.flux.resource_set import convert_resource_set, find_providers
 from gitops_ctl.sync.migrate.flux.shared_fields import take_reference
 from gitops_ctl.sync.migrate.model import (
     APPLICATION,
@@ -25,8 +26,10 @@ from gitops_ctl.sync.migrate.model import (
     CONVERTED_KINDS,
     FLUX_NAMESPACE,
     HELM_RELEASE,
+    INPUT_PROVIDER,
     KUSTOMIZATION,
     PROJECT,
+    RESOURCE_SET,
     ClusterEntry,
     ClusterMigration,
     Finding,
@@ -45,6 +48,7 @@ _REFERABLE: Final = (GroupKind("", "ConfigMap"), GroupKind("", "Secret"))
 _CONVERTERS: Final[Mapping[GroupKind, Callable[[ClusterContext, SourceObject], list[SyncDraft]]]] = {
     KUSTOMIZATION: convert_kustomization,
     HELM_RELEASE: convert_helm_release,
+    RESOURCE_SET: convert_resource_set,
     APPLICATION: convert_application,
 }
 
@@ -158,7 +162,12 @@ class ClusterWalk:
     def _get_rank(self, source: SourceObject) -> int:
         """An object goes last if what it refers to may still appear in the output of another."""
         if source.id.group_kind == HELM_RELEASE:
-            return 2
+            return 3
+        if source.id.group_kind == RESOURCE_SET:
+            references = get_objects(source.tree, "spec", "inputsFrom")
+            return (
+                0 if all("name" in item and find_providers(self._context, source, item) for item in references) else 2
+            )
         if source.id.group_kind != KUSTOMIZATION:
             return 0
         has_source = (
@@ -230,10 +239,9 @@ class ClusterWalk:
 
     def _report_leftovers(self) -> None:
         for item, source in self._context.known.items():
-            is_source = item.group.startswith("source.") or item.group_kind == PROJECT
+            is_source = item.group.startswith("source.") or item.group_kind in (PROJECT, INPUT_PROVIDER)
             if is_tool_kind(item.group_kind) and item.group_kind not in CONVERTED_KINDS and not is_source:
-                severity = Severity.BLOCKED if item.kind == "ResourceSet" else Severity.DROPPED
-                source.report(severity, "", f"the kind {item.kind} of Flux has no equivalent")
+                source.report(Severity.DROPPED, "", f"the kind {item.kind} of Flux has no equivalent")
 
     def _find_tools(self) -> dict[str, str]:
         known = [item for item in self._context.known if item.group_kind in CONVERTED_KINDS]

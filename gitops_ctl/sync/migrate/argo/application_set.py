@@ -1,43 +1,30 @@
 """Evaluate an ApplicationSet whose generators need nothing but Git: list, Git and matrix."""
 
-import json
 import posixpath
 import re
-import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
-from pathlib import Path
 from typing import Final
 
-from gitops_ctl.api.gitops.kinds import parse_sync
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.core.label_selector import matches_selector
 from gitops_ctl.documents.edit.values import to_token
 from gitops_ctl.sync.migrate.checkout import match_glob, parse_text
 from gitops_ctl.sync.migrate.context import ClusterContext
-from gitops_ctl.sync.migrate.model import APPLICATION, Severity, SyncDraft, iterate_scalars, merge_values
+from gitops_ctl.sync.migrate.go_templates import evaluate_templates
+from gitops_ctl.sync.migrate.model import APPLICATION, Severity, iterate_scalars, merge_values
 from gitops_ctl.sync.migrate.source_object import SourceObject
 
 MAX_APPLICATIONS: Final = 2000
 _PLACEHOLDER: Final = re.compile(r"\{\{\s*(.*?)\s*\}\}")
-_GO_EVALUATOR: Final = """{{- $input := .Files.Get "input.json" | fromJson }}{{ $rows := list }}
-{{- range $parameters := $input.parameters }}{{ $row := list }}
-{{- range $input.texts }}{{ $row = append $row (tpl . $parameters) }}{{ end }}{{ $rows = append $rows $row }}{{ end }}
-{"apiVersion": "example.net/v1", "kind": "Output", "metadata": {"name": "output"}, "rows": {{ toJson $rows }}}
-"""
-"""Helm has the template language and the Sprig functions that an ApplicationSet uses."""
-
-
-class _UnsupportedError(Exception):
-    """A generator or template needs more than Git."""
 
 
 def expand_application_set(context: ClusterContext, source: SourceObject) -> list[JsonObject]:
     """Return the Applications that a set generates now."""
     applications: list[JsonObject] = []
     template = {"template": source.take("template"), "patch": source.take_text("templatePatch")}
-    evaluator = _Evaluator(context, source, is_go=bool(source.take("goTemplate")))
+    evaluator = _Evaluator(context, is_go=bool(source.take("goTemplate")))
     for path in source.list_items("generators"):
         try:
             for filled in evaluator.fill(template, evaluator.generate(source.take_mapping(path))):
@@ -46,7 +33,7 @@ def expand_application_set(context: ClusterContext, source: SourceObject) -> lis
                 applications.append(
                     {"apiVersion": f"{APPLICATION.group}/v1alpha1", "kind": APPLICATION.kind, **application}
                 )
-        except (_UnsupportedError, ValueError) as error:
+        except ValueError as error:
             source.report(Severity.BLOCKED, path, f"the generator cannot be evaluated from Git: {error}")
     source.take("goTemplateOptions")
     source.report_unread()
@@ -56,17 +43,17 @@ def expand_application_set(context: ClusterContext, source: SourceObject) -> lis
 
 
 class _Evaluator:
-    """Evaluates the generators and templates of one set."""
+    """Evaluates the generators and templates of one set. Raises ValueError for what needs more than Git."""
 
-    def __init__(self, context: ClusterContext, source: SourceObject, *, is_go: bool) -> None:
-        self._context, self._source, self._is_go = context, source, is_go
+    def __init__(self, context: ClusterContext, *, is_go: bool) -> None:
+        self._context, self._is_go = context, is_go
 
     def generate(self, generator: JsonObject) -> list[JsonObject]:
         """Return the parameter sets of a generator."""
         kind = next((name for name in generator if name != "selector"), "")
         settings = get_object(generator, kind)
         if unknown := settings.keys() & {"template", "elementsYaml"}:
-            raise _UnsupportedError(f"it uses {min(unknown)}")
+            raise ValueError(f"it uses {min(unknown)}")
         if kind == "list":
             rows = [self._shape(element) for element in get_objects(settings, "elements")]
         elif kind == "git":
@@ -79,9 +66,9 @@ class _Evaluator:
                 for second in self.generate(inner)
             ]
         else:
-            raise _UnsupportedError(f"write one Application for each result of its {kind} generator")
+            raise ValueError(f"write one Application for each result of its {kind} generator")
         if len(rows) > MAX_APPLICATIONS:
-            raise _UnsupportedError(f"it yields more than {MAX_APPLICATIONS} Applications")
+            raise ValueError(f"it yields more than {MAX_APPLICATIONS} Applications")
         selector = get_object(generator, "selector")
         return [row for row in rows if not selector or matches_selector(selector, dict(_flatten(row)))]
 
@@ -93,7 +80,7 @@ class _Evaluator:
         try:
             checkout = self._context.open_source(get_str(settings, "repoURL"), get_str(settings, "revision"))
         except GitopsError as error:
-            raise _UnsupportedError(f"{error.message}; pass --url if its repoURL is this repository") from error
+            raise ValueError(f"{error.message}; pass --url if its repoURL is this repository") from error
         rows: list[JsonObject] = [
             self._describe_path(settings, path, file="")
             for path in checkout.all_paths[0]
@@ -132,34 +119,11 @@ class _Evaluator:
         """Return the template filled with each parameter set."""
         texts = sorted({text for text in iterate_scalars(template) if isinstance(text, str) and "{{" in text})
         if self._is_go and texts and rows:
-            results = self._evaluate_go(texts, rows)
+            results = evaluate_templates(self._context, texts, rows)
         else:
             results = [[_fill_placeholders(text, row) for text in texts] for row in rows]
         filled = (_replace_texts(template, dict(zip(texts, result, strict=True))) for result in results)
         return [item for item in filled if isinstance(item, Mapping)]
-
-    def _evaluate_go(self, texts: Sequence[str], rows: Sequence[JsonObject]) -> list[list[str]]:
-        spec: dict[str, JsonValue] = {
-            "sourceRef": {"name": "none"},
-            "serviceAccountName": "none",
-            "path": "chart",
-            "render": {"helm": {}},
-        }
-        sync = parse_sync(SyncDraft("templates", self._source.id, "", 0, spec).build_document(namespace="default"))
-        with tempfile.TemporaryDirectory() as root:
-            chart = Path(root, "chart")
-            (chart / "templates").mkdir(parents=True)
-            (chart / "Chart.yaml").write_text("{apiVersion: v2, name: templates, version: 1.0.0}")
-            (chart / "input.json").write_text(json.dumps({"texts": texts, "parameters": rows}))
-            (chart / "templates" / "output.yaml").write_text(_GO_EVALUATOR)
-            try:
-                output = self._context.render(Path(root), sync)
-            except GitopsError as error:
-                raise _UnsupportedError(error.message) from error
-        result = output.documents[0].tree.get("rows") if output.documents else None
-        if not isinstance(result, list):
-            raise _UnsupportedError(output.problems[0].message if output.problems else "its template has no output")
-        return [[str(text) for text in row] for row in result if isinstance(row, list)]
 
 
 def _is_chosen(entries: Sequence[JsonObject], path: str, *, is_file: bool) -> bool:

@@ -1,30 +1,55 @@
-"""Find the Argo CD plugins that a checkout defines as nothing but a Kustomize build."""
+"""Find the Argo CD plugins that a checkout defines as a Kustomize build, alone or of the output of Helm."""
 
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.documents.loader import split_texts
 from gitops_ctl.sync.migrate.checkout import Checkout, parse_text
+from gitops_ctl.sync.migrate.model import ChartPlugin, MigrateOptions
 
 _MARKER: Final = "generate:"
-_BUILD: Final = re.compile(
-    r"((/bin/)?(ba)?sh -c )?kustomize build( \.| --enable-helm| --load-restrictor[ =]LoadRestrictionsNone)*"
+_SHELL: Final = r"(?:(?:/bin/)?(?:ba)?sh -c )?"
+_BUILD: Final = r"kustomize build(?: \.| --enable-helm| --load-restrictor[ =]LoadRestrictionsNone)*"
+_FETCH: Final = re.compile(rf"{_SHELL}helm dep(?:endency)? (?:build|update)(?: \.)?|")
+_TEMPLATE: Final = re.compile(rf"{_SHELL}helm template ([^>]*)> ?(?:\./)?([\w.-]+) ?(?:&&|;) ?{_BUILD}")
+_HELM_FLAGS: Final = re.compile(
+    r"(?:(?:(?P<release>(?:--name-template[ =])?\$ARGOCD_APP_NAME)|(?P<namespace>(?:-n|--namespace)[ =]\$ARGOCD_APP_NAMESPACE)"
+    r"|(?P<crds>--include-crds)|--kube-version[ =]\$KUBE_VERSION|(?:-f|--values)[ =]values\.yaml|\./?) )+"
 )
 
 
-def find_plain_plugins(checkout: Checkout) -> set[str]:
-    """Return the names of which every definition only runs `kustomize build`."""
-    texts = (data for file in checkout.files if _MARKER.encode() in (data := checkout.read(file)))
-    plugins = [plugin for data in texts for plugin in _parse_definitions(data)]
-    return {name for name, _ in plugins} - {name for name, plugin in plugins if not _is_plain(plugin)} - {""}
+def add_plugins(options: MigrateOptions, checkout: Checkout) -> MigrateOptions:
+    """Add the plugins that a Sync can replace. All definitions of a name have to agree."""
+    definitions: dict[str, list[JsonObject]] = {}
+    for data in (data for file in checkout.files if _MARKER.encode() in (data := checkout.read(file))):
+        for name, plugin in _parse_definitions(data):
+            definitions.setdefault(name, []).append(plugin)
+    definitions.pop("", None)
+    plain = (name for name, plugins in definitions.items() if all(map(_is_plain, plugins)))
+    parsed = {name: set(map(_parse_chart_plugin, plugins)) for name, plugins in definitions.items()}
+    charts = {name: plugin for name, plugins in parsed.items() if len(plugins) == 1 for plugin in plugins if plugin}
+    return replace(options, plain_plugins=(*options.plain_plugins, *plain), chart_plugins=charts)
+
+
+def _get_command(plugin: JsonObject, step: str) -> str:
+    words = " ".join(str(word) for part in ("command", "args") for word in get_list(plugin, step, part)).strip()
+    return re.sub(r'"?\$\{?(\w+)\}?"?', r"$\1", words)
 
 
 def _is_plain(plugin: JsonObject) -> bool:
-    words = " ".join(str(word) for part in ("command", "args") for word in get_list(plugin, "generate", part))
-    return not plugin.get("init") and _BUILD.fullmatch(words.strip()) is not None
+    return not plugin.get("init") and re.fullmatch(_SHELL + _BUILD, _get_command(plugin, "generate")) is not None
+
+
+def _parse_chart_plugin(plugin: JsonObject) -> ChartPlugin | None:
+    command = _TEMPLATE.fullmatch(_get_command(plugin, "generate"))
+    flags = command and _HELM_FLAGS.fullmatch(f"{command[1].strip()} ")
+    if command and flags and flags["release"] and flags["namespace"] and _FETCH.fullmatch(_get_command(plugin, "init")):
+        return ChartPlugin(command[2], has_crds=bool(flags["crds"]))
+    return None
 
 
 def _parse_definitions(data: bytes) -> Iterator[tuple[str, JsonObject]]:

@@ -4,14 +4,25 @@ import posixpath
 import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
+from typing import Final
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.sync.migrate.checkout import Location, RepositoryFiles, join_path, parse_text
 from gitops_ctl.sync.migrate.context import ClusterContext
 from gitops_ctl.sync.migrate.helm_values import build_inline_values, set_value
 from gitops_ctl.sync.migrate.model import Severity, SyncDraft, drop_empty
 from gitops_ctl.sync.migrate.source_object import SourceObject
+
+_COPIED_FIELDS: Final = (
+    "namespace",
+    "namePrefix",
+    "nameSuffix",
+    "images",
+    "replicas",
+    "commonLabels",
+    "commonAnnotations",
+)
 
 
 def convert_source(context: ClusterContext, source: SourceObject, at: str, *, spec: JsonObject) -> SyncDraft | None:
@@ -52,8 +63,10 @@ def _convert_directory(context: ClusterContext, source: SourceObject, at: str, d
     files, directory = location = context.locate(draft)
     has_chart = files.has_file(posixpath.join(directory, "Chart.yaml"))
     has_kustomization = bool(files.find_kustomization(directory))
-    if source.peek(f"{at}.plugin") is not None:
-        if source.take_text(f"{at}.plugin.name") not in context.options.plain_plugins:
+    plugin = source.take_text(f"{at}.plugin.name")
+    chart_plugin = context.options.chart_plugins.get(plugin)
+    if source.peek(f"{at}.plugin") is not None and chart_plugin is None:
+        if plugin not in context.options.plain_plugins:
             text = (
                 "plugins are not run: commit the output, or pass --plain-plugin NAME if it only runs Kustomize or Helm"
             )
@@ -66,12 +79,43 @@ def _convert_directory(context: ClusterContext, source: SourceObject, at: str, d
             source.report(Severity.BLOCKED, f"{at}.path", f"move the overrides in {file} into the Application")
     # As in Argo CD, a kustomization wins over a chart unless the Application has options for Helm.
     is_plain = bool(source.peek(f"{at}.directory"))
-    if has_chart and not is_plain and (not has_kustomization or source.peek(f"{at}.helm") is not None):
+    if chart_plugin is not None:
+        _convert_helm(context, source, at, draft)
+        _get_helm(draft).update(drop_empty({"skipCrds": not chart_plugin.has_crds}))
+        draft.get_section("render")["kustomize"] = _copy_kustomization(source, at, location, chart_plugin.output)
+    elif has_chart and not is_plain and (not has_kustomization or source.peek(f"{at}.helm") is not None):
         _convert_helm(context, source, at, draft)
     elif has_kustomization and not is_plain:
         draft.get_section("render")["kustomize"] = _convert_kustomize(source, f"{at}.kustomize")
     else:
         _convert_manifests(source, at, draft, location)
+
+
+def _copy_kustomization(source: SourceObject, at: str, location: Location, output: str) -> dict[str, JsonValue]:
+    """Return the edits of a kustomization whose only resource is the output of Helm, as options of the Sync."""
+    files, directory = location
+    file = files.find_kustomization(directory)
+    content = {key: value for key, value in files.read_mapping(file).items() if key not in ("apiVersion", "kind")}
+    options = {key: content.pop(key) for key in _COPIED_FIELDS if key in content}
+    patches = [
+        *({"path": name} for name in get_list(content, "patchesStrategicMerge")),
+        *get_objects(content, "patches"),
+    ]
+    options["patches"] = [
+        {
+            "patch": get_str(item, "patch") or files.read(join_path(directory, get_str(item, "path")) or "").decode(),
+            **{key: value for key, value in item.items() if key not in ("patch", "path")},
+        }
+        for item in patches
+    ]
+    resources = [join_path("", str(name)) for name in get_list(content, "resources")]
+    is_complete = len(get_objects(content, "patches")) == len(get_list(content, "patches"))
+    if resources == [output] and is_complete and content.keys() <= {"resources", "patches", "patchesStrategicMerge"}:
+        source.report(Severity.TODO, f"{at}.plugin", f"{file} is copied: edit it in the Sync from now on")
+    else:
+        text = f"the kustomization does more than edit {output}: list the chart in its helmCharts instead of the plugin"
+        source.report(Severity.BLOCKED, f"{at}.plugin", text)
+    return drop_empty(options)
 
 
 def _convert_manifests(source: SourceObject, at: str, draft: SyncDraft, location: Location) -> None:

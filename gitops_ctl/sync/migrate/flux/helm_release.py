@@ -1,27 +1,31 @@
 """Convert a Flux HelmRelease and its source."""
 
+import base64
 import hashlib
+import re
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Final
 
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import JsonValue, get_list, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_str
 from gitops_ctl.sync.migrate.checkout import join_path, parse_text
 from gitops_ctl.sync.migrate.context import ClusterContext
 from gitops_ctl.sync.migrate.flux.shared_fields import (
     convert_access,
     convert_common,
+    convert_duration,
     convert_ignore_rules,
     get_base_name,
     resolve_path,
     take_reference,
 )
-from gitops_ctl.sync.migrate.helm_values import build_inline_values, set_value
+from gitops_ctl.sync.migrate.helm_values import build_inline_values, set_literal, set_value
 from gitops_ctl.sync.migrate.model import Severity, SyncDraft, drop_empty, merge_values
 from gitops_ctl.sync.migrate.source_object import SourceObject
 
 _MAX_RELEASE_NAME: Final = 53
-_HOOK_SWITCHES: Final = ("install.disableHooks", "upgrade.disableHooks")
+_BY_NAME_HINT: Final = "let the chart refer to the Secret by name, and commit the other values"
 _FLUX_CHARTS: Final = ("flux-operator", "flux-instance", "flux2", "flux2-sync")
 _Chart = tuple[dict[str, JsonValue], dict[str, JsonValue]]
 """The fields of a Sync that name the chart's directory, if it has one, and the Helm options that name the chart."""
@@ -52,13 +56,25 @@ def convert_helm_release(context: ClusterContext, source: SourceObject) -> list[
     helm |= drop_empty({"releaseName": _get_release_name(source), "skipCrds": crds[0] == "Skip"})
     draft.get_section("render")["helm"] = helm | context.get_capabilities() | _convert_values(context, source, helm)
     _convert_post_renderers(source, draft)
-    if all(map(source.peek, _HOOK_SWITCHES)) and all(map(source.take, _HOOK_SWITCHES)):
-        draft.get_section("render")["hooks"] = "Skip"
+    _convert_upgrade(source, draft)
     if source.take("install.createNamespace") and "kubeConfigSecretRef" not in draft.spec:
         context.namespaces.add(namespace)
     source.take("storageNamespace")  # there is no release to store
     source.report_unread()
     return [draft]
+
+
+def _convert_upgrade(source: SourceObject, draft: SyncDraft) -> None:
+    """A Sync has one timeout and one mode for hooks. The release is installed, so those of an upgrade count."""
+    if text := source.take_text("upgrade.timeout"):
+        draft.spec["timeout"] = convert_duration(source, "upgrade.timeout", text)
+        if source.peek("install.timeout") == text:
+            source.take("install.timeout")
+    if source.take("upgrade.disableHooks"):
+        draft.get_section("render")["hooks"] = "Skip"
+        if not source.take("install.disableHooks"):
+            text = "the install hooks are skipped too: set spec.render.hooks: Run to install the chart in a new cluster"
+            source.report(Severity.TODO, "upgrade.disableHooks", text)
 
 
 def _get_release_name(source: SourceObject) -> str:
@@ -126,16 +142,21 @@ def _convert_values(context: ClusterContext, source: SourceObject, helm: dict[st
             continue
         if not target and not values and not at_paths and (file := _find_values_file(context, source, text)):
             files.append(file)
-            continue
-        source.report(Severity.TODO, path, "these values are copied: edit them in the Sync from now on")
-        if target:
-            at_paths.append((target, text))
+        elif source.peek(f"{path}.kind") == "Secret":  # more people can read a Sync than a Secret
+            source.report(Severity.BLOCKED, path, f"the values of a Secret are not copied into a Sync: {_BY_NAME_HINT}")
         else:
-            values = merge_values(values, _parse_values(source, path, text))
+            source.report(Severity.TODO, path, "these values are copied: edit them in the Sync from now on")
+            if target:
+                at_paths.append((path, text))
+            else:
+                values = merge_values(values, _parse_values(source, path, text))
     values = merge_values(values, source.take_mapping("values"))
-    for target, text in at_paths:  # a target path wins even over inline values
-        is_quoted = len(text) > 1 and text[0] == text[-1] and text[0] in "'\""
-        values = set_value(values, target, text[1:-1] if is_quoted else text, as_string=is_quoted)
+    for path, text in at_paths:  # a target path wins even over inline values
+        target, is_quoted = source.take_text(f"{path}.targetPath"), re.fullmatch(r"""(?s)(["']).*\1""", text)
+        if source.take(f"{path}.literal"):
+            values = set_literal(values, target, text)
+        else:
+            values = set_value(values, target, text[1:-1] if is_quoted else text, as_string=bool(is_quoted))
     return drop_empty({"valuesFiles": files}) | build_inline_values(values)
 
 
@@ -143,16 +164,25 @@ def _read_reference(context: ClusterContext, source: SourceObject, path: str) ->
     item = ObjectId("", source.take_text(f"{path}.kind"), source.id.namespace, source.take_text(f"{path}.name"))
     key, is_optional = source.take_text(f"{path}.valuesKey") or "values.yaml", source.take(f"{path}.optional")
     provider = context.known.get(item)
-    if provider is None and is_optional:
-        source.report(Severity.TODO, path, f"the optional {item} is not in Git; make sure that it does not exist")
-    elif item.kind == "Secret":
-        text = f"values cannot come from {item}: let the chart refer to the Secret by name, and commit the other values"
-        source.report(Severity.BLOCKED, path, text)
-    elif provider is None or not get_str(provider.tree, "data", key):
-        source.report(Severity.BLOCKED, path, f"no {item} with the key {key} is in Git: commit it")
+    text = _read_key(provider.tree, key) if provider is not None else ""
+    if "ENC[" in text or (item.kind, item.name) in context.checkout.encrypted_keys:
+        source.report(Severity.BLOCKED, path, f"{item} is encrypted, and a render never decrypts: {_BY_NAME_HINT}")
+    elif text:
+        return text
+    elif is_optional:
+        source.report(Severity.TODO, path, f"the optional {key} of {item} is not in Git; make sure that there is none")
     else:
-        return get_str(provider.tree, "data", key)
+        hint = _BY_NAME_HINT if item.kind == "Secret" else "commit it"
+        source.report(Severity.BLOCKED, path, f"no {item} with the key {key} is in Git: {hint}")
     return None
+
+
+def _read_key(obj: JsonObject, key: str) -> str:
+    text = get_str(obj, "data", key)
+    if obj.get("kind") == "Secret":
+        with suppress(ValueError):
+            text = get_str(obj, "stringData", key) or base64.b64decode(text).decode()
+    return text
 
 
 def _parse_values(source: SourceObject, path: str, text: str) -> Mapping[str, JsonValue]:
@@ -165,7 +195,7 @@ def _parse_values(source: SourceObject, path: str, text: str) -> Mapping[str, Js
 
 
 def _find_values_file(context: ClusterContext, source: SourceObject, text: str) -> str:
-    """Return the file beside the HelmRelease from which a generator made the ConfigMap, if there is one."""
+    """Return the file beside the HelmRelease from which a generator made the values, if there is one."""
     files = context.checkout.list_below(source.locate()[0].rpartition("/")[0])
     return next((file for file in files if context.checkout.read(file) == text.encode()), "")
 

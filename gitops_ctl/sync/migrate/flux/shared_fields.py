@@ -1,4 +1,4 @@
-"""Convert the fields that Kustomizations and HelmReleases have in common."""
+"""Convert the fields that Kustomizations, HelmReleases and ResourceSets have in common."""
 
 import posixpath
 import re
@@ -7,7 +7,7 @@ from typing import Final
 
 from gitops_ctl.core.duration import format_duration, to_seconds
 from gitops_ctl.core.errors import GitopsError, Refused
-from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.ids import GroupKind, GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
 from gitops_ctl.documents.files.ignore import parse_ignore
 from gitops_ctl.documents.files.renderers import list_parents
@@ -18,8 +18,8 @@ from gitops_ctl.sync.migrate.model import FLUX_NAMESPACE, Severity, SyncDraft, d
 from gitops_ctl.sync.migrate.source_object import SourceObject
 
 _ARTIFACT_GENERATOR: Final = GroupKind("source.extensions.fluxcd.io", "ArtifactGenerator")
-_CONTROLLER_ACCOUNTS: Final = ("", "kustomize-controller", "helm-controller")
-_DURATIONS: Final = (("interval", 30, 86400), ("timeout", 1, 3600))
+_CONTROLLER_ACCOUNTS: Final = ("", "kustomize-controller", "helm-controller", "flux-operator")
+_DURATIONS: Final = {"interval": (30, 86400), "timeout": (1, 3600)}
 _REVISIONS: Final = {
     "GitRepository": ("commit", "name", "semver", "tag", "branch"),
     "OCIRepository": ("digest", "semver", "tag"),
@@ -35,27 +35,32 @@ def get_base_name(item: ObjectId) -> str:
 
 def convert_common(context: ClusterContext, source: SourceObject, draft: SyncDraft) -> None:
     """Carry over timing, dependencies, common metadata and the identity that applies."""
-    for name, low_s, high_s in _DURATIONS:
+    for name in _DURATIONS:
         if text := source.take_text(name):
-            draft.spec[name] = _convert_duration(source, name, text, bounds_s=(low_s, high_s))
+            draft.spec[name] = convert_duration(source, name, text)
     if source.take("suspend"):
         draft.spec["suspend"] = True
     for item in source.list_items("dependsOn"):
         namespace = source.take_text(f"{item}.namespace") or source.id.namespace
-        draft.needs.append(source.id._replace(namespace=namespace, name=source.take_text(f"{item}.name")))
+        kind = source.id.group_kind
+        if source.take(f"{item}.kind"):  # only a ResourceSet depends on other kinds
+            kind = GroupVersionKind.from_object(source.take_mapping(item)).group_kind
+        draft.needs.append(ObjectId(*kind, namespace, source.take_text(f"{item}.name")))
     metadata = {name: source.take(f"commonMetadata.{name}") for name in ("labels", "annotations")}
     draft.get_section("render").update(drop_empty(metadata))
     _convert_identity(context, source, draft)
 
 
-def _convert_duration(source: SourceObject, name: str, text: str, *, bounds_s: tuple[int, int]) -> str:
+def convert_duration(source: SourceObject, path: str, text: str) -> str:
+    """Return an interval or timeout within the range of a Sync."""
+    low_s, high_s = _DURATIONS[name := path.rpartition(".")[2]]
     try:
         seconds = to_seconds(text)
     except ValueError:
         seconds = 0
-    bounded = min(max(seconds, bounds_s[0]), bounds_s[1])
+    bounded = min(max(seconds, low_s), high_s)
     if bounded != seconds:
-        source.report(Severity.DROPPED, name, f"the {name} {text} is out of range; it is {format_duration(bounded)}")
+        source.report(Severity.DROPPED, path, f"the {name} {text} is out of range; it is {format_duration(bounded)}")
     return format_duration(bounded)
 
 

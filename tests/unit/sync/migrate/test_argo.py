@@ -207,6 +207,40 @@ def test_a_plugin_that_git_defines_as_a_kustomize_build_needs_no_option(
     assert [draft.is_blocked for draft in bench.migrate().clusters[0].drafts] == [not is_plain]
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("flags", "resources", "verdict"),
+    [
+        ("--include-crds", ["./all.yaml"], Verdict.EQUAL),
+        ("--set a=$B", ["./all.yaml"], Verdict.BLOCKED),
+        (".", ["./all.yaml", "more.yaml"], Verdict.BLOCKED),
+    ],
+)
+def test_a_plugin_that_git_defines_as_helm_and_then_kustomize_is_replaced(
+    bench: MigrationBench, flags: str, resources: list[str], verdict: Verdict
+) -> None:
+    command = f'helm template "$ARGOCD_APP_NAME" . -n ${{ARGOCD_APP_NAMESPACE}} {flags} > all.yaml && kustomize build'
+    plugin = {"init": {"command": ["helm", "dependency", "build"]}, "generate": {"command": ["sh", "-c", command]}}
+    bench.write(
+        {
+            **CHART,
+            "web.yaml": build_application("web", {"path": "chart", "plugin": {"name": "both"}}),
+            "chart/kustomization.yaml": {"resources": resources, "namePrefix": "a-", "patches": [{"path": "map.yaml"}]},
+            "chart/map.yaml": build_config_map("web"),
+            "install/values.yaml": {"plugins": {"both": plugin}},
+        }
+    )
+    assert [result[0] for result in compare_checkout(bench.root, sources={})] == [verdict]
+
+
+def test_an_install_hook_that_argo_cd_ran_at_every_sync_is_reported(bench: MigrationBench) -> None:
+    hook = build_config_map("setup", metadata={"annotations": {"helm.sh/hook": "post-install"}})
+    bench.write({**CHART, "chart/templates/hook.yaml": hook, "web.yaml": build_application("web", {"path": "chart"})})
+    assert [(item.severity, "setup" in item.message) for item in bench.migrate().clusters[0].findings] == [
+        ("todo", True)
+    ]
+
+
 def test_a_kustomization_wins_over_a_chart_beside_it_unless_a_plugin_may_run_both(bench: MigrationBench) -> None:
     applications = [
         build_application("detected", {"path": "chart"}),

@@ -132,6 +132,33 @@ def test_what_needs_a_secret_of_the_cluster_is_blocked_and_nothing_beside_it(ben
     assert {file for file, _ in list_places(migration, "blocked")} == {"apps/variable.yaml", "apps/values.yaml"}
 
 
+@pytest.mark.slow
+def test_values_from_a_secret_are_referred_to_in_their_plain_file_and_never_copied(bench: MigrationBench) -> None:
+    secret = {"kind": "Secret", "name": "values"}
+    literal = {"kind": "ConfigMap", "name": "map", "valuesKey": "text", "targetPath": "a.b", "literal": True}
+    generator = {"name": "values", "files": ["values.yaml"], "options": {"disableNameSuffixHash": True}}
+    bench.write(
+        {
+            ENTRY: build_kustomization("apps", "apps"),
+            "apps/kustomization.yaml": {"namespace": "shop", "resources": ["all.yaml"], "secretGenerator": [generator]},
+            "apps/values.yaml": "size: 2\n",
+            "apps/all.yaml": [
+                build_config_map("map", data={"text": "{1,2}"}),
+                *build_release("file", valuesFrom=[secret, literal]),
+                *build_release("path", valuesFrom=[{**secret, "targetPath": "password"}]),
+            ],
+        }
+    )
+
+    drafts = bench.migrate().clusters[0].drafts
+
+    helm = bench.read_specs()["shop-file-chart"]["render"]["helm"]
+    assert (helm["valuesFiles"], helm["values"]) == (["apps/values.yaml"], {"a": {"b": "{1,2}"}})
+    assert [(draft.name, "size" in str(draft.spec)) for draft in drafts if draft.is_blocked] == [
+        ("shop-path-chart", False)
+    ]
+
+
 def test_hooks_run_for_a_release_that_runs_them_and_are_ordinary_objects_in_a_kustomization(
     bench: MigrationBench,
 ) -> None:
@@ -141,11 +168,12 @@ def test_hooks_run_for_a_release_that_runs_them_and_are_ordinary_objects_in_a_ku
     ]
     chart = {"spec": {"chart": "chart", "sourceRef": {"kind": "GitRepository", "name": "flux-system"}}}
     off = {step: {"disableHooks": True} for step in ("install", "upgrade")}
+    upgrade = {"timeout": "1m", "upgrade": {"disableHooks": True, "timeout": "20m"}}
     releases = [
         build_object(
             "helm.toolkit.fluxcd.io/v2", "HelmRelease", name, namespace="flux-system", spec={"chart": chart, **spec}
         )
-        for name, spec in (("with", {}), ("without", off))
+        for name, spec in (("with", {}), ("without", off), ("upgrade", upgrade))
     ]
     bench.write({ENTRY: [build_kustomization("plain", "chart/templates"), *releases]})
     bench.write({"chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n"})
@@ -154,9 +182,11 @@ def test_hooks_run_for_a_release_that_runs_them_and_are_ordinary_objects_in_a_ku
     (cluster,) = bench.migrate().clusters
 
     modes = {name: spec["render"].get("hooks") for name, spec in bench.read_specs().items()}
-    assert modes == {"plain": None, "with-chart": "Run", "without-chart": "Skip"}
-    assert [len(draft.objects or ()) for draft in cluster.drafts] == [4, 2, 1]
+    assert modes == {"plain": None, "with-chart": "Run", "without-chart": "Skip", "upgrade-chart": "Skip"}
+    assert bench.read_specs()["upgrade-chart"]["timeout"] == "20m"
+    assert [len(draft.objects or ()) for draft in cluster.drafts] == [4, 1, 2, 1]
     assert [(item.severity, item.object.rpartition("/")[2]) for item in cluster.findings] == [
+        ("todo", "upgrade"),
         ("todo", "with"),
         ("dropped", "with"),
     ]

@@ -99,6 +99,7 @@ async def test_an_object_that_admission_names_as_the_obstacle_goes_first(holder:
         ({"kustomize.toolkit.fluxcd.io/prune": "Disabled"}, [(False, False)]),
         ({"kustomize.toolkit.fluxcd.io/prune": "enabled"}, []),
         ({"helm.sh/resource-policy": "keep"}, [(False, False)]),
+        ({"fluxcd.controlplane.io/prune": "disabled"}, [(False, False)]),
         ({ARGO: "ServerSideApply=true, Prune=false"}, [(False, False)]),
         ({ARGO: "Prune=confirm,Delete=false"}, [(False, True), (True, False)]),
         ({ARGO: "PruneLast=false"}, []),
