@@ -13,10 +13,12 @@ import ssl
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Final, NamedTuple
 from urllib.parse import quote, urlsplit
 
 import aiohttp
+from aiohttp.client_proto import ResponseHandler
 from yarl import URL
 
 from gitops_ctl import __version__
@@ -92,6 +94,23 @@ async def prevent_replay(request: aiohttp.ClientRequest, handler: aiohttp.Client
         raise ConnectionBroken(type(error).__name__) from None
 
 
+class _LenientResponseHandler(ResponseHandler):
+    """Accepts a 204 with a body. aiohttp loses the status if both arrive together, and a delivery would be repeated."""
+
+    def data_received(self, data: bytes) -> None:
+        if data.startswith((b"HTTP/1.1 204", b"HTTP/1.0 204")):
+            head, end, data = data.partition(b"\r\n\r\n")
+            super().data_received(head + end)
+        super().data_received(data)
+
+
+class _Connector(aiohttp.TCPConnector):
+    def __init__(self) -> None:
+        # The limit is per server, so that one that hangs cannot use up the connections of the others.
+        super().__init__(limit=0, limit_per_host=100, keepalive_timeout=_KEEPALIVE_S, use_dns_cache=False)
+        self._factory = partial(_LenientResponseHandler, loop=self._loop)
+
+
 class HttpSession:
     """A pool of connections, opened on first use. It reads nothing from the environment."""
 
@@ -139,14 +158,11 @@ class HttpSession:
     def _open(self) -> aiohttp.ClientSession:
         if self._session is None:
             self._session = aiohttp.ClientSession(
-                # The limit is per server, so that one that hangs cannot use up the connections of the others.
-                connector=aiohttp.TCPConnector(
-                    limit=0, limit_per_host=100, keepalive_timeout=_KEEPALIVE_S, use_dns_cache=False
-                ),
+                connector=_Connector(),
                 timeout=self._timeout,
                 cookie_jar=aiohttp.DummyCookieJar(),
                 auto_decompress=False,
-                skip_auto_headers=("Content-Type",),
+                skip_auto_headers=("Accept", "Content-Type"),
                 max_field_size=_MAX_HEADER_BYTES,
                 middlewares=(prevent_replay,),
             )

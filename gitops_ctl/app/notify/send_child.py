@@ -52,7 +52,7 @@ async def _post_webhook(request: JsonObject) -> JsonObject:
     url = parse_http_url(get_str(request, "webhook"))
     proxy = find_proxy(*get_origin(url), environment=os.environ)
     tls = build_client_context(get_str(request, "ca").encode("ascii", "ignore") or None, flags=PYTHON_FLAGS)
-    headers = {"Content-Type": "application/json"}
+    headers = {"Accept": "*/*", "Content-Type": "application/json"}
     headers.update({name: str(value) for name, value in get_object(request, "headers").items()})
     if url.user or url.password:
         headers["Authorization"] = aiohttp.encode_basic_auth(url.user or "", url.password or "")

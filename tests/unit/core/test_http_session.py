@@ -67,7 +67,7 @@ async def test_the_target_keeps_its_escapes_and_no_login_comes_from_the_url_or_n
     line, *headers = server.heads[0]
     assert line == "GET /a%2Fb/%C3%A9%20c?sp=%2Frun%2f&q=a+b HTTP/1.1"
     named = dict(header.split(": ") for header in headers if header)
-    assert named.keys() == {"Host", "User-Agent", "Accept", "Accept-Encoding", "Private-Token"}
+    assert named.keys() == {"Host", "User-Agent", "Accept-Encoding", "Private-Token"}
     assert (named["Accept-Encoding"], named["User-Agent"].split("/")[0]) == ("identity", "gitops-ctl")
 
 
@@ -77,6 +77,11 @@ async def test_a_response_is_neither_followed_nor_decompressed_and_repeated_head
     server.reply = head.encode() + b"raw"
     status, headers, body = await send(server.url)
     assert (status, headers["link"], body, len(server.heads)) == (302, f"a, {long}", b"raw", 1)
+
+
+async def test_a_204_counts_even_if_a_body_follows(server):
+    server.reply = b"HTTP/1.1 204 No Content\r\nContent-Length: 2\r\n\r\nok"
+    assert await send(server.url, "POST") == (204, {"content-length": "2"}, b"")
 
 
 @pytest.mark.parametrize("method", ["PUT", "POST"])
