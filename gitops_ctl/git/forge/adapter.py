@@ -124,7 +124,3 @@ class ForgeAdapter(Protocol):
     async def set_status(self, sha: str, *, context: str, state: StatusState, text: str, url: str = "") -> bool:
         """Set the commit status for `context`. Return False if it was already set and nothing was sent."""
         ...
-
-    async def get_verification(self, sha: str) -> str:
-        """Return `verified`, or the forge's reason for not verifying the signature. Informational only."""
-        ...

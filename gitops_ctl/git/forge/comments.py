@@ -6,6 +6,7 @@ from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.git.forge.model import ForgeAccount, PullComment
+from gitops_ctl.git.forge.rest import get_time
 
 CLOSE_MARKER: Final = "<!-- gitops-ctl:closed -->"
 """Marks the comment that explains why the controller closed a pull request."""
@@ -57,3 +58,9 @@ def find_account(obj: JsonObject, *path: str, login: str = "login") -> ForgeAcco
     """Return the account at `path`, or None."""
     account = get_account(obj, *path, login=login)
     return account if account.login else None
+
+
+def parse_comment(obj: JsonObject, *, author: str = "user", login: str = "login") -> PullComment:
+    """Parse a comment. `author` and `login` name the fields of its account."""
+    account = get_account(obj, author, login=login)
+    return PullComment(get_int(obj, "id"), account, get_str(obj, "body"), get_time(obj, "updated_at"))

@@ -5,7 +5,7 @@ ID, because a name can change owners.
 """
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 from datetime import datetime
 from typing import Literal, Self
 
@@ -29,30 +29,21 @@ class ForgeAccount:
 
 @dataclass(frozen=True, slots=True)
 class ForgeRepository:
-    """A forge project.
-
-    Attributes:
-        can_push: whether the token may push; None if the forge does not report it.
-        clone_url: the https URL, without user info.
-    """
+    """A forge project."""
 
     id: str
     full_name: str
     default_branch: str
-    clone_url: str
+    _: KW_ONLY
     archived: bool = False
-    can_push: bool | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class ForgeBranch:
-    """A branch and the token's access to it. None means that the token may not read the setting."""
+    """A branch and its tip."""
 
     name: str
     sha: str
-    protected: bool = False
-    can_push: bool | None = None
-    required_approvals: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,7 +106,6 @@ class PullReview:
     Attributes:
         commit: the reviewed head. If the forge reports none, it is empty and the review never counts.
         stale: it was not given for the current head, whichever commit the forge shows.
-        official: whether the forge would count it; None if not reported.
     """
 
     user: ForgeAccount
@@ -124,7 +114,6 @@ class PullReview:
     at: datetime
     stale: bool = False
     dismissed: bool = False
-    official: bool | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,6 @@ from functools import lru_cache
 from typing import Final
 from urllib.parse import urlsplit
 
-from gitops_ctl import __version__
 from gitops_ctl.api.gitops.kinds import GitSource
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
@@ -65,17 +64,12 @@ def build_adapter(  # noqa: PLR0913 - each is a fact of its own
     _require_project(provider, project)
     token, base = validate_token(token), get_api_url(provider, base_url)
     limits = RequestLimits(ca=ca)
-    headers = {"User-Agent": f"gitops-ctl/{__version__}"}
-    match provider:
-        case "gitea":
-            headers["Authorization"] = f"token {token}"
-            return GiteaAdapter(RestClient(http, base, headers, token, limits, limits), project=project)
-        case "gitlab":
-            headers["Authorization"] = f"Bearer {token}"
-            return GitlabAdapter(RestClient(http, base, headers, token, limits, limits), project=project)
-    headers |= build_headers(token)
-    return GithubAdapter(
-        RestClient(http, base, headers, token, limits, RequestLimits(ca=ca, gap_s=WRITE_GAP_S)), project=project
+    if provider == "github":
+        write_limits = RequestLimits(ca=ca, gap_s=WRITE_GAP_S)
+        return GithubAdapter(RestClient(http, base, build_headers(token), token, limits, write_limits), project=project)
+    adapter, scheme = (GiteaAdapter, "token") if provider == "gitea" else (GitlabAdapter, "Bearer")
+    return adapter(
+        RestClient(http, base, {"Authorization": f"{scheme} {token}"}, token, limits, limits), project=project
     )
 
 

@@ -43,20 +43,14 @@ async def opened(forge: Forge, *, branch: str = HEAD, title: str = "Cilium takes
     return await forge.adapter.create(branch, base="main", title=title, body=body)
 
 
-async def test_the_project_its_branches_and_what_the_token_may(forge):
+async def test_the_project_and_its_branches(forge):
     repo = await forge.adapter.get_repository()
-    assert (repo.full_name, repo.default_branch, repo.can_push, repo.archived) == (
-        forge.repo.project,
-        "main",
-        True,
-        False,
-    )
-    assert repo.clone_url == forge.repo.clone_url
+    assert (repo.full_name, repo.default_branch, repo.archived) == (forge.repo.project, "main", False)
     assert repo.id == str(forge.repo.id)
     assert forge.adapter.name == "gitea"
     tip = forge.repo.push(HEAD, CHANGE, base="main")
     branch = await forge.adapter.get_branch(HEAD)
-    assert (branch.sha, branch.protected, branch.can_push, branch.required_approvals) == (tip, False, True, 0)
+    assert branch.sha == tip
     assert await forge.adapter.get_branch("no/such") is None
 
 

@@ -3,18 +3,15 @@
 Quirks:
 
 * An approval names no commit, so its time is compared with that of the last push.
-
 * A commit's list of merge requests can be incomplete.
-
 * `locked` means open and merging, and a merge may land as a squash or rebase.
-
 * Setting a pending status again returns 400.
 """
 
 import re
 from collections.abc import AsyncIterator, Mapping
 from datetime import datetime
-from typing import Final, NoReturn
+from typing import Final, Literal
 from urllib.parse import urlencode
 
 from gitops_ctl.core.codes import ErrorCode
@@ -25,19 +22,16 @@ from gitops_ctl.core.json_value import (
     get_bool,
     get_int,
     get_list,
-    get_object,
     get_objects,
     get_str,
 )
 from gitops_ctl.git.forge.comments import (
-    CLOSE_MARKER,
-    add_marker,
     find_account,
-    find_own_comment,
     format_status_text,
     get_account,
+    parse_comment,
 )
-from gitops_ctl.git.forge.errors import BaseMissing, HeadMissing, PullRequestExists, RepositoryUnavailable
+from gitops_ctl.git.forge.errors import PullRequestExists, RepositoryUnavailable
 from gitops_ctl.git.forge.model import (
     ForgeBranch,
     ForgeRepository,
@@ -50,13 +44,12 @@ from gitops_ctl.git.forge.model import (
     PullState,
     StatusState,
 )
+from gitops_ctl.git.forge.providers.base import RestAdapter, TokenPermissions
 from gitops_ctl.git.forge.rest import RestClient, RestResponse, find_time, get_time, quote_segment, take
 
-_READ: Final = "the scope read_api and the role Reporter"
-_WRITE: Final = "the scope api and the role Developer"
+_DEVELOPER_ROLE: Final = "the scope api and the role Developer"
 _PAGE_SIZE: Final = "100"
 _OLDEST_FIRST: Final = {"sort": "asc", "order_by": "created_at"}
-_DEVELOPER: Final = 30
 _MAX_MERGED_SCANNED: Final = 200
 """How many merged merge requests to search if a commit's list omits the one that created it."""
 
@@ -97,66 +90,37 @@ _MERGE_BLOCKERS: Final = {
 }
 
 
-class GitlabAdapter:
+class GitlabAdapter(RestAdapter):
     """A client for one GitLab project."""
 
     name = "gitlab"
+    _NEEDS = TokenPermissions(
+        read="the scope read_api and the role Reporter",
+        pulls=_DEVELOPER_ROLE,
+        comments=_DEVELOPER_ROLE,
+        statuses=_DEVELOPER_ROLE,
+        user="the scope read_user",
+    )
+    _PULL_NOUN = "merge request"
+    _LOGIN_FIELD = _USER
 
     def __init__(self, rest: RestClient, *, project: str) -> None:
-        self._rest = rest
-        self._project = project
-        self._root = f"/projects/{quote_segment(project)}"
-        self._login = ""
+        super().__init__(rest, project=project, root=f"/projects/{quote_segment(project)}")
 
     async def get_repository(self) -> ForgeRepository:
-        obj = (await self._rest.get(self._root, permission=_READ)).object
-        full_name = get_str(obj, "path_with_namespace")
-        if not self._project.isdigit() and full_name.lower() != self._project.lower():
-            raise RepositoryUnavailable(f"the project {self._project} was moved to {full_name}")
-        number = str(get_int(obj, "id"))
-        if self._project.isdigit() and number != self._project:
+        obj = (await self._get("")).object
+        number, full_name = str(get_int(obj, "id")), get_str(obj, "path_with_namespace")
+        if not self._project.isdigit():
+            self._require_name(full_name)
+        elif number != self._project:
             raise RepositoryUnavailable(
                 f"requested the project {self._project}, but the forge returned the project {number}"
             )
-        levels = [
-            get_int(obj, "permissions", kind, "access_level")
-            for kind in ("project_access", "group_access")
-            if get_object(obj, "permissions", kind)
-        ]
-        return ForgeRepository(
-            id=number,
-            full_name=full_name,
-            default_branch=get_str(obj, "default_branch"),
-            clone_url=get_str(obj, "http_url_to_repo"),
-            archived=get_bool(obj, "archived"),
-            can_push=max(levels) >= _DEVELOPER if levels else None,
-        )
+        return ForgeRepository(number, full_name, get_str(obj, "default_branch"), archived=get_bool(obj, "archived"))
 
     async def get_branch(self, name: str) -> ForgeBranch | None:
-        response = await self._rest.find(f"{self._root}/repository/branches/{quote_segment(name)}", permission=_READ)
-        if response is None:
-            return None
-        obj = response.object
-        return ForgeBranch(
-            name=name,
-            sha=get_str(obj, "commit", "id"),
-            protected=get_bool(obj, "protected"),
-            can_push=get_bool(obj, "can_push") if "can_push" in obj else None,
-        )
-
-    async def find_open(self, head_branch: str, *, base: str) -> PullRequest | None:
-        async for pr in self._list_pulls(state="opened", source_branch=head_branch, target_branch=base):
-            if pr.head.branch == head_branch and pr.base.branch == base and not pr.is_fork:
-                return pr
-        return None
-
-    async def list_open(self, base: str, *, limit: int = 50) -> tuple[PullRequest, ...]:
-        pulls = self._list_pulls(state="opened", target_branch=base, order_by="updated_at", sort="desc")
-        return tuple([pr async for pr in take(pulls, limit)])
-
-    async def find_by_marker(self, marker: str, *, limit: int = 200) -> tuple[PullRequest, ...]:
-        pulls = self._list_pulls(state="all", order_by="updated_at", sort="desc")
-        return tuple([pr async for pr in take(pulls, limit) if marker in pr.body])
+        response = await self._find(f"/repository/branches/{quote_segment(name)}")
+        return None if response is None else ForgeBranch(name, get_str(response.object, "commit", "id"))
 
     async def get(self, number: int) -> PullRequest:
         return _parse_pull(await self._get_merge_request(number))
@@ -172,8 +136,10 @@ class GitlabAdapter:
         if labels:
             payload["labels"] = ",".join(labels)
         response = await self._rest.try_send("POST", f"{self._root}/merge_requests", payload)
+        if response.status == 409:
+            raise PullRequestExists(f"{response.call}: {self._rest.format_error(response)}")
         if response.status != 201:
-            await self._raise_create_error(response, head=head, base=base)
+            await self._raise_create_error(response, head=head, base=base, unclear=(400, 404, 422))
         return _parse_pull(response.object)
 
     async def update(
@@ -194,44 +160,14 @@ class GitlabAdapter:
         return await self._put(pr, payload) if payload else pr
 
     async def list_comments(self, pr: PullRequest) -> tuple[PullComment, ...]:
-        notes = self._paginate(f"{self._get_pull_path(pr)}/notes", _OLDEST_FIRST)
+        notes = self._paginate(f"/merge_requests/{pr.number}/notes", _OLDEST_FIRST)
         return tuple(
-            [
-                PullComment(
-                    get_int(obj, "id"),
-                    get_account(obj, "author", login=_USER),
-                    get_str(obj, "body"),
-                    get_time(obj, "updated_at"),
-                )
-                async for obj in notes
-                if not get_bool(obj, "system")
-            ]
+            [parse_comment(obj, author="author", login=_USER) async for obj in notes if not get_bool(obj, "system")]
         )
-
-    async def put_comment(self, pr: PullRequest, *, marker: str, text: str) -> int:
-        body = add_marker(text, marker)
-        existing = find_own_comment(await self.list_comments(pr), login=await self._get_own_login(), marker=marker)
-        path = f"{self._get_pull_path(pr)}/notes"
-        if existing is None:
-            return get_int((await self._rest.send("POST", path, {"body": body}, permission=_WRITE)).object, "id")
-        if existing.text != body:
-            await self._rest.send("PUT", f"{path}/{existing.id}", {"body": body}, permission=_WRITE)
-        return existing.id
-
-    async def close(self, pr: PullRequest, *, reason: str) -> PullRequest:
-        await self.put_comment(pr, marker=CLOSE_MARKER, text=reason)
-        return await self._put(pr, {"state_event": "close"})
-
-    async def reopen(self, pr: PullRequest) -> PullRequest:
-        if await self.get_branch(pr.head.branch) is None:
-            raise HeadMissing(f"the branch {pr.head.branch} of merge request {pr.number} does not exist")
-        return await self._put(pr, {"state_event": "reopen"})
 
     async def list_reviews(self, pr: PullRequest) -> tuple[PullReview, ...]:
         """Return the approvals. They survive pushes, so one counts only if it is newer than the head's push."""
-        approvals = get_objects(
-            (await self._rest.get(f"{self._get_pull_path(pr)}/approvals", permission=_READ)).object, "approved_by"
-        )
+        approvals = get_objects(await self._get_approvals(pr), "approved_by")
         if not approvals:
             return ()
         noted_at = (
@@ -248,19 +184,19 @@ class GitlabAdapter:
         return tuple(sorted(reviews, key=lambda approval: approval.at))
 
     async def find_by_merge_commit(self, sha: str) -> PullRequest | None:
-        path = f"{self._root}/repository/commits/{quote_segment(sha)}"
-        if await self._rest.find(path, permission=_READ) is None:
+        path = f"/repository/commits/{quote_segment(sha)}"
+        if await self._find(path) is None:
             return None
         async for obj in self._paginate(f"{path}/merge_requests"):
             if _parse_pull(obj).merge_sha == sha:
                 return await self.get(get_int(obj, "iid"))
-        async for pr in take(self._list_pulls(state="merged", order_by="updated_at", sort="desc"), _MAX_MERGED_SCANNED):
+        async for pr in take(self._list_pulls("merged"), _MAX_MERGED_SCANNED):
             if pr.merge_sha == sha:
                 return await self.get(pr.number)
         return None
 
     async def find_base_change(self, pr: PullRequest) -> datetime | None:
-        path, query = f"{self._get_pull_path(pr)}/notes", {"sort": "desc", "order_by": "created_at"}
+        path, query = f"/merge_requests/{pr.number}/notes", {"sort": "desc", "order_by": "created_at"}
         async for note in self._paginate(path, query, complete=True):
             if get_bool(note, "system") and _RETARGET_NOTE.match(get_str(note, "body")):
                 return get_time(note, "created_at")
@@ -278,9 +214,7 @@ class GitlabAdapter:
         line, gitlab_state = format_status_text(text), _STATUS[state]
         current = [
             tuple(get_str(obj, name) for name in ("name", "status", "description", "target_url"))
-            async for obj in self._paginate(
-                f"{self._root}/repository/commits/{quote_segment(sha)}/statuses", {"name": context}
-            )
+            async for obj in self._paginate(f"/repository/commits/{quote_segment(sha)}/statuses", {"name": context})
         ]
         if (context, gitlab_state, line, url) in current:
             return False
@@ -291,24 +225,14 @@ class GitlabAdapter:
         if response.status == 400 and "Cannot transition" in response.error_text:
             return False  # the state is already set, and GitLab does not update its text
         if response.status >= 300:
-            self._rest.raise_for_status(response, permission=_WRITE)
+            self._rest.raise_for_status(response, permission=self._NEEDS.statuses)
         return True
 
-    async def get_verification(self, sha: str) -> str:
-        path = f"{self._root}/repository/commits/{quote_segment(sha)}/signature"
-        response = await self._rest.find(path, permission=_READ)
-        return "unsigned" if response is None else get_str(response.object, "verification_status", default="unverified")
-
-    def _get_pull_path(self, pr: PullRequest) -> str:
-        return f"{self._root}/merge_requests/{pr.number}"
-
     async def _get_merge_request(self, number: int) -> JsonObject:
-        return (await self._rest.get(f"{self._root}/merge_requests/{number}", permission=_READ)).object
+        return (await self._get(f"/merge_requests/{number}")).object
 
-    async def _get_own_login(self) -> str:
-        if not self._login:
-            self._login = get_str((await self._rest.get("/user", permission="the scope read_user")).object, _USER)
-        return self._login
+    async def _get_approvals(self, pr: PullRequest) -> JsonObject:
+        return (await self._get(f"/merge_requests/{pr.number}/approvals")).object
 
     async def _read_push_time(self, pr: PullRequest) -> datetime:
         """Return when the current head was pushed, by GitLab's clock.
@@ -318,7 +242,7 @@ class GitlabAdapter:
         """
         pushed_at = None
         # Newest first.  GitLab also makes versions of an unchanged head, for example when a merge request is reopened.
-        async for version in self._paginate(f"{self._get_pull_path(pr)}/versions"):
+        async for version in self._paginate(f"/merge_requests/{pr.number}/versions"):
             if get_str(version, "head_commit_sha") != pr.head.sha:
                 break
             pushed_at = find_time(version, "created_at")
@@ -329,7 +253,7 @@ class GitlabAdapter:
 
     async def _read_approval_notes(self, pr: PullRequest) -> dict[int, datetime]:
         """Return the time of each account's last approval, for releases whose approvals carry no time."""
-        notes = self._paginate(f"{self._get_pull_path(pr)}/notes", _OLDEST_FIRST)
+        notes = self._paginate(f"/merge_requests/{pr.number}/notes", _OLDEST_FIRST)
         return {
             get_int(note, "author", "id"): get_time(note, "created_at")
             async for note in notes
@@ -337,7 +261,7 @@ class GitlabAdapter:
         }
 
     async def _describe_missing_approvals(self, pr: PullRequest) -> str:
-        obj = (await self._rest.get(f"{self._get_pull_path(pr)}/approvals", permission=_READ)).object
+        obj = await self._get_approvals(pr)
         needed = get_int(obj, "approvals_required")
         return f"approvals missing: {needed - get_int(obj, 'approvals_left')} of {needed}"
 
@@ -350,25 +274,29 @@ class GitlabAdapter:
             number = response.headers.get("x-next-page", "")
             return f"?{urlencode({**parameters, 'page': number})}" if number else ""
 
-        return self._rest.paginate(path, permission=_READ, query=parameters, next_page=next_page, complete=complete)
+        return self._rest.paginate(
+            self._root + path, permission=self._NEEDS.read, query=parameters, next_page=next_page, complete=complete
+        )
 
-    async def _list_pulls(self, **query: str) -> AsyncIterator[PullRequest]:
-        async for obj in self._paginate(f"{self._root}/merge_requests", query):
+    async def _list_pulls(
+        self, state: Literal["open", "merged", "all"], *, base: str = "", head: str = ""
+    ) -> AsyncIterator[PullRequest]:
+        query = {"state": "opened" if state == "open" else state} | ({"target_branch": base} if base else {})
+        query |= {"source_branch": head} if head else {"order_by": "updated_at", "sort": "desc"}
+        async for obj in self._paginate("/merge_requests", query):
             yield _parse_pull(obj)
 
-    async def _put(self, pr: PullRequest, payload: JsonObject) -> PullRequest:
-        return _parse_pull((await self._rest.send("PUT", self._get_pull_path(pr), payload, permission=_WRITE)).object)
+    async def _write_comment(self, pr: PullRequest, body: str, *, replaces: PullComment | None) -> RestResponse:
+        method, suffix = ("POST", "") if replaces is None else ("PUT", f"/{replaces.id}")
+        return await self._send(
+            method, f"/merge_requests/{pr.number}/notes{suffix}", {"body": body}, self._NEEDS.comments
+        )
 
-    async def _raise_create_error(self, response: RestResponse, *, head: str, base: str) -> NoReturn:
-        """Raise the error for a failed create."""
-        if response.status == 409:
-            raise PullRequestExists(f"{response.call}: {self._rest.format_error(response)}")
-        if response.status in (400, 404, 422):
-            if await self.get_branch(base) is None:
-                raise BaseMissing(f"{response.call}: the base branch {base} does not exist")
-            if await self.get_branch(head) is None:
-                raise HeadMissing(f"{response.call}: the head branch {head} does not exist")
-        self._rest.raise_for_status(response, permission=_WRITE)
+    async def _set_open(self, pr: PullRequest, *, is_open: bool) -> PullRequest:
+        return await self._put(pr, {"state_event": "reopen" if is_open else "close"})
+
+    async def _put(self, pr: PullRequest, payload: JsonObject) -> PullRequest:
+        return _parse_pull((await self._send("PUT", f"/merge_requests/{pr.number}", payload, self._NEEDS.pulls)).object)
 
 
 def _parse_pull(obj: JsonObject) -> PullRequest:

@@ -55,7 +55,7 @@ class PlainAdapter:
         self._clock = clock
 
     async def get_repository(self) -> ForgeRepository:
-        return ForgeRepository(_REPOSITORY_ID, self._url, await self._branches.default_branch(), self._url)
+        return ForgeRepository(_REPOSITORY_ID, self._url, await self._branches.default_branch())
 
     async def get_branch(self, name: str) -> ForgeBranch | None:
         sha = (await self._branches.tips()).get(name)
@@ -132,9 +132,6 @@ class PlainAdapter:
 
     async def set_status(self, sha: str, *, context: str, state: StatusState, text: str, url: str = "") -> bool:
         return False
-
-    async def get_verification(self, sha: str) -> str:
-        return "not checked by a forge"
 
     def _build_pull(
         self, head: str, *, base: str, tips: Mapping[str, str], title: str = "", body: str = ""

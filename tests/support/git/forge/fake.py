@@ -47,7 +47,7 @@ class FakeForge:
         self.reviewed: dict[int, list[PullReview]] = {}
         self.labels_allowed = True
         self.stale_heads = 0
-        self.project = ForgeRepository("here", "net/fabric", "main", "https://git.example.net/net/fabric.git")
+        self.project = ForgeRepository("here", "net/fabric", "main")
         self._minutes = 0
 
     # -- what people do ----------------------------------------------------------------------------------------------
@@ -181,9 +181,6 @@ class FakeForge:
 
     async def set_status(self, sha: str, *, context: str, state: StatusState, text: str, url: str = "") -> bool:
         return True
-
-    async def get_verification(self, sha: str) -> str:
-        return "verified"
 
     # -- inside ------------------------------------------------------------------------------------------------------
 

@@ -59,7 +59,6 @@ class FakeGitlab:
         self.requests: list[Request] = []
         self.notes: dict[int, list[Tree]] = {}
         self.statuses: dict[str, list[Tree]] = {}
-        self.signatures: dict[str, str] = {}
         self.dates_approvals = True
         self.commit_lists_are_complete = True
         self.most_per_page = 100
@@ -312,11 +311,6 @@ class FakeGitlab:
         present.append(made)
         return 201, made
 
-    def _signature(self, places: Mapping[str, str], *_: Any) -> Any:
-        if places["sha"] not in self.signatures:
-            return 404, {"message": "404 Signature Not Found"}
-        return {"signature_type": "SSH", "verification_status": self.signatures[places["sha"]]}
-
     def _numbered(self, places: Mapping[str, str]) -> Request | None:
         return next((each for each in self.requests if each.iid == int(places["iid"])), None)
 
@@ -370,7 +364,6 @@ _ROUTES = (
     (f"GET {_P}/repository/commits/:sha", "_commit"),
     (f"GET {_P}/repository/commits/:sha/merge_requests", "_requests_of"),
     (f"GET {_P}/repository/commits/:sha/statuses", "_statuses"),
-    (f"GET {_P}/repository/commits/:sha/signature", "_signature"),
     (f"POST {_P}/statuses/:sha", "_new_status"),
     (f"GET {_P}/merge_requests", "_list"),
     (f"POST {_P}/merge_requests", "_create"),

@@ -32,7 +32,7 @@ from tests.support.trust.scenario import POLICY_PATH, Team, config_map, usual_te
 
 KEY = NamespacedName("team-a", "network")
 TOKEN = "only-for-tests-0123456789abcdef"
-HERE = ForgeRepository("1", "net/fabric", "main", "https://git.example.net/net/fabric.git")
+HERE = ForgeRepository("1", "net/fabric", "main")
 AT = datetime(2026, 11, 30, 8, tzinfo=UTC)
 
 

@@ -49,12 +49,11 @@ def adapter(github: FakeGithub) -> ForgeAdapter:
     return adapter_of(github)
 
 
-async def test_the_project_its_branches_and_what_the_token_may(github, adapter):
+async def test_the_project_and_its_branches(adapter):
     repo = await adapter.get_repository()
-    assert (repo.id, repo.default_branch, repo.can_push, repo.archived) == ("7", "main", True, False)
-    github.protected.add("main")
+    assert (repo.id, repo.default_branch, repo.archived) == ("7", "main", False)
     branch = await adapter.get_branch("main")
-    assert (branch.sha, branch.protected) == ("b" * 40, True)
+    assert branch.sha == "b" * 40
     assert await adapter.get_branch("no/such") is None
 
 
@@ -363,17 +362,6 @@ async def test_a_status_is_sent_when_it_changes(github, adapter):
     assert await adapter.set_status(TIP, **{**put, "state": "success", "url": "https://git.example.net/x"}) is True
     assert [status["state"] for status in github.statuses[TIP]] == ["failure", "failure", "success"]
     assert len(github.statuses[TIP][1]["description"]) == 140
-
-
-async def test_what_the_forge_says_about_a_signature(github, adapter):
-    github.verifications[TIP] = {
-        "verified": True,
-        "reason": "valid",
-        "signature": "s",
-        "payload": "p",
-        "verified_at": None,
-    }
-    assert (await adapter.get_verification(TIP), await adapter.get_verification(OLD)) == ("verified", "unsigned")
 
 
 async def test_P13_calls_that_create_keep_a_second_between_them(github, adapter):

@@ -46,12 +46,9 @@ def adapter(gitlab: FakeGitlab) -> ForgeAdapter:
     return adapter_of(gitlab)
 
 
-@pytest.mark.parametrize(("access", "can_push"), [(40, True), (30, True), (20, False), (None, None)])
-async def test_the_project_and_what_the_token_may(gitlab, adapter, access, can_push):
-    gitlab.access = access
+async def test_the_project(adapter):
     repo = await adapter.get_repository()
-    assert (repo.id, repo.full_name, repo.default_branch, repo.can_push) == ("12", "net/eu/fabric", "main", can_push)
-    assert repo.clone_url == "https://gitlab.example.net/net/eu/fabric.git"
+    assert (repo.id, repo.full_name, repo.default_branch) == ("12", "net/eu/fabric", "main")
 
 
 async def test_a_project_is_also_found_by_its_number(gitlab):
@@ -74,7 +71,7 @@ async def test_a_project_that_answers_under_another_name_was_moved(gitlab, adapt
 
 async def test_a_branch_with_a_slash_is_one_part_of_the_path(adapter):
     branch = await adapter.get_branch(HEAD)
-    assert (branch.sha, branch.can_push, branch.protected) == (TIP, True, False)
+    assert branch.sha == TIP
     assert await adapter.get_branch("no/such") is None
 
 
@@ -271,11 +268,6 @@ async def test_a_status_is_sent_when_it_changes(gitlab, adapter):
     assert await adapter.set_status(TIP, **{**put, "state": "pending", "text": "still"}) is False
     assert await adapter.set_status(TIP, **{**put, "state": "success", "url": "https://git.example.net/x"}) is True
     assert [status["status"] for status in gitlab.statuses[TIP]] == ["failed", "failed", "pending", "success"]
-
-
-async def test_what_the_forge_says_about_a_signature(gitlab, adapter):
-    gitlab.signatures[TIP] = "verified"
-    assert (await adapter.get_verification(TIP), await adapter.get_verification(OLD)) == ("verified", "unsigned")
 
 
 async def test_another_reader_sees_the_double_as_we_do(gitlab, adapter):

@@ -97,7 +97,6 @@ async def test_what_git_has_not_is_empty_or_said(adapter):
     ) == ((), (), None)
     assert await adapter.put_comment(pr, marker="<!-- x -->", text="t") == 0
     assert await adapter.set_status(TIP, context="gitops-ctl/check", state="success", text="t") is False
-    assert await adapter.get_verification(TIP) == "not checked by a forge"
     with pytest.raises(NotOffered, match=f"delete the branch {HEAD} manually") as caught:
         await adapter.close(pr, reason="r")
     assert caught.value.code is ErrorCode.NOT_OFFERED

@@ -47,7 +47,7 @@ class Forge:
 
     async def get_repository(self) -> ForgeRepository:
         self.calls.append("repo")
-        return ForgeRepository("1", "net/fabric", "main", "https://git.example.net/net/fabric.git")
+        return ForgeRepository("1", "net/fabric", "main")
 
     async def find_by_merge_commit(self, sha: str) -> PullRequest | None:
         self.calls.append(f"pr_of_merge {sha}")

@@ -1,0 +1,105 @@
+"""The part of GitHub's API that Gitea and Forgejo have copied."""
+
+from abc import abstractmethod
+from collections.abc import Iterable
+from contextlib import suppress
+
+from gitops_ctl.core.errors import Conflict, Forbidden, Refused
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_objects, get_str
+from gitops_ctl.git.forge.comments import find_account, get_account
+from gitops_ctl.git.forge.model import (
+    ForgeRepository,
+    PullBase,
+    PullComment,
+    PullHead,
+    PullRequest,
+    PullReview,
+    select_latest_reviews,
+)
+from gitops_ctl.git.forge.providers.base import RestAdapter
+from gitops_ctl.git.forge.rest import RestClient, RestResponse, find_time, get_time, quote_segment
+
+
+class GithubStyleAdapter(RestAdapter):
+    """A project below `/repos`, where the comments and labels of a pull request are those of an issue."""
+
+    def __init__(self, rest: RestClient, *, project: str) -> None:
+        super().__init__(rest, project=project, root="/repos/" + "/".join(map(quote_segment, project.split("/"))))
+
+    @abstractmethod
+    def _parse_pull(self, obj: JsonObject) -> PullRequest: ...
+
+    @abstractmethod
+    async def _post_labels(self, pr: PullRequest, labels: tuple[str, ...]) -> None:
+        """Create the labels that the project lacks, and add them to the pull request."""
+
+    async def get_repository(self) -> ForgeRepository:
+        obj = (await self._get("")).object
+        full_name = get_str(obj, "full_name")
+        self._require_name(full_name)
+        return ForgeRepository(
+            str(get_int(obj, "id")), full_name, get_str(obj, "default_branch"), archived=get_bool(obj, "archived")
+        )
+
+    async def get(self, number: int) -> PullRequest:
+        return self._parse_pull((await self._get(f"/pulls/{number}")).object)
+
+    async def update(
+        self,
+        pr: PullRequest,
+        *,
+        title: str | None = None,
+        body: str | None = None,
+        labels: tuple[str, ...] | None = None,
+    ) -> PullRequest:
+        if texts := {name: text for name, text in (("title", title), ("body", body)) if text is not None}:
+            pr = await self._patch(pr, texts if pr.version is None else {**texts, "content_version": pr.version})
+        return await self._add_labels(pr, labels or ())
+
+    async def _add_labels(self, pr: PullRequest, labels: tuple[str, ...]) -> PullRequest:
+        """Add the labels on a best-effort basis, and return the updated pull request."""
+        if set(labels) <= set(pr.labels):
+            return pr
+        with suppress(Forbidden, Refused, Conflict):
+            await self._post_labels(pr, labels)
+        return await self.get(pr.number)
+
+    async def _write_comment(self, pr: PullRequest, body: str, *, replaces: PullComment | None) -> RestResponse:
+        if replaces is None:
+            return await self._send("POST", f"/issues/{pr.number}/comments", {"body": body}, self._NEEDS.comments)
+        return await self._send("PATCH", f"/issues/comments/{replaces.id}", {"body": body}, self._NEEDS.comments)
+
+    async def _set_open(self, pr: PullRequest, *, is_open: bool) -> PullRequest:
+        return await self._patch(pr, {"state": "open" if is_open else "closed"})
+
+    async def _patch(self, pr: PullRequest, payload: JsonObject) -> PullRequest:
+        return self._parse_pull((await self._send("PATCH", f"/pulls/{pr.number}", payload, self._NEEDS.pulls)).object)
+
+
+def parse_pull(obj: JsonObject, *, merged: bool, head_branch: str, repository_id: tuple[str, ...]) -> PullRequest:
+    """Parse the fields that both APIs have. `repository_id` is the path to that ID in the head and in the base."""
+    # A deleted repository has no ID, or a negative one.
+    head_id, base_id = (str(max(0, get_int(obj, side, *repository_id)) or "") for side in ("head", "base"))
+    return PullRequest(
+        number=get_int(obj, "number"),
+        url=get_str(obj, "html_url"),
+        state="merged" if merged else "open" if get_str(obj, "state") == "open" else "closed",
+        title=get_str(obj, "title"),
+        body=get_str(obj, "body"),
+        head=PullHead(head_id, head_branch, get_str(obj, "head", "sha")),
+        base=PullBase(get_str(obj, "base", "ref"), get_str(obj, "base", "sha"), base_id),
+        author=get_account(obj, "user"),
+        created=get_time(obj, "created_at"),
+        updated=get_time(obj, "updated_at"),
+        draft=get_bool(obj, "draft"),
+        labels=tuple(get_str(label, "name") for label in get_objects(obj, "labels")),
+        merge_sha=get_str(obj, "merge_commit_sha") if merged else "",
+        merged_at=find_time(obj, "merged_at") if merged else None,
+        merged_by=find_account(obj, "merged_by") if merged else None,
+    )
+
+
+def describe_change_requests(reviews: Iterable[PullReview]) -> list[str]:
+    """Name the reviewers whose latest review requests changes."""
+    latest = select_latest_reviews(reviews)
+    return [f"changes requested by {review.user.login}" for review in latest if review.state == "changes_requested"]
