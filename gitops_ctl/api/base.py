@@ -18,11 +18,11 @@ from pydantic_core import CoreSchema, ErrorDetails, PydanticCustomError
 
 from gitops_ctl.api.docstrings import get_field_docstrings
 from gitops_ctl.api.patterns import MESSAGES
-from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_causes
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 
 M = TypeVar("M")
 
@@ -164,6 +164,23 @@ def parse(model: type[K], obj: JsonObject, *, code: ErrorCode = ErrorCode.SCHEMA
         raise Refused(_format_errors(error), code=code, subject=_format_subject(obj)) from None
     except ValueError as error:
         raise Refused(f"not JSON: {error}", code=code, subject=_format_subject(obj)) from None
+
+
+def parse_or_none(model: type[K], obj: JsonObject) -> K | None:
+    """Like `parse`, but return None if `obj` is empty or invalid."""
+    try:
+        return parse(model, obj) if obj else None
+    except Refused:
+        return None
+
+
+def digest_spec(model: type[K], obj: JsonObject) -> str:
+    """Return the digest of an object's spec, or an empty string for an invalid one.
+
+    Defaults are filled in, so a document in Git and the live object that was applied from it have the same digest.
+    """
+    spec = parse_or_none(model, get_object(obj, "spec"))
+    return digest(spec.to_dict()) if spec is not None else ""
 
 
 def _without_nulls(obj: JsonObject) -> dict[str, JsonValue]:

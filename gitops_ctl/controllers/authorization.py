@@ -4,10 +4,10 @@ import asyncio
 from collections.abc import Sequence
 from typing import Final
 
-from gitops_ctl.api.base import parse
+from gitops_ctl.api.base import digest_spec, parse
 from gitops_ctl.api.cisco.network_controller import ConfigGrant, ConfigGrants, NetworkControllerSpec
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
-from gitops_ctl.controllers.model import ConfigState, digest_spec
+from gitops_ctl.controllers.model import ConfigState
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.ids import ObjectId

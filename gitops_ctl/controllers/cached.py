@@ -2,11 +2,11 @@
 
 from dataclasses import astuple
 
-from gitops_ctl.api.base import parse
+from gitops_ctl.api.base import digest_spec, parse
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef, NetworkControllerConfigSpec
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigCondition
 from gitops_ctl.api.summary import summarize
-from gitops_ctl.controllers.model import ConfigState, digest_spec
+from gitops_ctl.controllers.model import ConfigState
 from gitops_ctl.controllers.names import ANNOTATION_CONTROLLER_NAME
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused

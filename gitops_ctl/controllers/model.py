@@ -1,19 +1,21 @@
-"""Immutable values of the manager's planners."""
+"""Immutable values of the manager's planners, and what binds a worker to its NetworkController."""
 
+import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Literal, TypeAlias
+from typing import Final, Literal, TypeAlias
 from urllib.parse import urlsplit
 
-from gitops_ctl.api.base import Model, parse
+from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary
-from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.kube.resources import Resource
+
+MAX_BOOTSTRAP_BYTES: Final = 4096
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,14 +98,6 @@ class WorkerAction:
     body: JsonObject
 
 
-def digest_spec(model: type[Model], obj: JsonObject) -> str:
-    """Return the digest of an object's spec with defaults filled in, or an empty string for an invalid spec."""
-    try:
-        return digest(parse(model, get_object(obj, "spec")).to_dict())
-    except Refused:
-        return ""
-
-
 def parse_controller_spec(obj: JsonObject) -> NetworkControllerSpec:
     """Validate the spec of a NetworkController, including what the schema cannot tell about the URL.
 
@@ -124,3 +118,19 @@ def normalize_endpoint(endpoint: str) -> tuple[str, int, str] | None:
     except ValueError:
         return None
     return (host, port or 443, url.path.rstrip("/")) if host and port != 0 else None
+
+
+def render_bootstrap(controller: ControllerIdentity) -> str:
+    """Return the bootstrap document, which tells a worker which NetworkController it serves and nothing else.
+
+    Values are quoted, because `no` and `1e3` are valid names.
+    """
+    return (
+        "apiVersion: controlleradapter.cisco.vk/v1alpha1\n"
+        "kind: NetworkControllerWorkerConfig\n"
+        "controllerRef:\n"
+        f"  namespace: {json.dumps(controller.namespace)}\n"
+        f"  name: {json.dumps(controller.name)}\n"
+        f"  uid: {json.dumps(controller.uid)}\n"
+        f"type: {json.dumps(controller.type)}\n"
+    )

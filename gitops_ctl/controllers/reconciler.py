@@ -14,8 +14,14 @@ from gitops_ctl.controllers.authorization import ConfigGranter
 from gitops_ctl.controllers.dependencies import NetworkDependencies
 from gitops_ctl.controllers.model import ConfigState, ControllerIdentity, LiveObjects, WorkerAction
 from gitops_ctl.controllers.names import FIELD_MANAGER
-from gitops_ctl.controllers.plan.election import find_lookalikes, rank_claimants
-from gitops_ctl.controllers.plan.lifecycle import Admission, Refusal, decide_worker, needs_cleanup_finalizer
+from gitops_ctl.controllers.plan.lifecycle import (
+    Admission,
+    Refusal,
+    decide_worker,
+    find_lookalikes,
+    needs_cleanup_finalizer,
+    rank_claimants,
+)
 from gitops_ctl.controllers.plan.manifests import build_manifests, list_worker_objects
 from gitops_ctl.controllers.plan.projection import MAX_PROJECTIONS
 from gitops_ctl.controllers.plan.workers import WorkerPlan, plan_quiesce, plan_worker

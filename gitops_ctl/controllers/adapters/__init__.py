@@ -1,1 +1,1 @@
-"""The adapter interface and one package for each product. Nothing else in `network` imports a product."""
+"""The adapter interface and one package for each product. Start with `base`. Nothing else here imports a product."""

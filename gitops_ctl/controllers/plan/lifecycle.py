@@ -1,16 +1,20 @@
-"""Decide whether a NetworkController gets a worker, and which finalizers its configs need."""
+"""Decide whether a NetworkController gets a worker, and which finalizers its configs need.
 
-from collections.abc import Mapping, Sequence
+Only one NetworkController of a namespace may run a worker for an endpoint, so the oldest one is elected.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from gitops_ctl.api.cisco.network_controller import ControllerReason
 from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER
 from gitops_ctl.controllers.adapters.descriptor import Descriptor
-from gitops_ctl.controllers.model import ConfigState, WorkerBinding, parse_controller_spec
+from gitops_ctl.controllers.model import ConfigState, WorkerBinding, normalize_endpoint, parse_controller_spec
 from gitops_ctl.controllers.plan.manifests import DesiredWorker
 from gitops_ctl.controllers.plan.projection import ProjectionPlan, plan_projections
 from gitops_ctl.controllers.roles import REPORT_ROLE
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 
 
@@ -75,3 +79,30 @@ def needs_cleanup_finalizer(config: ConfigState, decision: Admission | Refusal |
         return True  # a worker that is missing now may return, and entries may exist
     # The API server accepts no new finalizer on a deleted object.
     return not config.is_deleting and isinstance(decision, Admission) and decision.worker.may_mutate
+
+
+def rank_claimants(controller: JsonObject, controllers: Iterable[JsonObject]) -> list[JsonObject]:
+    """Return the objects with the namespace and the exact endpoint of `controller`, the owner first.
+
+    An object competes until it is gone, even if it is paused, invalid or being deleted.
+    """
+    claimants = (other for other in controllers if _get_claim(other) == _get_claim(controller))
+    return sorted(
+        claimants, key=lambda obj: [get_str(obj, "metadata", name) for name in ("creationTimestamp", "name", "uid")]
+    )
+
+
+def find_lookalikes(controller: JsonObject, controllers: Iterable[JsonObject]) -> list[NamespacedName]:
+    """Return the objects that the election ignores although they probably name the same endpoint."""
+    address = normalize_endpoint(get_str(controller, "spec", "endpoint"))
+    return sorted(
+        NamespacedName.from_object(other)
+        for other in controllers
+        if address is not None
+        and _get_claim(other) != _get_claim(controller)
+        and normalize_endpoint(get_str(other, "spec", "endpoint")) == address
+    )
+
+
+def _get_claim(obj: JsonObject) -> tuple[str, str]:
+    return get_str(obj, "metadata", "namespace"), get_str(obj, "spec", "endpoint")

@@ -8,8 +8,7 @@ from typing import Final
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.controllers import names
-from gitops_ctl.controllers.bootstrap import render_bootstrap
-from gitops_ctl.controllers.model import ControllerIdentity, WorkerBinding, WorkerObject
+from gitops_ctl.controllers.model import ControllerIdentity, WorkerBinding, WorkerObject, render_bootstrap
 from gitops_ctl.controllers.options import NetworkOptions
 from gitops_ctl.controllers.plan.projection import Projection
 from gitops_ctl.controllers.roles import MUTATION_ROLE

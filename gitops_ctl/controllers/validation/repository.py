@@ -42,7 +42,7 @@ def check_controller_projects(
         for product in sorted(list_file_products(files, path) - {IOSXE}):
             if (path, product) not in checked:
                 root = guess_root(files, path, directories)
-                report = _check_unresolved_data(files, (root, product), path, adapters, is_error=needs_resolved_files)
+                report = _check_unresolved_data(files, root, product, path, adapters, is_error=needs_resolved_files)
                 reports.append(report)
                 checked.update((name, product) for name in report.files)
     return reports
@@ -76,9 +76,8 @@ def _find_stale_file(files: ProjectFiles, project: ControllerProject, resolved: 
 
 
 def _check_unresolved_data(
-    files: ProjectFiles, located: tuple[str, str], path: str, adapters: AdapterRegistry, *, is_error: bool
+    files: ProjectFiles, root: str, product: str, path: str, adapters: AdapterRegistry, *, is_error: bool
 ) -> ProjectReport:
-    root, product = located
     project = load_controller_project(files, root, product, adapters)
     document = project.document
     paths = (path, *document.input_files)

@@ -1,12 +1,11 @@
 """Keeps a restored NetworkControllerConfig in report mode while applying it could repeat a write."""
 
-from gitops_ctl.api.base import parse
+from gitops_ctl.api.base import parse_or_none
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
 from gitops_ctl.api.names import ANNOTATION_RESTORED_AT
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
 from gitops_ctl.documents.rules.holds import HoldInputs
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -38,10 +37,7 @@ def hold_restored_config(question: HoldInputs) -> ObjectDiagnostic | None:
 
 
 def _has_same_spec(*objects: JsonObject) -> bool:
-    try:
-        new, old = (
-            parse(NetworkControllerConfigSpec, {**get_object(obj, "spec"), "mode": "report"}) for obj in objects
-        )
-    except Refused:
-        return False
-    return new == old
+    new, old = (
+        parse_or_none(NetworkControllerConfigSpec, {**get_object(obj, "spec"), "mode": "report"}) for obj in objects
+    )
+    return new is not None and new == old

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Final, TypeVar
 
-from gitops_ctl.api.base import Model, parse
+from gitops_ctl.api.base import Model, parse_or_none
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
@@ -14,7 +14,6 @@ from gitops_ctl.controllers.model import normalize_endpoint
 from gitops_ctl.controllers.validation.project import UNSUPPORTED_HINT
 from gitops_ctl.controllers.worker.gate import ConfigRefused, validate_config_spec
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonValue, get_object
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION
@@ -32,10 +31,7 @@ _FIELDS_BY_REASON: Final[Mapping[str, str]] = {
 
 def read_spec(model: type[_M], document: Document) -> _M | None:
     """Return the spec, or None if it is invalid, which the schema check reports."""
-    try:
-        return parse(model, get_object(document.tree, "spec"))
-    except Refused:
-        return None
+    return parse_or_none(model, get_object(document.tree, "spec"))
 
 
 def check_controller(document: Document, adapters: AdapterRegistry) -> Iterator[ObjectDiagnostic]:

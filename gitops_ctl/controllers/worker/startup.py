@@ -10,8 +10,7 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.controllers.adapters.registry import AdapterRegistry, Registration
-from gitops_ctl.controllers.bootstrap import MAX_BOOTSTRAP_BYTES, render_bootstrap
-from gitops_ctl.controllers.model import WorkerBinding, parse_controller_spec
+from gitops_ctl.controllers.model import MAX_BOOTSTRAP_BYTES, WorkerBinding, parse_controller_spec, render_bootstrap
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.client import KubeClient

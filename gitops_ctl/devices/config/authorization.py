@@ -5,14 +5,14 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
-from gitops_ctl.api.base import parse
-from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
+from gitops_ctl.api.base import digest_spec, parse
+from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE, IOSXEConfigSpec
 from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
 from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_APPLY, CISCO_GROUP, CONFIG_GROUP
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_bool, get_object, get_objects, get_str
-from gitops_ctl.devices.config.cached import CachedConfig, digest_spec
+from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.model import HALTED_CHANGE, Declaration
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
@@ -111,7 +111,10 @@ class ConfigAuthorizer:
     async def _digest_declared_spec(self, config: CachedConfig, document: Document) -> str:
         key, known = config.state.key, self._spec_digests.get(config.state.key)
         if known is None or known[0] != document.digest:
-            known = self._spec_digests[key] = (document.digest, await asyncio.to_thread(digest_spec, document.tree))
+            known = self._spec_digests[key] = (
+                document.digest,
+                await asyncio.to_thread(digest_spec, IOSXEConfigSpec, document.tree),
+            )
         return known[1]
 
 

@@ -1,9 +1,8 @@
 """Trimmed informer entries of IOSXEConfigs. The configuration and the ownership record, which are large, are not kept."""
 
 from dataclasses import dataclass, field
-from typing import TypeVar
 
-from gitops_ctl.api.base import Model, parse
+from gitops_ctl.api.base import digest_spec, parse_or_none
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.cisco.iosxe_config_status import (
     REASON_PROGRESSING,
@@ -16,14 +15,11 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.config.model import ConfigState, GrantReason
 from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.trust.attribution.declared import OwnedObject, parse_owner
-
-_M = TypeVar("_M", bound=Model)
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,17 +33,11 @@ class CachedConfig:
     summary: ObjectSummary = field(default=NO_SUMMARY, compare=False)
 
 
-def digest_spec(obj: JsonObject) -> str:
-    """Return the digest of an object's spec with defaults filled in, or an empty string for an invalid spec."""
-    spec = _parse_or_none(IOSXEConfigSpec, get_object(obj, "spec"))
-    return digest(spec.to_dict()) if spec is not None else ""
-
-
 def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> CachedConfig:
     """Trim a live object. `previous`, its last entry, saves digesting the spec again when only the status changed."""
     key, status = NamespacedName.from_object(obj), get_object(obj, "status")
     uid, generation = get_str(obj, "metadata", "uid"), get_int(obj, "metadata", "generation")
-    plan = _parse_or_none(PublishedPlan, get_object(status, "plan"))
+    plan = parse_or_none(PublishedPlan, get_object(status, "plan"))
     same = previous if previous and (previous.marked.uid, previous.state.generation) == (uid, generation) else None
     state = ConfigState(
         key=key,
@@ -59,7 +49,7 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
         content=same.state.content if same else _digest_content(obj),
         plan=plan if plan is not None and plan.generation == generation else None,
         outcome=_read_outcome(status, generation),
-        grant=_parse_or_none(Grant, get_object(status, "grant")),
+        grant=parse_or_none(Grant, get_object(status, "grant")),
         failed_write=_read_failed_write(status),
         failed_commits=frozenset(
             get_str(write, "commit") for write in get_objects(status, "history") if _is_failure(write)
@@ -72,7 +62,7 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
     return CachedConfig(
         state,
         OwnedObject(uid, parse_owner(obj)),
-        same.spec_digest if same else digest_spec(obj),
+        same.spec_digest if same else digest_spec(IOSXEConfigSpec, obj),
         get_str(status, "phase", default="Pending"),
         summarize(obj),
     )
@@ -90,7 +80,7 @@ def _wants_slot(status: JsonObject, generation: int) -> bool:
 
 
 def _read_outcome(status: JsonObject, generation: int) -> Outcome | None:
-    outcome = _parse_or_none(Outcome, get_object(status, "outcome"))
+    outcome = parse_or_none(Outcome, get_object(status, "outcome"))
     if outcome is None or outcome.generation != generation:
         return None
     writes = (write for write in get_objects(status, "history") if get_int(write, "generation") == generation)
@@ -102,7 +92,7 @@ def _read_outcome(status: JsonObject, generation: int) -> Outcome | None:
 
 def _read_failed_write(status: JsonObject) -> ApplyRecord | None:
     last = next(iter(get_objects(status, "history")), EMPTY)
-    return _parse_or_none(ApplyRecord, last) if _is_failure(last) else None
+    return parse_or_none(ApplyRecord, last) if _is_failure(last) else None
 
 
 def _is_failure(write: JsonObject) -> bool:
@@ -115,10 +105,3 @@ def _is_checked_since_grant(status: JsonObject) -> bool:
         return False
     checked, since = get_time(status, "lastDeviceCheck"), get_time(get_object(status, "grant"), "since")
     return checked is not None and since is not None and checked >= since
-
-
-def _parse_or_none(model: type[_M], obj: JsonObject) -> _M | None:
-    try:
-        return parse(model, obj) if obj else None
-    except Refused:
-        return None

@@ -4,11 +4,11 @@ import json
 
 import pytest
 
+from gitops_ctl.api.base import digest_spec
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
 from gitops_ctl.app.adapters import ADAPTERS
 from gitops_ctl.controllers.authorization import ConfigGranter
 from gitops_ctl.controllers.cached import trim_config
-from gitops_ctl.controllers.model import digest_spec
 from gitops_ctl.controllers.worker import cached
 from gitops_ctl.controllers.worker.grants import find_missing_grant, list_declared_configs
 from gitops_ctl.core.canonical import digest

@@ -5,8 +5,7 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.controllers.adapters.registry import AdapterRegistry, Registration
-from gitops_ctl.controllers.bootstrap import render_bootstrap
-from gitops_ctl.controllers.model import WorkerBinding
+from gitops_ctl.controllers.model import WorkerBinding, render_bootstrap
 from gitops_ctl.controllers.worker.startup import StartRefusedError, fetch_bound_controller, verify_pod
 from gitops_ctl.core.errors import NotFound
 from tests.support.controllers.manager import READER, WRITER, a_stored_controller

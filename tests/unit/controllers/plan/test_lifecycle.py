@@ -11,8 +11,12 @@ from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER, In
 from gitops_ctl.controllers.cached import trim_config
 from gitops_ctl.controllers.model import ConfigState
 from gitops_ctl.controllers.names import build_worker_name
-from gitops_ctl.controllers.plan.election import find_lookalikes, rank_claimants
-from gitops_ctl.controllers.plan.lifecycle import decide_worker, needs_cleanup_finalizer
+from gitops_ctl.controllers.plan.lifecycle import (
+    decide_worker,
+    find_lookalikes,
+    needs_cleanup_finalizer,
+    rank_claimants,
+)
 from gitops_ctl.controllers.plan.projection import MAX_PROJECTIONS, build_intent_secret_path, plan_projections
 from gitops_ctl.controllers.roles import ADOPTION_ROLE, REPORT_ROLE
 from tests.support.api.documents import a_condition
