@@ -8,14 +8,17 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Final
+from typing import Annotated, Final
+
+from msgspec import field
+from msgspec.structs import replace
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_list, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.encoding import order_fields, sha256_json
 from gitops_ctl.devices.model.identity import device_identity_hash
-from gitops_ctl.devices.model.json_fields import get_strings, get_time
+from gitops_ctl.devices.model.json_fields import Record, decode_record, get_strings
 from gitops_ctl.devices.model.upgrade import NetworkAuthorization
 
 READY: Final = "NetworkHealthReady"
@@ -26,17 +29,19 @@ SLOW_S: Final = 60
 FULL: Final = "full"
 
 
-@dataclass(frozen=True, slots=True)
-class Interface:
+def _read_headroom(interface: JsonObject, name: str) -> int | None:
+    return get_int(interface, name, default=-1) if name in interface else None
+
+
+class Interface(Record, frozen=True):
     """An interface. `headroom` is in percent, or None if unknown."""
 
     name: str
     oper_up: bool
-    headroom: int | None
+    headroom: Annotated[int | None, _read_headroom] = field(name="headroomPercent")
 
 
-@dataclass(frozen=True, slots=True)
-class Neighbor:
+class Neighbor(Record, frozen=True):
     """An adjacency. `identity` includes the local interface; `id` names the remote device."""
 
     identity: str
@@ -44,14 +49,13 @@ class Neighbor:
     state: str
 
 
-@dataclass(frozen=True, slots=True)
-class NetworkSample:
+class NetworkSample(Record, frozen=True):
     """One collection run. `invalid_reason` is set if its lists cannot be used."""
 
     worker_pod_uid: str
-    started_at: datetime | None
-    ended_at: datetime | None
-    sequence: int
+    started_at: datetime | None = field(name="collectionStartedAt")
+    ended_at: datetime | None = field(name="collectionEndedAt")
+    sequence: int = field(name="sampleSequence")
     observed_at: datetime | None
     complete: bool
     unknown_reason: str
@@ -113,39 +117,8 @@ class ExpectedProducer:
 
 def parse_sample(obj: JsonObject) -> NetworkSample:
     """Parse a sample and validate its lists."""
-    interfaces, neighbors = _parse_interfaces(obj), _parse_neighbors(obj)
-    return NetworkSample(
-        worker_pod_uid=get_str(obj, "workerPodUID"),
-        started_at=get_time(obj, "collectionStartedAt"),
-        ended_at=get_time(obj, "collectionEndedAt"),
-        sequence=get_int(obj, "sampleSequence"),
-        observed_at=get_time(obj, "observedAt"),
-        complete=get_bool(obj, "complete"),
-        unknown_reason=get_str(obj, "unknownReason"),
-        producer_revision=get_str(obj, "producerRevision"),
-        device_identity_hash=get_str(obj, "deviceIdentityHash"),
-        interfaces=interfaces,
-        neighbors=neighbors,
-        invalid_reason=_validate_lists(obj, interfaces, neighbors),
-    )
-
-
-def _parse_interfaces(obj: JsonObject) -> tuple[Interface, ...]:
-    return tuple(
-        Interface(
-            get_str(item, "name"),
-            get_bool(item, "operUp"),
-            get_int(item, "headroomPercent", default=-1) if "headroomPercent" in item else None,
-        )
-        for item in get_objects(obj, "interfaces")
-    )
-
-
-def _parse_neighbors(obj: JsonObject) -> tuple[Neighbor, ...]:
-    return tuple(
-        Neighbor(get_str(item, "identity"), get_str(item, "id"), get_str(item, "state"))
-        for item in get_objects(obj, "neighbors")
-    )
+    sample = decode_record(NetworkSample, obj)
+    return replace(sample, invalid_reason=_validate_lists(obj, sample.interfaces, sample.neighbors))
 
 
 def _validate_lists(obj: JsonObject, interfaces: tuple[Interface, ...], neighbors: tuple[Neighbor, ...]) -> str:

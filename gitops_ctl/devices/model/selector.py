@@ -84,7 +84,7 @@ def _read_labels(reader: StrictReader) -> dict[str, str]:
     labels: dict[str, str] = {}
     for key, value in reader.read_map("matchLabels", minimum=0, maximum=MAX_TERMS).items():
         pointer = pointer_to(reader.pointer_for("matchLabels"), key)
-        _check_key(key, pointer)
+        check_key(key, pointer)
         labels[key] = _check_value(value, pointer)
     return labels
 
@@ -92,7 +92,7 @@ def _read_labels(reader: StrictReader) -> dict[str, str]:
 def _parse_expression(value: JsonValue, pointer: str) -> Expression:
     reader = StrictReader(value, pointer, nulls=True)
     key = reader.read_str("key")
-    _check_key(key, reader.pointer_for("key"))
+    check_key(key, reader.pointer_for("key"))
     operator = reader.read_str("operator")
     if operator not in OPERATORS:
         raise MalformedError(
@@ -108,7 +108,8 @@ def _parse_expression(value: JsonValue, pointer: str) -> Expression:
     return Expression(key, operator, values)
 
 
-def _check_key(key: str, pointer: str) -> None:
+def check_key(key: str, pointer: str) -> None:
+    """Raise MalformedError unless `key` is a label key."""
     if len(key) > MAX_KEY_LENGTH or not is_qualified_name(key):
         raise MalformedError(
             pointer, f"{key[:MAX_KEY_LENGTH]!r} is not a valid label key of at most {MAX_KEY_LENGTH} bytes"

@@ -1,7 +1,6 @@
 """Encoding, decoding and validation of the reservation ledger.
 
-Both directions are strict. Every fleet budget is counted from the ledger, so an invalid one is an error and is never
-repaired. State changes are in `rollout.ledger`.
+Both directions are strict, and a ledger has only one encoding.
 """
 
 import re
@@ -9,7 +8,7 @@ from collections.abc import Callable, Mapping
 from datetime import datetime
 from functools import lru_cache
 from operator import attrgetter
-from typing import Final, TypeAlias
+from typing import Any, Final, TypeAlias
 
 import msgspec
 
@@ -146,7 +145,9 @@ _INT_FIELDS: Final = frozenset({"policyEpoch", "controlRevision"})
 _NON_STRING_FIELDS: Final = _INT_FIELDS | {"domains", "riskGroups"}
 _STATES: Final = {str(state): state for state in ReservationState}
 _REQUIRED: Final = frozenset({*_STRING_FIELDS, *_INT_FIELDS, "domains"})
-_KNOWN: Final = frozenset(names.RESERVATION_FIELDS)
+_ATTRIBUTES: Final = {name: re.sub("(?<=[a-z])(?=[A-Z])", "_", name).lower() for name in names.RESERVATION_FIELDS}
+"""The attribute of `Reservation` for each stored field, in the stored order."""
+_KNOWN: Final = frozenset(_ATTRIBUTES)
 
 
 def _parse_ledger(obj: JsonObject, expected_uid: str) -> Ledger:
@@ -174,28 +175,9 @@ def _parse_record(name: str, obj: JsonValue) -> Reservation:
     state = _STATES.get(obj["state"])
     if state is None:
         raise MalformedError(f"{pointer}/state", f"{obj['state'][:64]!r} is not a valid reservation state")
-    return Reservation(
-        id=name,
-        campaign_uid=obj["campaignUID"],
-        plan_hash=obj["planHash"],
-        policy_uid=obj["policyUID"],
-        policy_version=obj["policyVersion"],
-        policy_epoch=obj["policyEpoch"],
-        topology_lock_id=obj["topologyLockID"],
-        physical_id=obj["physicalID"],
-        device_uid=obj["deviceUID"],
-        node_uid=obj["nodeUID"],
-        child_namespace=obj["childNamespace"],
-        child_name=obj["childName"],
-        domains=tuple(sorted(obj["domains"].items())),
-        risk_groups=tuple(obj.get("riskGroups", ())),
-        control_revision=obj["controlRevision"],
-        child_uid=obj.get("childUID", ""),
-        state=state,
-        drain_session_token=obj.get("drainSessionToken", ""),
-        drain_started_at=obj.get("drainStartedAt", ""),
-        drain_completed_at=obj.get("drainCompletedAt", ""),
-    )
+    values: dict[str, Any] = {_ATTRIBUTES[field]: value for field, value in obj.items()}
+    domains, groups = tuple(sorted(obj["domains"].items())), tuple(obj.get("riskGroups", ()))
+    return Reservation(**values | {"state": state, "domains": domains, "risk_groups": groups})
 
 
 def _check_fields(obj: Mapping[str, object], pointer: str) -> None:
@@ -310,15 +292,7 @@ _PRINTABLE_FIELDS: Final = (
     *("id", "campaignUID", "planHash", "policyUID", "policyVersion", "physicalID", "deviceUID", "nodeUID"),
     *_OPTIONAL_STRING_FIELDS,
 )
-
-
-def _get_printable_values(record: Reservation) -> tuple[str, ...]:
-    """Return the values of `_PRINTABLE_FIELDS`, in that order."""
-    return (
-        *(record.id, record.campaign_uid, record.plan_hash, record.policy_uid, record.policy_version),
-        *(record.physical_id, record.device_uid, record.node_uid, record.child_uid, record.drain_session_token),
-        *(record.drain_started_at, record.drain_completed_at),
-    )
+_get_printable_values: Final = attrgetter(*(_ATTRIBUTES[name] for name in _PRINTABLE_FIELDS))
 
 
 def _validate_bounds(record: Reservation) -> tuple[str, str] | None:
@@ -431,29 +405,9 @@ def _serialize(ledger: Ledger) -> str:
 @lru_cache(maxsize=_CACHE_SIZE)
 def _serialize_record(record: Reservation) -> str:
     """Encode one `"id":record` entry of `reservations`."""
-    obj: dict[str, JsonValue] = {
-        "id": record.id,
-        "campaignUID": record.campaign_uid,
-        "planHash": record.plan_hash,
-        "policyUID": record.policy_uid,
-        "policyVersion": record.policy_version,
-        "policyEpoch": record.policy_epoch,
-        "topologyLockID": record.topology_lock_id,
-        "physicalID": record.physical_id,
-        "deviceUID": record.device_uid,
-        "nodeUID": record.node_uid,
-        "childNamespace": record.child_namespace,
-        "childName": record.child_name,
-        "domains": sorted_map(dict(record.domains)),
-        "riskGroups": list(record.risk_groups),
-        "controlRevision": record.control_revision,
-        "childUID": record.child_uid,
-        "state": str(record.state),
-        "drainSessionToken": record.drain_session_token,
-        "drainStartedAt": record.drain_started_at,
-        "drainCompletedAt": record.drain_completed_at,
-    }
-    present = {name: obj[name] for name in names.RESERVATION_FIELDS if obj[name] or name == "controlRevision"}
+    obj = {name: getattr(record, attribute) for name, attribute in _ATTRIBUTES.items()}
+    obj["domains"] = sorted_map(dict(record.domains))
+    present = {name: value for name, value in obj.items() if value or name == "controlRevision"}
     return f"{encode_plain(record.id).decode()}:{encode_plain(present).decode()}"
 
 

@@ -3,11 +3,10 @@
 from collections.abc import Callable, Iterable
 from typing import Final, TypeVar
 
-from gitops_ctl.core.json_value import JsonValue
-from gitops_ctl.core.name_formats import is_dns_label, is_printable, is_qualified_name, is_subdomain
+from gitops_ctl.core.name_formats import is_dns_label, is_printable, is_subdomain
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.policy.model import FleetPolicy, Protection, RiskGroup, WorkloadDrain
-from gitops_ctl.devices.model.selector import MAX_KEY_LENGTH, Selector, parse_selector
+from gitops_ctl.devices.model.selector import Selector, check_key, parse_selector
 from gitops_ctl.devices.model.strict_json import MalformedError, StrictReader, decode_object, pointer_to
 
 MAX_KEYS: Final = 16
@@ -116,10 +115,7 @@ def _read_required_keys(reader: StrictReader) -> tuple[str, ...]:
     keys = reader.read_strings("requiredTopologyKeys", minimum=1, maximum=MAX_KEYS)
     for index, key in enumerate(keys):
         pointer = pointer_to("/requiredTopologyKeys", index)
-        if len(key) > MAX_KEY_LENGTH or not is_qualified_name(key):
-            raise MalformedError(
-                pointer, f"{key[:MAX_KEY_LENGTH]!r} is not a valid label key of at most {MAX_KEY_LENGTH} bytes"
-            )
+        check_key(key, pointer)
         if key not in (names.REGION, names.ZONE) and not key.startswith(_PREFIXES):
             raise MalformedError(
                 pointer,
@@ -226,8 +222,7 @@ def _read_risk_group(entry: StrictReader, required: Iterable[str]) -> RiskGroup:
 
 
 def _read_selector(entry: StrictReader, required: Iterable[str]) -> Selector:
-    value: JsonValue = entry.take("selector")
-    selector = parse_selector(value, entry.pointer_for("selector"))
+    selector = parse_selector(entry.take("selector"), entry.pointer_for("selector"))
     if selector.is_empty:
         raise MalformedError(entry.pointer_for("selector"), "selector must not be empty: it would match every device")
     unknown = sorted(selector.keys - set(required))

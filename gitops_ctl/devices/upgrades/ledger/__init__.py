@@ -1,1 +1,4 @@
-"""Device ownership: the reservation ledger, its budgets, and the per-device lock."""
+"""Changes and stores the reservation ledger, which `devices/model/ledger` explains, and locks the reserved devices.
+
+`budgets` admits a record, `transitions` moves it on, and `store` writes the result. `lock` freezes the device meanwhile.
+"""
