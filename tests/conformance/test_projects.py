@@ -11,12 +11,12 @@ import pytest
 import yaml
 from lxml import etree
 
-from gitops_ctl.devices.config.mapping.catalog import list_leaves, list_table_keys
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.facts import load_facts
-from gitops_ctl.devices.config.mapping.importer import import_configuration
-from gitops_ctl.devices.config.mapping.native_xml import build_native, parse_native
-from gitops_ctl.devices.config.plan.diff import diff_trees
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
+from gitops_ctl.devices.yang.facts import load_facts
+from gitops_ctl.devices.yang.plan.diff import diff_trees
+from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_table_keys
+from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.resolve import resolve_project
 from tools.conformance.apply import JUDGED_PROFILE, ManagedDevice

@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.devices.config.mapping.catalog import list_table_keys
-from gitops_ctl.devices.config.mapping.engine import render_configuration, validate_configuration
-from gitops_ctl.devices.config.mapping.facts import FACTS_FILE
-from gitops_ctl.devices.config.mapping.native_xml import build_native
-from gitops_ctl.devices.config.mapping.profile import PLATFORMS, RELEASES, Profile, find_platform
-from gitops_ctl.devices.config.validation.routed_ports import MANAGEMENT_PORT, check_routed_ports
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
+from gitops_ctl.devices.drivers.iosxe.config.validation.routed_ports import MANAGEMENT_PORT, check_routed_ports
+from gitops_ctl.devices.yang.facts import FACTS_FILE
+from gitops_ctl.devices.yang.profile import PLATFORMS, RELEASES, Profile, find_platform
+from gitops_ctl.devices.yang.tables.catalog import list_table_keys
+from gitops_ctl.devices.yang.tables.engine import render_configuration, validate_configuration
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.resolve import resolve_project
 from tests.support.devices.config.table_rows import NOT_SHOWN, find_prerequisites, matches

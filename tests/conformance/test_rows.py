@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from gitops_ctl.devices.config.mapping.catalog import list_table_keys
+from gitops_ctl.devices.yang.tables.catalog import list_table_keys
 from tests.support.devices.config.table_rows import NOT_SHOWN, find_prerequisites, matches
 from tools.conformance.apply import JUDGED_PROFILE
 from tools.conformance.row_cases import generate_cases

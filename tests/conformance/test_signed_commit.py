@@ -9,7 +9,7 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.devices.config.mapping.native_xml import parse_native
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
 from tests.e2e.test_up_devices import DOCUMENTS, folder, run, run_kubectl  # noqa: F401  a fixture
 from tests.support.cluster.controllers import ADMIN, PLATFORM, make_keys, policy_text
 from tests.support.core.repository.repositories import RepoBuilder

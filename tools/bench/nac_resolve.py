@@ -10,10 +10,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from gitops_ctl.cli.nac.options import resolve_files
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import parse_native
-from gitops_ctl.devices.config.plan.diff import compute_plan
-from gitops_ctl.devices.config.plan.ownership import decode_ownership
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.plan.diff import compute_plan
+from gitops_ctl.devices.yang.plan.ownership import decode_ownership
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from tools.bench.figures import Figure, Report, Target
 

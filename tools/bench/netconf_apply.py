@@ -20,16 +20,16 @@ from ncclient import manager
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint
-from gitops_ctl.devices.config.mapping.edit import build_edit, build_filter
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import parse_native
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.plan.diff import compute_plan, is_applied
-from gitops_ctl.devices.config.plan.ownership import decode_ownership
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps
 from gitops_ctl.devices.config.worker.transaction.context import TransactionContext
 from gitops_ctl.devices.config.worker.transaction.model import Attempt, PreparedChange, RunningConfig, TransactionResult
 from gitops_ctl.devices.config.worker.transaction.run import run_transaction
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.encoding.edit import build_edit, build_filter
+from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied
+from gitops_ctl.devices.yang.plan.ownership import decode_ownership
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from tools.bench.figures import Figure, Report, Target

@@ -3,13 +3,13 @@
 from dataclasses import asdict
 from typing import Any
 
-from gitops_ctl.devices.config.mapping.edit import build_edit, build_filter
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import parse_native
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.secret_mask import SecretMask
-from gitops_ctl.devices.config.plan.diff import Plan, compute_plan, is_applied, settle_ownership
-from gitops_ctl.devices.config.plan.ownership import decode_ownership, encode_ownership
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.encoding.edit import build_edit, build_filter
+from gitops_ctl.devices.yang.plan.diff import Plan, compute_plan, is_applied, settle_ownership
+from gitops_ctl.devices.yang.plan.ownership import decode_ownership, encode_ownership
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 from tools.conformance.netconfd import Netconfd
 
 JUDGED_PROFILE = Profile("17.15")

@@ -8,15 +8,15 @@ from functools import reduce
 from itertools import islice
 from typing import Any
 
-from gitops_ctl.devices.config.mapping.converters import CONVERTERS
-from gitops_ctl.devices.config.mapping.engine import InvalidConfiguration
-from gitops_ctl.devices.config.mapping.facts import YangNode, load_facts
-from gitops_ctl.devices.config.mapping.forms import is_chosen
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.syntax import OWN_VALUE, POSITION, Condition, Placeholder, Template, Variable
-from gitops_ctl.devices.config.mapping.table import Group, Row, Shape, load_table
-from gitops_ctl.devices.config.mapping.tree import ConfigNode
-from gitops_ctl.devices.config.mapping.values import is_valid_value
+from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
+from gitops_ctl.devices.yang.facts import YangNode, load_facts
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration
+from gitops_ctl.devices.yang.tables.forms import is_chosen
+from gitops_ctl.devices.yang.tables.syntax import OWN_VALUE, POSITION, Condition, Placeholder, Template, Variable
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, load_table
+from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.values import is_valid_value
 from tools.conformance.row_data import Key, RowCase
 from tools.conformance.samples import COMMON_VALUES, list_matches, list_samples
 

@@ -7,11 +7,11 @@ from typing import NamedTuple
 from lxml import etree
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.config.mapping.engine import validate_configuration
-from gitops_ctl.devices.config.mapping.importer import import_configuration
-from gitops_ctl.devices.config.mapping.native_xml import build_native, parse_native
-from gitops_ctl.devices.config.mapping.tree import ConfigNode
-from gitops_ctl.devices.config.mapping.values import normalize_value
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
+from gitops_ctl.devices.yang.tables.engine import validate_configuration
+from gitops_ctl.devices.yang.tables.importer import import_configuration
+from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.values import normalize_value
 from tools.conformance.apply import ManagedDevice
 from tools.conformance.netconfd import Netconfd
 from tools.conformance.row_data import RowCase

@@ -4,11 +4,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.syntax import Condition
-from gitops_ctl.devices.config.mapping.table import Shape, load_table
-from gitops_ctl.devices.config.mapping.tree import DesiredConfig
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.tables.syntax import Condition
+from gitops_ctl.devices.yang.tables.table import Shape, load_table
+from gitops_ctl.devices.yang.tree import DesiredConfig
 
 Key: TypeAlias = tuple[str, ...]
 """Data keys from the top, without list levels: each list has one item, repeated as often as its key `#` says."""

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from functools import cache
 from re import _constants, _parser
 
-from gitops_ctl.devices.config.mapping.facts import YangNode, YangType
-from gitops_ctl.devices.config.mapping.values import is_valid_value, normalize_value
+from gitops_ctl.devices.yang.facts import YangNode, YangType
+from gitops_ctl.devices.yang.values import is_valid_value, normalize_value
 
 COMMON_VALUES = (
     *("sample", "10", "1", "192.0.2.1", "2001:db8::1", "2001:db8::/64", "192.0.2.0/24", "1/0/1", "1.10", "65000:1"),

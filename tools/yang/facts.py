@@ -14,8 +14,8 @@ from typing import Any
 import msgspec
 import yaml
 
-from gitops_ctl.devices.config.mapping.converters import CONVERTERS
-from gitops_ctl.devices.config.mapping.facts import (
+from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
+from gitops_ctl.devices.yang.facts import (
     FACTS_FILE,
     MODULE_PREFIX,
     OTHER_PLATFORM,
@@ -24,9 +24,9 @@ from gitops_ctl.devices.config.mapping.facts import (
     YangType,
     select_targets,
 )
-from gitops_ctl.devices.config.mapping.profile import PLATFORMS, RELEASES
-from gitops_ctl.devices.config.mapping.syntax import OWN_VALUE, PathStep, PathTemplate, TableError, Template
-from gitops_ctl.devices.config.mapping.table import Group, Row, Shape, find_shape, list_table_keys, load_table
+from gitops_ctl.devices.yang.profile import PLATFORMS, RELEASES
+from gitops_ctl.devices.yang.tables.syntax import OWN_VALUE, PathStep, PathTemplate, TableError, Template
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, find_shape, list_table_keys, load_table
 from tools.yang.releases import MergedNode, load_releases
 from tools.yang.types import resolve_default, resolve_type
 

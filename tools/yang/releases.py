@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
-from gitops_ctl.devices.config.mapping.facts import TARGETS, Target
-from gitops_ctl.devices.config.mapping.profile import PLATFORMS, RELEASES
+from gitops_ctl.devices.yang.facts import TARGETS, Target
+from gitops_ctl.devices.yang.profile import PLATFORMS, RELEASES
 from tools.yang.schema import Modules, SchemaNode
 
 

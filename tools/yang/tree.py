@@ -3,8 +3,8 @@
 import argparse
 from pathlib import Path
 
-from gitops_ctl.devices.config.mapping.facts import YangNode
-from gitops_ctl.devices.config.mapping.values import describe_type
+from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.values import describe_type
 from tools.yang.schema import Modules, SchemaNode, split_path
 from tools.yang.types import resolve_default, resolve_type
 

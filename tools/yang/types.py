@@ -4,8 +4,8 @@ import re
 
 from msgspec.structs import replace
 
-from gitops_ctl.devices.config.mapping.facts import YangType
-from gitops_ctl.devices.config.mapping.values import compile_pattern
+from gitops_ctl.devices.yang.facts import YangType
+from gitops_ctl.devices.yang.values import compile_pattern
 from tools.yang.named_numbers import find_numbers
 from tools.yang.schema import SchemaNode, Statement, split_path
 

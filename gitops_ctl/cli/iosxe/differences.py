@@ -6,10 +6,10 @@ from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.devices.config.explain.data_diff import format_data_json
-from gitops_ctl.devices.config.explain.data_tree import format_key
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
 from gitops_ctl.devices.config.explain.observation import list_status_notes
+from gitops_ctl.devices.yang.data.diff import format_data_json
+from gitops_ctl.devices.yang.data.tree import format_key
 
 _NOTE_FIELDS = ("phase", "plan", "grant", "cli", "unsaved")
 

@@ -11,7 +11,7 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, outp
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.mapping.catalog import list_leaves, list_table_keys, list_unsupported
+from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_table_keys, list_unsupported
 from gitops_ctl.documents.nac.files import DirectoryFiles, read_text
 from gitops_ctl.documents.nac.model import NacError
 

@@ -21,10 +21,10 @@ from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.devices.access.credentials import NETCONF_PORT, SSH_PORT, parse_device_endpoint, parse_jump_host
 from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.devices.access.netconf.editor import NetconfEditor
-from gitops_ctl.devices.config.mapping.facts import load_facts
-from gitops_ctl.devices.config.mapping.profile import find_platform
 from gitops_ctl.devices.model.jump_host import get_jump_secret
 from gitops_ctl.devices.worker.secret_reader import SecretReader
+from gitops_ctl.devices.yang.facts import load_facts
+from gitops_ctl.devices.yang.profile import find_platform
 from gitops_ctl.documents.nac.device import build_object_name
 
 PASSWORD_VARIABLE: Final = "GITOPS_CTL_DEVICE_PASSWORD"  # noqa: S105

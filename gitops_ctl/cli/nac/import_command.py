@@ -21,12 +21,12 @@ from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.unreadable_text import decode_xml
 from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
-from gitops_ctl.devices.config.mapping.coverage import ImportCoverage, measure_coverage
-from gitops_ctl.devices.config.mapping.data import describe_pointer
-from gitops_ctl.devices.config.mapping.facts import load_facts
-from gitops_ctl.devices.config.mapping.importer import ImportResult
-from gitops_ctl.devices.config.mapping.native_xml import parse_native
-from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.coverage import ImportCoverage, measure_coverage
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.facts import load_facts
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.data import describe_pointer
+from gitops_ctl.devices.yang.tables.importer import ImportResult
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 

@@ -13,9 +13,9 @@ import click
 
 from gitops_ctl.cli.output import echo, sanitize
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.devices.config.mapping.leaf_types import TableModel
-from gitops_ctl.devices.config.mapping.table import list_table_keys, load_table
 from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.devices.yang.tables.leaf_types import TableModel
+from gitops_ctl.devices.yang.tables.table import list_table_keys, load_table
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles

@@ -10,9 +10,9 @@ from lxml import etree
 from gitops_ctl.api import patterns
 from gitops_ctl.cli.nac.options import load_project, path_argument, select_device
 from gitops_ctl.cli.output import echo
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import build_native
-from gitops_ctl.devices.config.mapping.profile import PLATFORMS, Profile, read_profile
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
+from gitops_ctl.devices.yang.profile import PLATFORMS, Profile, read_profile
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 
 
 def _check_release(_context: click.Context, _parameter: click.Parameter, value: str) -> str:

@@ -5,7 +5,7 @@ import sys
 
 import click
 
-from gitops_ctl.devices.config.explain.raw_schema import build_raw_schema
+from gitops_ctl.devices.drivers.iosxe.config.raw_schema import build_raw_schema
 
 
 @click.command("schema")

@@ -5,10 +5,10 @@ import signal
 from lxml import etree
 
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
-from gitops_ctl.devices.config.mapping.coverage import ImportCoverage, measure_coverage
-from gitops_ctl.devices.config.mapping.importer import ImportResult
-from gitops_ctl.devices.config.mapping.native_xml import parse_native
-from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.coverage import ImportCoverage, measure_coverage
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.importer import ImportResult
 
 
 def convert_configuration(xml: bytes, profile: Profile) -> tuple[ImportResult, ImportCoverage]:

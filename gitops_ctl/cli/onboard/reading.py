@@ -20,12 +20,13 @@ from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.progress import Progress
 from gitops_ctl.devices.access.netconf.client import UnusableResponse
 from gitops_ctl.devices.access.netconf.editor import NetconfEditor
-from gitops_ctl.devices.config.mapping.facts import load_facts
-from gitops_ctl.devices.config.mapping.profile import Profile, find_platform
-from gitops_ctl.devices.config.validation.addresses import check_addresses
 from gitops_ctl.devices.config.worker.transaction.context import select_mode
 from gitops_ctl.devices.drivers.iosxe.operational.queries import read_chassis_serial
+from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
 from gitops_ctl.devices.model.identity import canonical_identity
+from gitops_ctl.devices.yang.facts import load_facts
+from gitops_ctl.devices.yang.profile import Profile, find_platform
+from gitops_ctl.server.progress import Progress
 
 _DEVICES_PER_PROCESS: Final = 16
 """Starting a process takes as long as converting this many access switches."""

@@ -13,11 +13,11 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.credentials import parse_ssh_endpoint
 from gitops_ctl.devices.access.lab_clients import LAB_ADDRESS, LAB_USERNAME
-from gitops_ctl.devices.config.explain.commands import RENDERING_NOTE, format_configuration
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_resolvable
-from gitops_ctl.devices.config.mapping.native_xml import build_native, parse_native
-from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.commands.commands import RENDERING_NOTE, format_configuration
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
+from gitops_ctl.devices.yang.profile import Profile
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
 from gitops_ctl.server.lab_processes import LAB_KINDS

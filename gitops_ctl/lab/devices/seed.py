@@ -7,9 +7,9 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import build_native
-from gitops_ctl.devices.config.mapping.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 
 _PREFIXES_BY_TYPE: Final = {"5": "$1$lab$", "7": "00", "8": "$8$lab$", "9": "$9$lab$"}
 _TO_LETTERS: Final = str.maketrans("0123456789", "GHIJKLMNOP")

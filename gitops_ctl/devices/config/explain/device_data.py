@@ -6,12 +6,12 @@ from dataclasses import replace
 from functools import cache, lru_cache
 from typing import Any, Final, TypeAlias
 
-from gitops_ctl.devices.config.explain.data_tree import DataKey, DataNode, build_data_tree
-from gitops_ctl.devices.config.mapping.facts import YangNode, load_facts
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.reverse import TableReader
-from gitops_ctl.devices.config.mapping.table import Group, Row, list_table_keys, load_table
-from gitops_ctl.devices.config.mapping.tree import ConfigNode, build_node_id
+from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, build_data_tree
+from gitops_ctl.devices.yang.facts import YangNode, load_facts
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.reverse import TableReader
+from gitops_ctl.devices.yang.tables.table import Group, Row, list_table_keys, load_table
+from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id
 
 Trail: TypeAlias = tuple[ConfigNode, ...]
 """The nodes of a path, without their children."""

@@ -5,13 +5,13 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from gitops_ctl.core.canonical import canonical_json
-from gitops_ctl.devices.config.explain.data_diff import DataChange, DataDiff, chain_changes, diff_data
-from gitops_ctl.devices.config.explain.data_tree import build_data_tree
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_spec
-from gitops_ctl.devices.config.mapping.engine import InvalidConfiguration, render_configuration
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.tree import DesiredConfig
-from gitops_ctl.devices.config.plan.diff import Change, diff_trees
+from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff, chain_changes, diff_data
+from gitops_ctl.devices.yang.data.tree import build_data_tree
+from gitops_ctl.devices.yang.plan.diff import Change, diff_trees
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.devices.yang.tree import DesiredConfig
 
 UNKNOWN_WRITE_NOTE: Final = (
     "this also writes whatever differs on the device, which is not known offline; see `gitops-ctl nac diff --observed`"

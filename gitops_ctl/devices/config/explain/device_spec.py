@@ -13,8 +13,8 @@ from gitops_ctl.api.names import (
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
-from gitops_ctl.devices.config.mapping.profile import Profile, read_profile
 from gitops_ctl.devices.config.validation.discovery import DiscoveredProject
+from gitops_ctl.devices.yang.profile import Profile, read_profile
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
 from gitops_ctl.documents.nac.model import ResolvedDevice

@@ -13,7 +13,9 @@ from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_VALUE_LENGTH, RES
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.explain import device_data
-from gitops_ctl.devices.config.explain.data_diff import (
+from gitops_ctl.devices.config.explain.device_data import Trail, list_path_keys, parse_trail
+from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.yang.data.diff import (
     SECRET_NOTES,
     DataChange,
     DataDiff,
@@ -21,12 +23,10 @@ from gitops_ctl.devices.config.explain.data_diff import (
     diff_data,
     format_text,
 )
-from gitops_ctl.devices.config.explain.data_tree import DataKey, DataNode, Step, build_data_tree, format_key
-from gitops_ctl.devices.config.explain.device_data import Trail, list_path_keys, parse_trail
-from gitops_ctl.devices.config.explain.device_spec import read_device_spec
-from gitops_ctl.devices.config.mapping.engine import InvalidConfiguration, render_configuration
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.tree import ConfigNode
+from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, Step, build_data_tree, format_key
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
 RESTORED_NOTE: Final = "restored: the device had this before"

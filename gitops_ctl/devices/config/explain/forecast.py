@@ -10,18 +10,18 @@ from dataclasses import dataclass
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_objects, get_str
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
-from gitops_ctl.devices.config.mapping.engine import InvalidConfiguration, render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import build_native
-from gitops_ctl.devices.config.mapping.tree import ConfigNode
-from gitops_ctl.devices.config.plan.management import (
+from gitops_ctl.devices.config.worker.blockers import find_write_blocker
+from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.iosxe.config.management import (
     find_management_path,
     is_login_change,
     is_management_change,
     is_management_cli,
 )
-from gitops_ctl.devices.config.plan.model import MASS_REMOVAL_ENTRIES, MASS_REMOVAL_SHARE, Change
-from gitops_ctl.devices.config.worker.blockers import find_write_blocker
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
+from gitops_ctl.devices.yang.plan.model import MASS_REMOVAL_ENTRIES, MASS_REMOVAL_SHARE, Change
+from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.devices.yang.tree import ConfigNode
 
 
 @dataclass(frozen=True, slots=True)

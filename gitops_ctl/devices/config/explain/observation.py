@@ -15,12 +15,12 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 )
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.config.explain.data_tree import format_key
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.plan.diff import Change
 from gitops_ctl.devices.config.plan.notes import list_plan_notes
+from gitops_ctl.devices.yang.data.tree import format_key
+from gitops_ctl.devices.yang.plan.diff import Change
+from gitops_ctl.devices.yang.profile import Profile
 
 _CHECK_RECORD_PERIOD_S: Final = 3600
 """While nothing changes, a worker stores the time of its last check only this often."""

@@ -6,11 +6,11 @@ from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from gitops_ctl.core.unreadable_text import is_unreadable
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.importer import ImportResult, import_configuration
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.tree import ConfigNode
 from gitops_ctl.devices.config.validation.resolved import find_unresolved_values, is_unresolved
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.tables.importer import ImportResult, import_configuration
+from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 from gitops_ctl.documents.nac.writer import format_yaml
 

@@ -6,9 +6,9 @@ from typing import Final
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.config.explain.data_diff import fold_entries
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
+from gitops_ctl.devices.yang.data.diff import fold_entries
 from gitops_ctl.documents.pointer import format_pointer
 
 _INLINE: Final = "/spec/source/inline"

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Literal, TypeAlias
 
-from gitops_ctl.devices.config.explain.commands import format_commands
-from gitops_ctl.devices.config.explain.data_diff import format_data_changes
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.devices.config.plan.diff import Change
+from gitops_ctl.devices.drivers.iosxe.config.commands.commands import format_commands
+from gitops_ctl.devices.yang.data.diff import format_data_changes
+from gitops_ctl.devices.yang.plan.diff import Change
 
 DiffForm: TypeAlias = Literal["data", "yang", "cli"]
 

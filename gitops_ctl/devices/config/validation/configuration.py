@@ -6,10 +6,10 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.mapping.engine import validate_configuration
-from gitops_ctl.devices.config.mapping.profile import RELEASES, Profile
-from gitops_ctl.devices.config.validation.references import find_dangling_references
 from gitops_ctl.devices.config.validation.secrets import find_secret_leaves
+from gitops_ctl.devices.drivers.iosxe.config.validation.references import find_dangling_references
+from gitops_ctl.devices.yang.profile import RELEASES, Profile
+from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.documents.diagnostic import Severity
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 from gitops_ctl.documents.shape import ObjectDiagnostic

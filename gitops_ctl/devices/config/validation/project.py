@@ -5,8 +5,6 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.devices.config.mapping.profile import read_profile
-from gitops_ctl.devices.config.validation.addresses import check_addresses
 from gitops_ctl.devices.config.validation.configuration import (
     check_literal_secrets,
     check_mapping,
@@ -14,7 +12,9 @@ from gitops_ctl.devices.config.validation.configuration import (
     check_release,
 )
 from gitops_ctl.devices.config.validation.resolved import find_unresolved_values
-from gitops_ctl.devices.config.validation.routed_ports import check_routed_ports
+from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
+from gitops_ctl.devices.drivers.iosxe.config.validation.routed_ports import check_routed_ports
+from gitops_ctl.devices.yang.profile import read_profile
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.nac.model import Origin, ResolvedDevice, ResolvedProject, build_problem
 from gitops_ctl.documents.shape import ObjectDiagnostic

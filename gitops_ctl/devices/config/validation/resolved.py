@@ -6,7 +6,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.validation.leaves import walk_leaves
+from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _RESOLVE_HINT: Final = "keep it in raw data and commit what `gitops-ctl nac resolve` writes"

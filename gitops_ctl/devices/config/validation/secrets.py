@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from functools import cache
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.mapping.catalog import list_secret_leaves, list_table_keys
-from gitops_ctl.devices.config.validation.leaves import ConfigLeaf, walk_leaves
+from gitops_ctl.devices.yang.data.leaves import ConfigLeaf, walk_leaves
+from gitops_ctl.devices.yang.tables.catalog import list_secret_leaves, list_table_keys
 
 
 def find_secret_leaves(configuration: JsonObject) -> Iterator[ConfigLeaf]:

@@ -6,17 +6,17 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
-from gitops_ctl.devices.config.mapping.profile import read_profile
-from gitops_ctl.devices.config.validation.addresses import check_addresses
 from gitops_ctl.devices.config.validation.configuration import (
     check_literal_secrets,
     check_mapping,
     check_references,
     check_release,
 )
-from gitops_ctl.devices.config.validation.leaves import walk_leaves
 from gitops_ctl.devices.config.validation.resolved import find_unresolved
-from gitops_ctl.devices.config.validation.routed_ports import check_routed_ports
+from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
+from gitops_ctl.devices.drivers.iosxe.config.validation.routed_ports import check_routed_ports
+from gitops_ctl.devices.yang.data.leaves import walk_leaves
+from gitops_ctl.devices.yang.profile import read_profile
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER

@@ -6,11 +6,11 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
 from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING, PlanBlocker
 from gitops_ctl.core.conditions import truncate
-from gitops_ctl.devices.config.mapping.profile import RELEASES
-from gitops_ctl.devices.config.mapping.secret_types import find_mistyped_secrets
 from gitops_ctl.devices.config.model import ROLLBACK_ADVICE
-from gitops_ctl.devices.config.plan.model import EditNode, Plan
 from gitops_ctl.devices.config.worker.transaction.model import TransactionMode, TransactionReason
+from gitops_ctl.devices.drivers.iosxe.config.secret_types import find_mistyped_secrets
+from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.profile import RELEASES
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
 INVALID_REASON: Final = "ConfigurationInvalid"

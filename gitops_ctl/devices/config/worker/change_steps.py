@@ -5,18 +5,18 @@ from functools import partial
 
 from lxml import etree
 
-from gitops_ctl.devices.config.mapping.edit import build_edit
-from gitops_ctl.devices.config.mapping.native_xml import parse_native
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.tree import ConfigNode
-from gitops_ctl.devices.config.plan.model import Change, Plan
-from gitops_ctl.devices.config.plan.ownership import Ownership
-from gitops_ctl.devices.config.plan.reverse import plan_reverse
-from gitops_ctl.devices.config.plan.review import WriteReview
-from gitops_ctl.devices.config.plan.snmp_users import assume_users
-from gitops_ctl.devices.config.plan.stages import EditStages
 from gitops_ctl.devices.config.worker.transaction.model import CliBlock, PreparedChange, Review
 from gitops_ctl.devices.config.worker.unverified import describe_unverified, is_accepted
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.drivers.iosxe.config.snmp_users import assume_users
+from gitops_ctl.devices.drivers.iosxe.config.stages import EditStages
+from gitops_ctl.devices.yang.encoding.edit import build_edit
+from gitops_ctl.devices.yang.plan.model import Change, Plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.plan.reverse import plan_reverse
+from gitops_ctl.devices.yang.plan.review import WriteReview
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tree import ConfigNode
 
 
 class PlanSteps:

@@ -18,11 +18,11 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 )
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.model import ROLLBACK_ADVICE
-from gitops_ctl.devices.config.plan.model import Change
 from gitops_ctl.devices.config.worker.blockers import INVALID_REASON, SECRET_REASONS
 from gitops_ctl.devices.config.worker.model import Readiness, Trigger
 from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
 from gitops_ctl.devices.config.worker.unverified import describe_unverified, list_names
+from gitops_ctl.devices.yang.plan.model import Change
 
 UNVERIFIED_REASON: Final = "ValueUnverified"
 IN_SYNC: Final = Readiness("InSync", "InSync", "the device has the declared configuration", "Ready")

@@ -5,12 +5,12 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
-from gitops_ctl.devices.config.mapping.profile import Profile
 from gitops_ctl.devices.config.worker.chassis_checks import ChassisCheck
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig
+from gitops_ctl.devices.yang.profile import Profile
 
 _MAX_RELEASE_LENGTH: Final = 32
 

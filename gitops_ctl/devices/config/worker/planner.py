@@ -21,22 +21,6 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
-from gitops_ctl.devices.config.mapping.edit import build_filter
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import parse_native
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.secret_mask import SecretMask
-from gitops_ctl.devices.config.mapping.tree import DesiredConfig
-from gitops_ctl.devices.config.plan.diff import Change, Plan, compute_plan, settle_ownership
-from gitops_ctl.devices.config.plan.management import (
-    ManagementPath,
-    is_login_change,
-    is_management_change,
-    is_management_cli,
-)
-from gitops_ctl.devices.config.plan.ownership import Ownership, decode_ownership, encode_ownership, release_keys
-from gitops_ctl.devices.config.plan.release_change import move_ownership
-from gitops_ctl.devices.config.plan.resends import list_resends
 from gitops_ctl.devices.config.worker.blockers import find_write_blocker, list_older_node_blockers, list_secret_blockers
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps
 from gitops_ctl.devices.config.worker.cli_blocks import list_unsent_blocks
@@ -45,6 +29,22 @@ from gitops_ctl.devices.config.worker.secret_refs import SecretValues
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import CliBlock, PreparedChange, RunningConfig, TransactionMode
 from gitops_ctl.devices.config.worker.unverified import is_accepted
+from gitops_ctl.devices.drivers.iosxe.config.management import (
+    ManagementPath,
+    is_login_change,
+    is_management_change,
+    is_management_cli,
+)
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.encoding.edit import build_filter
+from gitops_ctl.devices.yang.plan.diff import Change, Plan, compute_plan, settle_ownership
+from gitops_ctl.devices.yang.plan.ownership import Ownership, decode_ownership, encode_ownership, release_keys
+from gitops_ctl.devices.yang.plan.release_change import move_ownership
+from gitops_ctl.devices.yang.plan.resends import list_resends
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.tree import DesiredConfig
 
 T = TypeVar("T")
 

@@ -17,8 +17,6 @@ from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.plan.management import build_management_filter, find_management_path
 from gitops_ctl.devices.config.worker import status as statuses
 from gitops_ctl.devices.config.worker.blockers import INVALID_REASON, SECRET_REASONS
 from gitops_ctl.devices.config.worker.chassis_checks import ChassisCheck
@@ -51,6 +49,8 @@ from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import decode_attempt
 from gitops_ctl.devices.config.worker.writer import DeviceWriter, PlanOutdated, encode_filter
+from gitops_ctl.devices.drivers.iosxe.config.management import build_management_filter, find_management_path
+from gitops_ctl.devices.yang.profile import Profile
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 
 JITTER: Final = 0.1

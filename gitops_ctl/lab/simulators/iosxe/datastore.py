@@ -12,9 +12,9 @@ from xml.sax.saxutils import escape
 
 from lxml import etree
 
-from gitops_ctl.devices.config.mapping.facts import YangNode, YangType, load_facts
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.mapping.values import is_valid_value
+from gitops_ctl.devices.yang.facts import YangNode, YangType, load_facts
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.values import is_valid_value
 from gitops_ctl.lab.simulators.iosxe.errors import RpcFailure
 
 Tree: TypeAlias = dict[str, Any]

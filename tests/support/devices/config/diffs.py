@@ -7,12 +7,12 @@ import yaml
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import build_native, parse_native
-from gitops_ctl.devices.config.mapping.profile import Profile
-from gitops_ctl.devices.config.plan.diff import compute_plan
-from gitops_ctl.devices.config.plan.ownership import Ownership
 from gitops_ctl.devices.config.worker.status import set_differences
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
+from gitops_ctl.devices.yang.plan.diff import compute_plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 
 
 def build_spec(text, secrets=None):

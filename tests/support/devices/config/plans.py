@@ -3,14 +3,14 @@
 import pytest
 from lxml import etree
 
-from gitops_ctl.devices.config.mapping.edit import build_edit, build_filter
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import build_native, parse_native
-from gitops_ctl.devices.config.mapping.secret_mask import SecretMask
-from gitops_ctl.devices.config.plan.diff import compute_plan, is_applied, settle_ownership
-from gitops_ctl.devices.config.plan.ordering import is_order_significant
-from gitops_ctl.devices.config.plan.ownership import decode_ownership, encode_ownership, release_keys
-from gitops_ctl.devices.config.plan.reverse import plan_reverse
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
+from gitops_ctl.devices.yang.encoding.edit import build_edit, build_filter
+from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied, settle_ownership
+from gitops_ctl.devices.yang.plan.ordering import is_order_significant
+from gitops_ctl.devices.yang.plan.ownership import decode_ownership, encode_ownership, release_keys
+from gitops_ctl.devices.yang.plan.reverse import plan_reverse
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 
 
 class ManagedDevice:

@@ -14,7 +14,6 @@ from lxml import etree
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, SshEndpoint
 from gitops_ctl.devices.access.netconf.editor import NetconfEditor
-from gitops_ctl.devices.config.mapping.profile import find_platform
 from gitops_ctl.devices.config.worker.transaction.context import TransactionContext, select_mode
 from gitops_ctl.devices.config.worker.transaction.locking import DeviceBusy, lock_device, require_clean_candidate
 from gitops_ctl.devices.config.worker.transaction.model import (
@@ -47,6 +46,7 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     report_restored,
     save_and_report,
 )
+from gitops_ctl.devices.yang.profile import find_platform
 
 _MISSING_TIMER: Final = {
     TransactionMode.CANDIDATE_WITHOUT_TIMER: (

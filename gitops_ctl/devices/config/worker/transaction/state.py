@@ -14,7 +14,6 @@ from lxml import etree
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
 from gitops_ctl.devices.access.netconf.editor import Datastore, NetconfEditor, is_busy_refusal
-from gitops_ctl.devices.config.worker.transaction.compare import compute_digest
 from gitops_ctl.devices.config.worker.transaction.context import TransactionContext
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
@@ -25,6 +24,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionResult,
     TransactionStep,
 )
+from gitops_ctl.devices.yang.encoding.compare import compute_digest
 
 log = structlog.get_logger(__name__)
 

@@ -8,7 +8,6 @@ from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
 from gitops_ctl.devices.access.netconf.editor import NetconfEditor, SyncState, is_busy_refusal, is_sync_refusal
-from gitops_ctl.devices.config.worker.transaction.compare import list_differences
 from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionOutcome,
     TransactionReason,
@@ -16,6 +15,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionStep,
 )
 from gitops_ctl.devices.config.worker.transaction.state import SYNC_POLL_S, SYNC_POLLS, Snapshot, TransactionState
+from gitops_ctl.devices.yang.encoding.compare import list_differences
 
 RETRIED_CAUSES: Final = (TransactionReason.LOCK_HELD, TransactionReason.SYNCING, TransactionReason.INTERRUPTED)
 """The change is not at fault."""

@@ -2,11 +2,15 @@
 
 import pytest
 
-from gitops_ctl.devices.config.explain.command_syntax import list_variables
-from gitops_ctl.devices.config.explain.command_tree import load_command_table
-from gitops_ctl.devices.config.explain.commands import RENDERING_NOTE, format_commands, format_configuration
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
-from gitops_ctl.devices.config.mapping.table import Shape, list_table_keys, load_table
+from gitops_ctl.devices.drivers.iosxe.config.commands.command_syntax import list_variables
+from gitops_ctl.devices.drivers.iosxe.config.commands.command_tree import load_command_table
+from gitops_ctl.devices.drivers.iosxe.config.commands.commands import (
+    RENDERING_NOTE,
+    format_commands,
+    format_configuration,
+)
+from gitops_ctl.devices.yang.tables.table import Shape, list_table_keys, load_table
 from tests.support.devices.config.diffs import build_spec, read_drift
 from tests.support.devices.config.nac_checkout import GROUP
 

@@ -5,8 +5,8 @@ import re
 import pytest
 
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.config.mapping.catalog import list_leaves, list_table_keys
-from gitops_ctl.devices.config.validation.references import TARGETS, find_dangling_references
+from gitops_ctl.devices.drivers.iosxe.config.validation.references import TARGETS, find_dangling_references
+from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_table_keys
 from gitops_ctl.documents.document_set import load_directory
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER

@@ -7,10 +7,10 @@ import pytest
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.cli.nac.options import load_project
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import parse_native
-from gitops_ctl.devices.config.plan.diff import compute_plan
-from gitops_ctl.devices.config.plan.ownership import Ownership
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.plan.diff import compute_plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE, SimulatedSwitch

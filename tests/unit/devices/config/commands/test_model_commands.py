@@ -6,7 +6,7 @@ import yaml
 from lxml import etree
 
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.config.explain.raw_schema import build_raw_schema
+from gitops_ctl.devices.drivers.iosxe.config.raw_schema import build_raw_schema
 from tests.support.devices.config.nac_checkout import GROUP, PROJECT
 
 

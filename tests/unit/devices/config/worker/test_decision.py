@@ -7,10 +7,10 @@ import pytest
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
-from gitops_ctl.devices.config.plan.model import Change
 from gitops_ctl.devices.config.worker.decision import DecisionInputs, decide
 from gitops_ctl.devices.config.worker.refusal import locate_refusal
 from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.yang.plan.model import Change
 
 DIGEST, OTHER_DIGEST = "sha256:" + "a" * 64, "sha256:" + "b" * 64
 NO_TIMER = TransactionMode.WRITABLE_RUNNING

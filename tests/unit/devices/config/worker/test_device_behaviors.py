@@ -2,8 +2,8 @@
 
 import pytest
 
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import build_native
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
 from tests.support.devices.config.plans import trunk
 from tests.support.devices.config.worker import build_vlans, find_condition, run_with_worker

@@ -8,11 +8,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.native_xml import build_native, parse_native
-from gitops_ctl.devices.config.mapping.profile import Profile
 from gitops_ctl.devices.config.validation.configuration import check_literal_secrets, check_mapping
 from gitops_ctl.devices.config.validation.spec import check_spec
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.switch import WRITABLE_RUNNING

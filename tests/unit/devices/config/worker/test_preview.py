@@ -14,11 +14,11 @@ from lxml import etree
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_ENTRIES, IOSXEConfigStatus
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.config.mapping.engine import render_configuration
-from gitops_ctl.devices.config.mapping.facts import load_facts
-from gitops_ctl.devices.config.mapping.native_xml import build_native
-from gitops_ctl.devices.config.mapping.profile import Profile
 from gitops_ctl.devices.config.plan.notes import list_plan_notes
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
+from gitops_ctl.devices.yang.facts import load_facts
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.rewrites import expand_vlans
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING

@@ -1,1 +1,0 @@
-"""Translation between Network as Code keys and the Cisco-IOS-XE-native YANG model."""

@@ -1,0 +1,254 @@
+"""Detects changes that can cut the access of the worker, or of an administrator, to a device. No I/O.
+
+The rules err on the side of caution: a false alarm costs a consent, a miss can cost a trip to the device.
+"""
+
+import ipaddress
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.yang.plan.model import Change
+from gitops_ctl.devices.yang.plan.paths import split_path
+
+_NATIVE: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-native"
+_ACCESS: Final = (
+    *("line vty", "aaa", "username", "user-name", "enable", "login", "control-plane", "netconf", "netconf-yang"),
+    *("tacacs", "tacacs-server", "radius", "radius-server", "ip tacacs", "ip radius", "ip ssh", "crypto key"),
+    *("crypto pki", "zone-pair", "stackwise-virtual", "event manager"),
+)
+_ROUTES: Final = (
+    *("ip route", "ipv6 route", "ip default-gateway", "router"),
+    *("ip routing", "ip routing-conf", "ip routing-new", "ipv6 unicast-routing"),
+)
+_VRFS: Final = ("vrf", "ip vrf")
+_SWITCHING: Final = (
+    *("vlan", "spanning-tree", "vtp", "ip arp inspection", "ip dhcp snooping"),
+    *("dot1x", "mac address-table", "device-tracking", "bridge-domain"),
+)
+_FORWARDING: Final = ("ip nat", "ip arp", "crypto ikev2", "crypto ipsec", "cts", "mpls", "l2vpn", "system mtu")
+_DEFINITIONS: Final = (
+    *("ip access-list *", "ipv6 access-list", "access-list *", "object-group *", "policy *", "template *"),
+    *("route-map", "ip prefix-lists *", "ipv6 prefix-lists *", "ip community-list *", "ip as-path *"),
+    *("track *", "ip sla *", "key chain", "bfd-template *"),
+)
+"""Lists whose entries take effect only where something else names them."""
+_DEFINITION_PREFIXES: Final = tuple(path.removesuffix(" *") for path in _DEFINITIONS)
+_DEFINITION_COMMANDS: Final = (*_DEFINITION_PREFIXES, "policy-map", "class-map")
+_CLI_ONLY: Final = ("do", "interface range")
+_INTERFACE_COMMAND: Final = re.compile(r"int[a-z]* +([a-z-]+) *(\d\S*)")
+_GLOBAL_VRF: Final = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ManagementPath:
+    """The parts of a running configuration that carry management traffic.
+
+    Attributes:
+        interfaces: type and name, such as `("Vlan", "10")`.
+        vrfs: the empty name stands for the global routing table.
+        references: every value that the path mentions, directly or through a definition such as an ACL or a policy.
+            Some are secrets.
+        logins: the first path step of each login that the worker or an administrator has: `username[name=admin]`, `enable`.
+    """
+
+    interfaces: frozenset[tuple[str, str]]
+    vrfs: frozenset[str]
+    vlans: frozenset[str]
+    references: frozenset[str] = field(repr=False)
+    logins: frozenset[str] = frozenset()
+
+
+def build_management_filter() -> etree._Element:
+    """Return the subtree filter whose result `find_management_path` needs: a reference can lead anywhere."""
+    return etree.Element(f"{{{_NATIVE}}}native")
+
+
+def find_management_path(native: etree._Element | None, address: str, username: str = "") -> ManagementPath:
+    """Return the management path of the device that the worker reaches at `address`, as `username`.
+
+    If no interface holds the address, as with a host name, DHCP or NAT, every interface with an address counts.
+    """
+    root = native if native is not None else etree.Element("native")
+    interfaces = list(_list_interfaces(root))
+    routed = [entry for entry in interfaces if _find_addresses(entry)]
+    holders = [entry for entry in routed if _holds_address(entry, address)] or routed or interfaces
+    vrfs = frozenset(map(_find_vrf, holders)) or frozenset({_GLOBAL_VRF})
+    if any(_identify(entry)[0] == "Tunnel" for entry in holders) or vrfs & _collect_texts(root, "router"):
+        # The VRF may be carried by the global table, and the settings of a routing process apply to all its VRFs.
+        vrfs |= {_GLOBAL_VRF}
+    # The route to the worker may leave through any interface of the VRF.
+    holders += [entry for entry in routed if _find_vrf(entry) in vrfs]
+    vlans = frozenset(name for kind, name in map(_identify, holders) if kind in ("Vlan", "BDI"))
+    carriers = {_identify(entry) for entry in (*holders, *(port for port in interfaces if _carries(port, vlans)))}
+    carriers |= {(kind, name.partition(".")[0]) for kind, name in carriers}
+    carriers |= {_identify(port) for port in interfaces if ("Port-channel", _find_channel(port)) in carriers}
+    texts = {text for entry in interfaces if _identify(entry) in carriers for text in _list_texts(entry)}
+    texts |= _collect_texts(root, *_ACCESS, "ip route", "ipv6 route")
+    if _GLOBAL_VRF in vrfs:
+        texts |= _collect_texts(root, "router", *_VRFS, *_FORWARDING)
+    if vlans:
+        texts |= _collect_texts(root, "vlan access-map", "vlan configuration-entry", "ip arp inspection")
+    references = _follow_references(root, texts)
+    return ManagementPath(frozenset(carriers), vrfs, vlans, references, frozenset(_list_logins(root, username)))
+
+
+def is_login_change(change: Change, management: ManagementPath | None = None) -> bool:
+    """Return True if a change alters or removes one of the path's logins; without a path, any login.
+
+    A confirmed commit does not cover this: it proves the worker's login, and nobody else's.
+    """
+    entry, *below = change.steps
+    if entry.partition("[")[0] not in ("username", "enable") or below == ["description"]:
+        return False
+    if management is None:
+        return True
+    return entry in management.logins or (REDACTED in entry and change.operation != "create")
+
+
+def is_management_change(path: str, management: ManagementPath) -> bool:
+    """Return True if changing the node at this YANG path can cut management access."""
+    steps = split_path(path)
+    names = [step.name for step in steps]
+    keys = {key for step in steps for key in step.keys}
+    if _overlaps(names, _ACCESS):
+        return True
+    if names[0] == "interface":
+        may_join = "channel-group" in names and any(kind == "Port-channel" for kind, _ in management.interfaces)
+        return not keys or may_join or any((step.name, *step.keys) in management.interfaces for step in steps)
+    if _overlaps(names, _ROUTES):
+        is_global = not any("vrf" in name for name in names)
+        return not keys or bool(keys & management.vrfs) or (is_global and _GLOBAL_VRF in management.vrfs)
+    if _overlaps(names, _SWITCHING):
+        is_other_vlan = names[0] == "vlan" and all(map(str.isdigit, keys)) and keys and not keys & management.vlans
+        return bool(management.vlans) and not is_other_vlan
+    defined = next((step.keys[0] for step in steps if step.keys), None)
+    for prefixes, in_use in ((_VRFS, management.vrfs - {_GLOBAL_VRF}), (_DEFINITION_PREFIXES, management.references)):
+        if _overlaps(names, prefixes):
+            return bool(in_use) if defined is None else defined in in_use
+    return _GLOBAL_VRF in management.vrfs and _overlaps(names, _FORWARDING)
+
+
+def is_management_cli(text: str, management: ManagementPath) -> bool:
+    """Return True if a CLI block has a command for the management path. Commands may be abbreviated."""
+    commands = (*_ACCESS, *_ROUTES, *_CLI_ONLY, *(_SWITCHING if management.vlans else ()))
+    commands += _FORWARDING if _GLOBAL_VRF in management.vrfs else ()
+    names = {name.lower() for name in management.vrfs | management.references}
+    for line in text.lower().splitlines():
+        words = line.split()
+        if words and (words[0] == "no" or _abbreviates(words, "default")):
+            words = words[1:]
+        if any(_abbreviates(words, command) for command in commands) or _selects_interface(words, management):
+            return True
+        if names.intersection(words) and any(_abbreviates(words, each) for each in (*_VRFS, *_DEFINITION_COMMANDS)):
+            return True
+    return False
+
+
+def _list_logins(root: etree._Element, worker: str) -> Iterator[str]:
+    """Where the device has an enable secret, any user may be an administrator."""
+    has_enable = bool(_collect_texts(root, "enable secret", "enable password"))
+    if has_enable:
+        yield "enable"
+    for user in _find_all(root, ("username",)):
+        name, privilege = user.findtext("{*}name", ""), user.findtext("{*}privilege", "").strip()
+        if has_enable or privilege == "15" or name.casefold() == worker.casefold():
+            yield f"username[name={name}]"
+
+
+def _follow_references(root: etree._Element, texts: set[str]) -> frozenset[str]:
+    """Return the texts, and those of every definition that one of them names. An entry starts with its key."""
+    definitions: dict[str, list[etree._Element]] = {}
+    for entry in _find_all(root, _DEFINITIONS):
+        definitions.setdefault((entry.findtext("*") or "").strip(), []).append(entry)
+    references = set(texts)
+    while named := references & definitions.keys():
+        references.update(text for name in named for entry in definitions.pop(name) for text in _list_texts(entry))
+    return frozenset(references)
+
+
+def _collect_texts(root: etree._Element, *paths: str) -> set[str]:
+    return {text for element in _find_all(root, paths) for text in _list_texts(element)}
+
+
+def _find_all(root: etree._Element, paths: Iterable[str]) -> Iterator[etree._Element]:
+    for path in paths:
+        yield from root.iterfind("/".join(f"{{*}}{name}" for name in path.split()))
+
+
+def _overlaps(names: Sequence[str], prefixes: Iterable[str]) -> bool:
+    """Return True if the path leads to, or into, one of the subtrees."""
+    return any(all(a == b for a, b in zip(names, prefix.split(), strict=False)) for prefix in prefixes)
+
+
+def _abbreviates(words: Sequence[str], command: str) -> bool:
+    keywords = command.split()
+    if len(words) < len(keywords) or len(words[0]) < 2:
+        return False
+    return all(keyword.startswith(word) for word, keyword in zip(words, keywords, strict=False))
+
+
+def _selects_interface(words: Sequence[str], management: ManagementPath) -> bool:
+    match = _INTERFACE_COMMAND.match(" ".join(words))
+    # The first letter is enough for the type: the CLI and YANG spell some types differently.
+    return match is not None and any(
+        (kind[0].lower(), name) == (match[1][0], match[2]) for kind, name in management.interfaces
+    )
+
+
+def _list_interfaces(native: etree._Element) -> Iterator[etree._Element]:
+    for entry in native.iterfind("{*}interface/*"):
+        # Subinterfaces of a port channel are one level deeper.
+        yield from (each for each in (entry, *entry.iterchildren("*")) if _is_interface(each))
+
+
+def _is_interface(entry: etree._Element) -> bool:
+    return etree.QName(entry).localname[0].isupper() and entry.find("{*}name") is not None
+
+
+def _identify(interface: etree._Element) -> tuple[str, str]:
+    return etree.QName(interface).localname, (interface.findtext("{*}name") or "").strip()
+
+
+def _list_texts(element: etree._Element) -> list[str]:
+    return [text for node in element.iter("*") if (text := (node.text or "").strip())]
+
+
+def _find_addresses(interface: etree._Element) -> list[etree._Element]:
+    paths = ("{*}ip/{*}address", "{*}ip/{*}unnumbered", "{*}ipv6/{*}address")
+    return [element for path in paths for element in interface.iterfind(path)]
+
+
+def _holds_address(interface: etree._Element, address: str) -> bool:
+    texts = (text for element in _find_addresses(interface) for text in _list_texts(element))
+    return any(_normalize_address(text) == _normalize_address(address) for text in texts)
+
+
+def _normalize_address(text: str) -> str:
+    try:
+        return str(ipaddress.ip_interface(text).ip)
+    except ValueError:
+        return text
+
+
+def _find_vrf(interface: etree._Element) -> str:
+    elements = (*interface.iterfind("{*}vrf/{*}forwarding"), *interface.iterfind("{*}ip/{*}vrf/{*}forwarding"))
+    return next((text for element in elements for text in _list_texts(element)), _GLOBAL_VRF)
+
+
+def _find_channel(port: etree._Element) -> str:
+    return (port.findtext("{*}channel-group/{*}number") or "").strip()
+
+
+def _carries(port: etree._Element, vlans: frozenset[str]) -> bool:
+    """Return True if a switch port may carry one of the VLANs. Only an access port in another VLAN is ruled out."""
+    if not vlans or _identify(port)[0] in ("Vlan", "Loopback", "Tunnel") or _find_addresses(port):
+        return False
+    if port.find(".//{*}switchport/{*}mode/{*}access") is None or port.find("{*}source/{*}template") is not None:
+        return True
+    access = [text for element in port.iterfind(".//{*}switchport/{*}access") for text in _list_texts(element)]
+    return bool(vlans.intersection(access or ["1"]))

@@ -1,0 +1,186 @@
+"""Cisco replaces a node by adding another. A known release shows a command in both, an older one only in the first."""
+
+import re
+from copy import deepcopy
+from dataclasses import dataclass
+from functools import cached_property, lru_cache
+from typing import Final, Literal
+
+from lxml import etree
+
+from gitops_ctl.devices.yang.facts import YangNode, load_facts
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tree import ConfigNode
+
+MOVED: Final = "from-older-node"
+"""The attribute of the uppermost element that the device did not send itself."""
+IMPLIED: Final = "implied"
+"""The attribute of a leaf that the device sent as a step of the path to another leaf."""
+
+
+@dataclass(frozen=True)
+class NodePair:
+    """The ends of the paths of a node that the tables lack and of the one that they have. `#` stands for a position.
+
+    Attributes:
+        reading: how an older release is read through the first node. With `value`, the content is the same, and
+            empty stands for true. A `flag` is there only while the command is on, although that is the default. With `nested`, each option of a command is
+            below the one before it. Empty if it is not read.
+        is_repeat: the coverage of an import counts the first node as a repeat of the second.
+    """
+
+    shown: str
+    known: str
+    reading: Literal["", "value", "flag", "nested"] = ""
+    is_repeat: bool = True
+
+    @cached_property
+    def _pattern(self) -> re.Pattern[str]:
+        return re.compile(f"(.*)/{self.shown}(/.*)?")
+
+    def translate(self, path: str) -> str | None:
+        """Return the path in the tables, for a path at or below the first node."""
+        match = self._pattern.fullmatch(path)
+        return f"{match[1]}/{self.known}{match[2] or ''}" if match else None
+
+
+NODE_PAIRS: Final = (
+    NodePair("switchport", "switchport-config/switchport", "value"),
+    NodePair("logging/event/link-status", "logging/event/link-status-enable", "flag"),
+    NodePair("cdp/run", "cdp/run-enable", "flag"),
+    NodePair("cdp/tlv/app", "cdp/tlv/default-wrp/app", "flag"),
+    NodePair("cdp/tlv/location", "cdp/tlv/location-config", "flag"),
+    NodePair("cdp/tlv/server-location", "cdp/tlv/server-location-config", "flag"),
+    NodePair("ftp/passive", "ftp/passive-enable", "flag"),
+    NodePair("dns/classify-by-domain", "dns/classify-by-domain-with-default", "flag"),
+    NodePair("timestamps/debug", "timestamps/debug-config", "nested"),
+    NodePair("timestamps/log", "timestamps/log-config", "nested"),
+    NodePair("cfm/alarm", "cfm/alarm-config", "value"),
+    NodePair("trustpoint/enrollment/pkcs12", "trustpoint/enrollment/enrollment-method/pkcs12", "value"),
+    NodePair("trustpoint/enrollment/selfsigned", "trustpoint/enrollment/enrollment-method/selfsigned", "value"),
+    NodePair("multicast/route-limit", "multicast/route-limit-container/routelimit", "value"),
+    NodePair("logging/console-conf/console", "logging/console-config/console", "value"),
+    NodePair("std-ace/ipv4-prefix", "std-ace/ipv4-address-prefix", "value"),
+    NodePair("std-ace/host", "std-ace/host-address", "value", is_repeat=False),
+    NodePair("ace-rule/host", "ace-rule/host-address", "value", is_repeat=False),
+    NodePair("ace-rule/dst-host", "ace-rule/dst-host-address", "value", is_repeat=False),
+    NodePair("ip/ssh/version", "ip/ssh/ssh-version", "value", is_repeat=False),
+    NodePair("ip/routing", "ip/routing-conf/routing", "value", is_repeat=False),
+    NodePair("bfd/interval", "bfd/interval-interface", "value", is_repeat=False),
+    NodePair("exporter/destination/ip", "exporter/destination/ipdest/ip", "value", is_repeat=False),
+    NodePair("exporter/destination/vrf", "exporter/destination/ipdest/vrf", "value", is_repeat=False),
+    NodePair(
+        "device-tracking/attach-policy", "device-tracking/attached-policies/attach-policy", "value", is_repeat=False
+    ),
+    *(NodePair(f"dot1x/default/a{n}", f"dot1x/default/a{n}-config", "value", is_repeat=False) for n in range(1, 5)),
+    *(
+        NodePair(f"authorization/commands/{method}", f"authorization/commands/a#/{method}")
+        for method in ("group", "local", "none", "if-authenticated")
+    ),
+    NodePair("enrollment/enrollment-method/terminal", "enrollment/terminal"),
+    NodePair("domain/name-container/name-no-vrf", "domain/name"),
+    NodePair("forward-protocol/protocol", "forward-protocol-v2/nd"),
+    NodePair("name-server/no-vrf", "name-server/no-vrf-ordered"),
+    NodePair("name-server/vrf/server-ip-list", "name-server/vrf/server-ip-list-ordered"),
+    NodePair("host-list/ip-list", "host-list/ip-list-ordered"),
+    NodePair("logging/hostip", "logging/host/ipv4-host-list/ipv4-host"),
+    NodePair("logging/buffered", "logging/buffered-config/common-config/buffered"),
+    NodePair("passive-interface-config/default", "passive-interface/default"),
+    NodePair("subscriber-config/template-config/templating", "subscriber/templating"),
+    NodePair("tacacs-server/host/name", "tacacs/server/name"),
+    NodePair("applet/action", "applet/action-config/action"),
+)
+_FLAGS: Final = tuple(f"/{pair.known}" for pair in NODE_PAIRS if pair.reading == "flag")
+
+
+def read_older_nodes(native: etree._Element, profile: Profile | None) -> etree._Element:
+    """Return the configuration of an older release with each setting at its path in the tables.
+
+    A node that the device shows itself wins. The argument is not changed.
+    """
+    if profile is None or not profile.is_older:
+        return native
+    native, schema = deepcopy(native), load_facts(profile)
+    for pair in NODE_PAIRS:
+        if pair.reading:
+            _move_pair(pair, native, schema)
+    return native
+
+
+def _move_pair(pair: NodePair, native: etree._Element, root: YangNode) -> None:
+    shown, known = pair.shown.split("/"), pair.known.split("/")
+    shared = next(depth for depth, (old, new) in enumerate(zip(shown, known, strict=False)) if old != new)
+    for element in list(native.iter(f"{{*}}{shown[-1]}")):
+        trail = [*reversed(list(element.iterancestors())), element]
+        trail = trail[trail.index(native) :]
+        if [etree.QName(item).localname for item in trail[-len(shown) :]] != shown:
+            continue
+        depth = len(trail) - len(shown) + shared
+        steps = _find_steps(root, tuple(str(item.tag) for item in trail[1:depth]), tuple(known[shared:]))
+        if steps and not (steps[-1].kind == "leaf" and len(element)):
+            _move(pair, element, trail[depth - 1], steps)
+
+
+@lru_cache(maxsize=1024)
+def _find_steps(root: YangNode, tags: tuple[str, ...], names: tuple[str, ...]) -> tuple[YangNode, ...]:
+    """Return the nodes with these names below those with these tags; nothing if the tables lack one."""
+    nodes = [root]
+    for index, step in enumerate((*tags, *names)):
+        name = nodes[-1].names_by_tag.get(step, "") if index < len(tags) else step
+        if name not in nodes[-1].children:
+            return ()
+        nodes.append(nodes[-1].children[name])
+    return tuple(nodes[-len(names) :])
+
+
+def _move(pair: NodePair, element: etree._Element, parent: etree._Element, steps: tuple[YangNode, ...]) -> None:
+    while steps and (existing := parent.find(steps[0].tag)) is not None:
+        parent, steps = existing, steps[1:]
+    if not steps or (steps[-1].kind != "leaf" and not len(element)):
+        return
+    for step in steps:
+        parent = etree.SubElement(parent, step.tag, {MOVED: ""} if step is steps[0] else {})
+    is_boolean = any(member.base == "boolean" for member in steps[-1].type)
+    parent.text = "true" if is_boolean and not (element.text or "").strip() else element.text
+    parent.extend(list(element))
+    if pair.reading == "nested":
+        _flatten_options(parent)
+    if pair.shown == "switchport":
+        _wrap_native_vlan(parent)
+    # The container of the older node would otherwise count as a leaf of its own.
+    while (above := element.getparent()) is not None and not len(element):
+        above.remove(element)
+        element = above
+
+
+def _flatten_options(command: etree._Element) -> None:
+    for keyword in command:
+        options = list(keyword.iterdescendants("*"))
+        for option in options:
+            if len(option):
+                option.set(IMPLIED, "")
+        keyword.extend(options)
+
+
+def _wrap_native_vlan(switchport: etree._Element) -> None:
+    """The older `vlan` is a leaf with the number or the word `tag`. Beside it, `vlan-config` has the newer content."""
+    if (native := switchport.find("{*}trunk/{*}native")) is None:
+        return
+    namespace = f"{{{etree.QName(native).namespace}}}"
+    leaf, container = native.find("{*}vlan"), native.find("{*}vlan-config")
+    if container is None:
+        container = etree.SubElement(native, "vlan")
+    container.tag = f"{namespace}vlan"
+    if leaf is not None:
+        name, value = ("tag", "true") if (leaf.text or "").strip() == "tag" else ("vlan-id", leaf.text)
+        if container.find(namespace + name) is None:
+            etree.SubElement(container, namespace + name).text = value
+        native.remove(leaf)
+
+
+def require_flags(desired: ConfigNode, path: str = "") -> None:
+    """For an older release, where the absence of a `flag` does not stand for the default of the newer node."""
+    for child in desired.children.values():
+        below = f"{path}/{child.schema.name}"
+        child.explicit = below.endswith(_FLAGS) and child.is_default
+        require_flags(child, below)

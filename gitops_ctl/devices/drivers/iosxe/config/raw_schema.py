@@ -1,0 +1,110 @@
+"""Builds the JSON Schema of raw data files for editors. It accepts whatever the resolver accepts."""
+
+from typing import Any, Final
+
+from gitops_ctl.devices.yang.profile import PLATFORMS, RELEASES
+from gitops_ctl.devices.yang.tables.catalog import build_json_schema
+
+_DIALECT: Final = "http://json-schema.org/draft-07/schema#"
+"""The newest draft that the YAML support of common editors implements in full."""
+
+_NAME: Final = {"type": ["string", "integer"]}
+_NAMES: Final = {"type": ["array", "null"], "items": _NAME}
+_TEXT: Final = {"type": ["string", "null"]}
+_UNUSED: Final = {"description": "Not used: the CiscoDevice has the address."}
+_POLICY: Final = {"enum": ["merge", "replace", None]}
+_CONFIGURATION: Final = {"$ref": "#/definitions/configuration"}
+_PROFILE: Final = {
+    "type": ["object", "null"],
+    "additionalProperties": False,
+    "properties": {
+        "release": {"type": ["string", "number", "null"], "examples": list(RELEASES)},
+        "platform": {"enum": [*PLATFORMS, None]},
+    },
+}
+
+Schema = dict[str, Any]
+
+
+def build_raw_schema() -> Schema:
+    """Return the schema of one data file. Files are merged, so only the names of list items are required."""
+    configuration = _accept_expressions(build_json_schema())
+    interface = _add_interface_keys(configuration["properties"].get("interfaces", {}))
+    shared = {
+        "variables": {"type": ["object", "null"]},
+        "templates": _NAMES,
+        "configuration": _CONFIGURATION,
+        "yang_profile": _PROFILE,
+    }
+    cli = {"content": _TEXT, "order": {"type": "integer"}}
+    device = {
+        **shared,
+        **dict.fromkeys(("url", "host", "protocol"), _UNUSED),
+        "managed": {"type": "boolean"},
+        "device_groups": _NAMES,
+        "interface_group_policy": _POLICY,
+        "cli_templates": _build_named_list(cli),
+    }
+    template = {**cli, "type": {"enum": ["model", "file", "cli"]}, "file": _TEXT, "configuration": _CONFIGURATION}
+    product = {
+        "global": _build_mapping(shared),
+        "devices": _build_named_list(device),
+        "device_groups": _build_named_list({**shared, "devices": _NAMES}),
+        "interface_groups": _build_named_list({"configuration": interface}),
+        "templates": _build_named_list(template),
+    }
+    return {
+        "$schema": _DIALECT,
+        "title": "Network as Code data for IOS-XE",
+        **_build_mapping({"iosxe": _build_mapping(product), "defaults": _build_mapping({"iosxe": _build_mapping({})})}),
+        "definitions": {"configuration": {**configuration, "type": ["object", "null"]}},
+    }
+
+
+def _build_mapping(properties: Schema) -> Schema:
+    """The mapping is open, because projects keep notes and template data alongside the known keys."""
+    return {"type": ["object", "null"], "properties": properties}
+
+
+def _build_named_list(properties: Schema) -> Schema:
+    item = {**_build_mapping({"name": _NAME, **properties}), "required": ["name"]}
+    return {"type": ["array", "null"], "items": item}
+
+
+def _accept_expressions(schema: Any) -> Schema:
+    """Return a copy in which a `${...}` string may stand for any value, list or mapping."""
+    result = dict(schema)
+    if "properties" in result:
+        result["properties"] = {key: _accept_expressions(child) for key, child in result["properties"].items()}
+    if "items" in result:
+        result["items"] = _accept_expressions(result["items"])
+    for combinator in {"anyOf", "oneOf"} & result.keys():
+        result["anyOf"] = [_accept_expressions(child) for child in result.pop(combinator)]
+    types = result.get("type", "string")
+    types = [types] if isinstance(types, str) else list(types)
+    if "string" not in types:
+        # `pattern` applies to strings only, and gives better messages in an editor than anyOf.
+        result |= {"type": [*types, "string"], "pattern": r"\$\{"}
+    return result
+
+
+def _add_interface_keys(interfaces: Schema) -> Schema:
+    """Add the keys that the resolver expands, and return the schema of an interface group's configuration."""
+    lists: Schema = interfaces.get("properties", {})
+    items = {kind: child["items"] for kind, child in lists.items() if "properties" in child.get("items", {})}
+    group_keys: Schema = {}
+    for item in items.values():
+        for schema in (item, item["properties"].get("subinterfaces", {}).get("items", {})):
+            schema.get("properties", {}).update(interface_groups=_accept_expressions(_NAMES), interface_group_policy={})
+        for key, child in item["properties"].items():
+            if child not in group_keys.setdefault(key, []):
+                group_keys[key].append(child)
+    bounds = {"from": _NAME, "to": _NAME}
+    ranges: Schema = {
+        kind: {**lists[kind], "items": {**items[kind], "properties": {**items[kind]["properties"], **bounds}}}
+        for kind in ("ethernets", "port_channels")
+        if kind in items
+    }
+    lists["ranges"] = _build_mapping(ranges)
+    properties = {key: members[0] if len(members) == 1 else {"anyOf": members} for key, members in group_keys.items()}
+    return {**_build_mapping(properties), "additionalProperties": False}

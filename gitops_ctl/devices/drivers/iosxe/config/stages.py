@@ -1,0 +1,257 @@
+"""Splits an edit into stages where a device takes its parts only one after the other. No I/O."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import SPANNING_TREE
+from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans
+from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.plan.overlay import Trail, find_entry, find_node, find_trail
+from gitops_ctl.devices.yang.plan.ownership import NodePath, hash_content
+from gitops_ctl.devices.yang.tree import ConfigNode, NodeId
+
+_PORT: Final = "interface/.+?/"
+_MODE: Final = f"{_PORT}switchport(-config/switchport)?/mode/"
+_ACCESS_CONTROL: Final = f"{_PORT}(dot1x|mab|authentication|access-session)/"
+_MULTIPOINT: Final = f"{_PORT}tunnel/mode/"
+_NEEDS_MULTIPOINT: Final = f"{_PORT}(tunnel/key|mpls/nhrp)/"
+
+_ORDER: Final = tuple(
+    (re.compile(first), re.compile(then), is_same_entry)
+    for first, then, is_same_entry in (
+        # https://github.com/CiscoDevNet/terraform-provider-iosxe/pull/592, /pull/602 and /pull/643
+        (rf"\+{_MULTIPOINT}", rf"\+{_NEEDS_MULTIPOINT}", True),
+        (f"-{_NEEDS_MULTIPOINT}", f".{_MULTIPOINT}", True),
+        (f"-{_PORT}tunnel/destination", rf"\+{_MULTIPOINT}gre-config/multipoint", True),
+        (f"-{_MULTIPOINT}gre-config/multipoint", rf"\+{_PORT}tunnel/destination", True),
+        # https://github.com/netascode/terraform-iosxe-nac-iosxe/pull/245
+        (rf"\+{_MODE}", rf"\+{_ACCESS_CONTROL}", True),
+        (f"-{_ACCESS_CONTROL}", f".{_MODE}", True),
+        # https://github.com/CiscoDevNet/terraform-provider-iosxe/pull/554
+        (f"-{_PORT}evpn/", "-evpn-ethernet-segment/", False),
+        # https://github.com/netascode/terraform-iosxe-nac-iosxe/pull/251
+        ("-ip/.*source-interface", "-interface/[^/]+/$", False),
+    )
+)
+"""What must be in effect before what. `+` sets the node at a path, `-` removes it."""
+
+_DROPS_ADDRESSES: Final = re.compile(f".{_PORT}(ip/)?vrf/forwarding/")
+"""https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/183"""
+_ADDRESSES: Final = ((("ip",), ("address",)), (("ipv6",), ("address",)))
+_NEEDS_REMOVAL: Final = re.compile(r"\+vrf/definition/rd/")
+"""A value that cannot be changed in place: https://github.com/ansible-collections/cisco.ios/issues/1293"""
+_RULED_SECTIONS: Final = frozenset({"interface", "ip", "vrf", "evpn-ethernet-segment"})
+_MAX_POSTPONEMENTS: Final = 3
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class _Part:
+    """A node of the edit that can be sent without its siblings. `label` is its sign and path without keys."""
+
+    edit: EditNode
+    trail: Trail
+    label: str
+
+
+def _list_parts(edit: EditNode, trail: Trail = (), path: str = "") -> Iterator[_Part]:
+    for child in edit.children:
+        node, below = child.node, f"{path}{child.node.schema.name}/"
+        is_divisible = _is_divisible(child)
+        if not is_divisible or (child.observed is None and node.schema.kind != "container"):
+            yield _Part(child, (*trail, node), f"{'-' if child.operation == 'remove' else '+'}{below}")
+        if is_divisible:
+            yield from _list_parts(child, (*trail, node), below)
+
+
+def _list_ruled_parts(edit: EditNode) -> list[_Part]:
+    """Return the parts in the sections that the rules above name, which saves listing thousands of VLANs."""
+    sections = [child for child in edit.children if child.node.node_id[0] in _RULED_SECTIONS]
+    return list(_list_parts(replace(edit, children=sections)))
+
+
+def _is_divisible(edit: EditNode) -> bool:
+    is_command = edit.node.atomic or is_trunk_vlans(edit.node.schema) or edit.node.node_id == SPANNING_TREE
+    return edit.operation == "merge" and bool(edit.children) and not edit.move_last and not is_command
+
+
+class EditStages:
+    """The parts of one edit that are still to be sent, each with its stage."""
+
+    def __init__(self, edit: EditNode) -> None:
+        self._edit = edit
+        parts = _list_ruled_parts(edit)
+        self._stage = 0
+        self._stages: dict[EditNode, int] = {}
+        self._cleared: dict[EditNode, int] = {}
+        """Entries that are removed in an earlier stage than the one that writes them."""
+        self._postponements = 0
+        self.rewritten_addresses: set[ConfigNode] = set()
+        """The observed addresses that are removed and set again."""
+        for interface in _list_moved_interfaces(parts):
+            for path in _ADDRESSES:
+                self._edit = self._write_again(self._edit, (*interface, *path))
+        for part in parts:
+            if _NEEDS_REMOVAL.match(part.label) and part.edit.observed:
+                self._cleared[part.edit], self._stages[part.edit] = 0, 1
+        labels = defaultdict(list)
+        for part in parts:
+            labels[part.label].append(part)
+        for first, then, is_same_entry in _ORDER:
+            earlier, later = (
+                [p for label in filter(side.match, labels) for p in labels[label]] for side in (first, then)
+            )
+            entries = {_find_interface(part.trail) for part in earlier}
+            self._stages |= {
+                part.edit: 1
+                for part in later
+                if entries and (not is_same_entry or _find_interface(part.trail) in entries)
+            }
+
+    def _write_again(self, edit: EditNode, path: NodePath) -> EditNode:
+        """Remove a node in the first stage and write it in the second. Sent unchanged, it would be no command."""
+        observed = edit.observed.children.get(path[0]) if edit.observed else None
+        if observed is None:
+            return edit
+        old = next((child for child in edit.children if child.observed is observed), EditNode("merge", None, observed))
+        if path[1:]:
+            new = self._write_again(old, path[1:])
+        elif old.operation == "merge" and (result := old.build_result()).children:
+            new = EditNode("replace", result, observed)
+            self._cleared[new], self._stages[new] = 0, 1
+            self.rewritten_addresses.add(observed)
+        else:
+            new = old
+        others = [child for child in edit.children if child is not old]
+        return edit if new is old else replace(edit, children=[*others, new])
+
+    @property
+    def whole(self) -> EditNode:
+        """The edits of all stages as one."""
+        return self._edit
+
+    @property
+    def is_last(self) -> bool:
+        return self._stage >= max(self._stages.values(), default=0)
+
+    def build(self) -> EditNode:
+        """Return the edit of the current stage."""
+        return self._edit if not self._stages else replace(self._edit, children=self._select(self._edit, 0))
+
+    def advance(self) -> None:
+        self._stage += 1
+
+    def _select(self, edit: EditNode, inherited: int) -> list[EditNode]:
+        selected = []
+        for child in edit.children:
+            stage = max(inherited, self._stages.get(child, 0))
+            if self._cleared.get(child) == self._stage:
+                selected.append(EditNode("remove", None, child.observed))
+            elif not _is_divisible(child):
+                selected += [child] if stage == self._stage else []
+            else:
+                children = self._select(child, stage)
+                is_created = child.observed is None and child.node.schema.kind != "container" and stage == self._stage
+                selected += [replace(child, children=children)] if children or is_created else []
+        return selected
+
+    def postpone(self, commands: Iterable[str]) -> bool:
+        """Move the commands that the device's parser refused to a later stage, if the rest may be what they need."""
+        current = [part for part in _list_parts(self._edit) if self._stages.get(part.edit, 0) == self._stage]
+        refused = [part for command in commands for part in _find_parts(current, command)]
+        others = [part for part in current if not any(_is_within(part, found) for found in refused)]
+        if self._postponements >= _MAX_POSTPONEMENTS or not refused:
+            return False
+        if any(part.edit.desired and part.edit.desired.atomic for part in refused):
+            # Never apply a list without one of its entries, unless it is only renumbered.
+            if not (renumbered := _find_renumbered(current, refused[0])):
+                return False
+            self._cleared |= {part.edit: self._stage for part in renumbered if part.edit.observed}
+            refused = renumbered
+        elif not any(_may_need(part, other) for part in refused for other in others):
+            return False
+        self._postponements += 1
+        self._stages = {edit: stage + (stage > self._stage) for edit, stage in self._stages.items()}
+        self._stages |= {part.edit: self._stage + 1 for part in refused}
+        return True
+
+
+def _find_interface(trail: Trail) -> tuple[NodeId, ...]:
+    depth = next((index + 1 for index, node in enumerate(trail) if node.keys), 0)
+    return tuple(node.node_id for node in trail[:depth])
+
+
+def _is_within(part: _Part, outer: _Part) -> bool:
+    return part.trail[: len(outer.trail)] == outer.trail
+
+
+def _split_words(texts: Iterable[str]) -> set[str]:
+    return {word for text in texts for word in re.findall(r"[a-z]+|[0-9][0-9./:]*", text.casefold())}
+
+
+def _list_values(part: _Part) -> set[str]:
+    node = part.edit.desired or part.edit.node
+    return _split_words((*node.keys, node.value)) - {"true", "false"}
+
+
+def _list_texts(node: ConfigNode | None) -> Iterator[str]:
+    """Yield the names and values in an entry that is one command."""
+    for child in node.children.values() if node and node.atomic else ():
+        yield from (child.schema.name, child.value, *_list_texts(replace(child, atomic=True)))
+
+
+def _find_parts(parts: Sequence[_Part], command: str) -> list[_Part]:
+    """Return the parts that a command most likely stands for, with the other values on its line."""
+    words = _split_words((command.partition(": ")[0],))  # without the parser's response
+    scores = {}
+    for part in parts:
+        own = _list_values(part) or _split_words((part.edit.node.schema.name,))
+        if own <= words or (part.edit.operation == "remove" and part.edit.node.schema.name in words):
+            scores[part] = len(words & (_split_words((part.label, *_list_texts(part.edit.desired))) | own))
+    best = [part for part, score in scores.items() if score == max(scores.values()) > 1]
+    parents = {part.trail[:-1] for part in best if part.edit.node.schema.kind == "leaf"}
+    return best + [
+        part
+        for part in parts
+        if part.trail[:-1] in parents and (part in scores or part.edit.node.secret or part.edit.node.write_only)
+    ]
+
+
+def _may_need(refused: _Part, other: _Part) -> bool:
+    """Return True for another setting of the same entry, a global one, or one that names the same object."""
+    if _is_within(refused, other):
+        return False
+    mentioned = _split_words(_list_texts(replace(other.edit.node, atomic=True)))
+    is_global = not any(node.keys for node in other.trail)
+    is_beside = bool(find_entry(refused.trail)) and _find_interface(refused.trail) == _find_interface(other.trail)
+    return is_global or is_beside or not _list_values(refused).isdisjoint(_list_values(other) | mentioned)
+
+
+def _find_renumbered(parts: Sequence[_Part], refused: _Part) -> list[_Part]:
+    """A device refuses an ACL entry that it still has under another number.
+
+    https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/207
+    """
+    siblings = [part for part in parts if part.trail[:-1] == refused.trail[:-1] and part.edit.node.keys]
+    old = {hash_content(part.edit.observed) for part in siblings if part.edit.observed}
+    is_renumbered = any(hash_content(part.edit.desired) in old for part in siblings if part.edit.desired)
+    return siblings if is_renumbered else []
+
+
+def _list_moved_interfaces(parts: Iterable[_Part]) -> list[NodePath]:
+    """Return the interfaces whose VRF changes."""
+    return list(dict.fromkeys(_find_interface(part.trail) for part in parts if _DROPS_ADDRESSES.match(part.label)))
+
+
+def list_unmanaged_addresses(plan: Plan) -> list[Trail]:
+    """Return the addresses that the data does not manage, on the interfaces that move to another VRF."""
+    mask, interfaces = plan.declared.mask, _list_moved_interfaces(_list_ruled_parts(plan.edit))
+    result = plan.edit.build_result() if interfaces else plan.observed
+    found = []
+    for path in ((*interface, *address) for interface in interfaces for address in _ADDRESSES):
+        kept, declared = (find_node(root, path, mask) for root in (result, plan.declared))
+        for node_id in kept.children.keys() - (declared.children if declared else {}) if kept else ():
+            found.append(find_trail(plan.observed, (*path, node_id), mask))
+    return found

@@ -1,0 +1,93 @@
+"""Addresses an edit to the nodes that a device really holds, where the observed tree shows them in another form."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import groupby
+
+from gitops_ctl.devices.drivers.iosxe.config.snmp_users import address_users
+from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import PRIORITY, SPANNING_TREE, parse_entry_id
+from gitops_ctl.devices.yang.plan.model import EditNode
+from gitops_ctl.devices.yang.tree import ConfigNode
+
+
+def address_edit(edit: EditNode) -> EditNode:
+    """Return the edit of `native` as it must be sent. Every edit that is made from a parsed tree needs this."""
+    return replace(edit, children=[_address_section(child) for child in edit.children])
+
+
+def _address_section(edit: EditNode) -> EditNode:
+    if edit.node.node_id == SPANNING_TREE:
+        return _address_spanning_tree(edit)
+    if edit.node.node_id == ("snmp-server",):
+        return address_users(edit)
+    return _remove_synonyms(edit) if edit.node.node_id == ("router",) else edit
+
+
+def _remove_synonyms(edit: EditNode) -> EditNode:
+    """A device shows a BGP network twice if it was sent in the other form since the last sync."""
+    stale = [
+        EditNode("remove", None, node)
+        for child in edit.children
+        if child.observed is not None
+        for node in child.observed.stored
+    ]
+    return replace(edit, children=[*stale, *map(_remove_synonyms, edit.children)])
+
+
+def _address_spanning_tree(edit: EditNode) -> EditNode:
+    """Turn the edits of single VLANs into edits of whole entries and ranges.
+
+    To remove an entry that has no setting is `no spanning-tree vlan`, which turns the protocol off. So only entries
+    that hold a priority are removed, and none is left or created without a setting.
+    """
+    changed: dict[int, ConfigNode | None] = {}
+    others = []
+    for child in edit.children:
+        if vlans := parse_entry_id(child.node.node_id):
+            is_set = child.operation != "remove" and all(leaf.operation != "remove" for leaf in child.children)
+            changed |= dict.fromkeys(vlans, child.desired.children.get(PRIORITY) if child.desired and is_set else None)
+        else:
+            others.append(child)
+    if not changed:
+        return edit
+    entries = sorted(_edit_entries(edit, changed), key=lambda entry: entry.operation != "remove")
+    return replace(edit, children=[*others, *entries])
+
+
+def _edit_entries(edit: EditNode, changed: dict[int, ConfigNode | None]) -> Iterator[EditNode]:
+    observed = edit.observed or ConfigNode(edit.node.schema)
+    target = {
+        vlan: entry.children[PRIORITY] for key, entry in observed.children.items() for vlan in parse_entry_id(key)
+    } | changed
+    to_write = set(changed)
+    written: set[int] = set()
+    for entry in observed.stored:
+        vlans = parse_entry_id(entry.node_id)
+        if PRIORITY not in entry.children or vlans.isdisjoint(changed):
+            continue
+        priority = target.get(min(vlans))
+        if priority and all((leaf := target.get(vlan)) and leaf.value == priority.value for vlan in vlans):
+            written |= vlans
+            yield _set_priority(entry, entry, priority)
+            continue
+        to_write |= vlans
+        if entry.unmapped:
+            yield EditNode("merge", None, entry, [EditNode("remove", None, entry.children[PRIORITY])])
+        else:
+            yield EditNode("remove", None, entry)
+    stored = {entry.node_id: entry for entry in observed.stored}
+    for key, leaf in _group_ranges({vlan: leaf for vlan in to_write - written if (leaf := target.get(vlan))}):
+        entry = ConfigNode(observed.schema.children["vlan"], ("vlan", key), (key,), pointer=leaf.pointer)
+        yield _set_priority(entry, stored.get(entry.node_id), leaf)
+
+
+def _group_ranges(priorities: dict[int, ConfigNode]) -> Iterator[tuple[str, ConfigNode]]:
+    numbered = enumerate(sorted(priorities))
+    for _, run in groupby(numbered, lambda pair: (pair[1] - pair[0], priorities[pair[1]].value)):
+        first, *rest = (vlan for _, vlan in run)
+        yield f"{first}-{rest[-1]}" if rest else str(first), priorities[first]
+
+
+def _set_priority(entry: ConfigNode, stored: ConfigNode | None, priority: ConfigNode) -> EditNode:
+    leaf = EditNode("merge", priority, stored.children.get(PRIORITY) if stored else None)
+    return EditNode("merge", replace(entry, children={PRIORITY: priority}, unmapped=None), stored, [leaf])

@@ -1,0 +1,146 @@
+"""Finds names that a device's configuration uses and does not define.
+
+These are warnings: the device may have the object without Git, as it has `Mgmt-vrf` or VLAN 1.
+"""
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from functools import cache
+from typing import Final
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.yang.data.leaves import ConfigLeaf, walk_leaves
+
+
+@dataclass(frozen=True, slots=True)
+class ReferenceTarget:
+    """One kind of named object. Paths are dotted upstream paths without list positions.
+
+    Attributes:
+        definition_paths: The paths of the leaves that define a name.
+        usage_pattern: A regular expression for the end of the paths that use one.
+        built_in: Names that devices have without configuration.
+    """
+
+    noun: str
+    definition_paths: tuple[str, ...]
+    usage_pattern: str
+    built_in: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class DanglingReference:
+    """A leaf that names an object which the configuration does not define."""
+
+    pointer: str
+    target: ReferenceTarget
+    name: str
+    defined: frozenset[str]
+
+
+_AAA_METHODS: Final = (
+    *("radius", "tacacs+", "tacacs", "ldap", "local", "local-case", "local_case", "none", "enable", "line"),
+    *("if-authenticated", "if_authenticated", "krb5", "krb5-telnet", "krb5-instance", "cache"),
+)
+
+TARGETS: Final = (
+    ReferenceTarget(
+        "VRF",
+        ("vrfs.name",),
+        r"vrf|vrf_forwarding|ivrf|match_fvrf|(tunnel|source|destination|source_interface|domain_list)_vrf",
+        ("Mgmt-vrf", "Mgmt-intf", "global", "default"),
+    ),
+    ReferenceTarget(
+        "access list",
+        ("access_lists.standard.name", "access_lists.extended.name"),
+        r"ipv4\.access_group_(in|out)|(access_classes|rp_addresses|data_multicast)\.access_list|access_groups"
+        r"|ipv4_(address|next_hop)_access_lists|ntp\.access_group_\w+_acl|ipv4_acl|(access_)?standard_acl"
+        r"|access[._]acl_name|admin_distances\.acl|rp_candidates\.group_list|http\.access_class",
+    ),
+    ReferenceTarget("route map", ("route_maps.name",), r"(\w+_)?route_map|\w+\.route_maps\.(route_map_)?name"),
+    ReferenceTarget("prefix list", ("prefix_lists.name",), r"ipv4_(address|next_hop)_prefix_lists"),
+    ReferenceTarget("IPv6 prefix list", ("ipv6_prefix_lists.name",), r"ipv6_(address|next_hop)_prefix_lists"),
+    ReferenceTarget(
+        "community list",
+        ("community_lists.standard.name", "community_lists.expanded.name"),
+        r"match\.community_lists|set\.community_list_name",
+    ),
+    ReferenceTarget(
+        "VLAN",
+        ("vlan.vlans.id",),
+        r"switchport\.(access_vlan|voice_vlan|trunk_native_vlan_id)|interfaces\.vlans\.id",
+        ("1",),
+    ),
+    ReferenceTarget("loopback", ("interfaces.loopbacks.id",), r"source_loopback|loopback_number"),
+    ReferenceTarget(
+        "policy map",
+        ("policy.policy_maps.name",),
+        r"(control_plane_)?service_policy_(qos_)?(input|output)|service_policy_type_\w+|actions\.service_policy",
+        ("system-cpp-policy",),
+    ),
+    ReferenceTarget(
+        "class map",
+        ("policy.class_maps.name",),
+        r"policy_maps\.classes\.name|match\.class_maps",
+        ("class-default",),
+    ),
+    ReferenceTarget(
+        "AAA server group",
+        ("aaa.radius_groups.name", "aaa.tacacs_groups.name"),
+        r"aaa\.(accounting|authentication|authorization)\.[\w.]*(groups|methods)",
+        _AAA_METHODS,
+    ),
+    ReferenceTarget("RADIUS server", ("aaa.radius.servers.name",), r"radius_groups\.server_names"),
+    ReferenceTarget("TACACS+ server", ("aaa.tacacs.servers.name",), r"tacacs_groups\.server_names"),
+    ReferenceTarget("key chain", ("key_chains.name",), r"\w+_key_?chain"),
+    ReferenceTarget(
+        "interface template", ("templates.name",), r"source_template|source_templates\.name|interface_templates"
+    ),
+    ReferenceTarget(
+        "BFD template", ("bfd.single_hop_templates.name", "bfd.multi_hop_templates.name"), r"bfd\.(\w+\.)?template"
+    ),
+    ReferenceTarget("flow monitor", ("flow.monitors.name",), r"flow_monitors\.name"),
+    ReferenceTarget("flow exporter", ("flow.exporters.name",), r"flow\.monitors\.exporters"),
+    ReferenceTarget("IPsec profile", ("crypto.ipsec_profiles.name",), r"tunnel_protection_ipsec_profile", ("default",)),
+    ReferenceTarget("tracked object", ("system.track_objects.number",), r"next_hops\.track_id|match\.track"),
+)
+
+_LOOPBACK: Final = next(target for target in TARGETS if target.noun == "loopback")
+_DEFINITIONS: Final = {path: target for target in TARGETS for path in target.definition_paths}
+
+
+def find_dangling_references(configuration: JsonObject) -> list[DanglingReference]:
+    """Return the uses of undefined names, in document order."""
+    leaves = [leaf for leaf in walk_leaves(configuration) if not isinstance(leaf.value, bool)]
+    names: dict[str, set[str]] = {target.noun: set() for target in TARGETS}
+    for leaf in leaves:
+        if leaf.path in _DEFINITIONS:
+            names[_DEFINITIONS[leaf.path].noun].add(_read_name(leaf))
+    defined = {noun: frozenset(noun_names) for noun, noun_names in names.items()}
+    return [
+        DanglingReference(leaf.pointer, target, name, defined[target.noun])
+        for leaf, target in _find_uses(leaves)
+        if (name := _read_name(leaf)) not in defined[target.noun] and name not in target.built_in
+    ]
+
+
+def _find_uses(leaves: Iterable[ConfigLeaf]) -> Iterator[tuple[ConfigLeaf, ReferenceTarget]]:
+    for leaf in leaves:
+        target = _match_target(leaf.path)
+        if target is not None:
+            yield leaf, target
+        elif leaf.path.endswith("interface_id"):
+            # An interface is named by a pair of keys, such as source_interface_type and source_interface_id.
+            type_key = leaf.path.rpartition(".")[2].removesuffix("id") + "type"
+            if leaf.parent.get(type_key) == "Loopback":
+                yield leaf, _LOOPBACK
+
+
+@cache
+def _match_target(path: str) -> ReferenceTarget | None:
+    return next((target for target in TARGETS if re.search(rf"(^|\.)({target.usage_pattern})$", path)), None)
+
+
+def _read_name(leaf: ConfigLeaf) -> str:
+    return str(leaf.value).removeprefix("$string ")

@@ -1,0 +1,182 @@
+"""Describes the differences of two configurations in the keys of the data."""
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Final, Literal
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, Step, format_key, quote_text
+from gitops_ctl.documents.nac.model import KEPT_SECRET
+
+Operation = Literal["create", "update", "remove", "move"]
+
+SECRET_NOTES: Final = {
+    "create": "the secret is set",
+    "update": "the secret is replaced",
+    "remove": "the secret is removed",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class DataChange:
+    """One difference. All fields are ready to be shown: they have no secret and no line break.
+
+    Attributes:
+        old, new: the value; empty if there is none, or if the change is that of an entry or a mapping itself.
+        entry: the innermost list entry that is added or removed as a whole, if the change is part of one.
+    """
+
+    operation: Operation
+    steps: DataKey
+    old: str = ""
+    new: str = ""
+    note: str = ""
+    entry: DataKey = ()
+
+    @property
+    def key(self) -> str:
+        """For example `vlan.vlans[id=30].name`. It is a YANG path if the data has no key for the node."""
+        return format_key(self.steps)
+
+
+@dataclass(frozen=True, slots=True)
+class DataDiff:
+    """Two configurations and their differences, value by value."""
+
+    before: DataNode = field(default_factory=lambda: DataNode("mapping"))
+    after: DataNode = field(default_factory=lambda: DataNode("mapping"))
+    changes: tuple[DataChange, ...] = ()
+
+
+def diff_data(
+    before: DataNode, after: DataNode, *, lost: Collection[str] = (), gained: Collection[str] = ()
+) -> Iterator[DataChange]:
+    """Yield the differences of two trees.
+
+    `lost` and `gained` are the pointers, into each, of what leaves and reaches the device. With them, a value that is
+    in both trees is listed if another key turns it on or off, as `managed: false` does.
+    """
+
+    def compare(old: DataNode | None, new: DataNode | None, entry: DataKey) -> Iterator[DataChange]:
+        node = new or old
+        assert node is not None
+        if old and new and old.is_value != new.is_value:
+            yield from (*compare(old, None, entry), *compare(None, new, entry))
+        elif not node.is_value:
+            if not (old and new) and (node.kind == "entry" or not node.members):
+                entry = node.key if node.kind == "entry" else entry
+                yield DataChange("create" if new else "remove", node.key, entry=entry)
+            members = old.members if old else {}, new.members if new else {}
+            for step in (step for step, member in (members[0] | members[1]).items() if not member.is_name):
+                yield from compare(members[0].get(step), members[1].get(step), entry)
+        elif not (old and new) or (old.items, old.hidden) != (new.items, new.hidden):
+            yield describe_values(old, new, entry)
+        elif (old.pointer in lost) != (new.pointer in gained):
+            yield describe_values(old, None) if old.pointer in lost else describe_values(None, new)
+
+    return compare(before, after, ())
+
+
+def describe_values(old: DataNode | None, new: DataNode | None, entry: DataKey = ()) -> DataChange:
+    """Return the change from one value to another; None stands for no value."""
+    node = new or old
+    assert node is not None
+    operation: Operation = "update" if old and new else "create" if new else "remove"
+    change = DataChange(operation, node.key, _format_node(old), _format_node(new), entry=entry)
+    is_secret = node.hidden and node.items != (KEPT_SECRET,)
+    return replace(change, note=SECRET_NOTES[operation]) if is_secret else change
+
+
+def _format_node(node: DataNode | None) -> str:
+    if node is None:
+        return ""
+    if node.kind == "values":
+        items = (item if item.startswith("{") and item.isprintable() else format_text(item) for item in node.items)
+        return f"[{', '.join(items)}]"
+    return format_text(node.items[0])
+
+
+def format_text(text: str) -> str:
+    """Quote a value that would be ambiguous or could forge a line."""
+    is_plain = text.isprintable() and text == text.strip() and not any(part in text for part in ("->", ", ", "}"))
+    return text if text == REDACTED or (is_plain and text[:1] not in ("", '"', "[", "{")) else quote_text(text)
+
+
+def chain_changes(first: Sequence[DataChange], second: Sequence[DataChange]) -> list[DataChange]:
+    """Return the result of two steps. What the second one undoes is left out."""
+    earlier = {change.steps: change for change in first if change.operation != "move"}
+    later = {change.steps for change in second if change.operation != "move"}
+    result = [change for change in first if change.steps not in later]
+    for change in second:
+        before = earlier.get(change.steps)
+        if before is None or change.operation == "move":
+            result.append(change)
+        elif before.operation == "create":
+            result += [replace(before, new=change.new)] * (change.operation != "remove")
+        elif change.operation == "remove":
+            result.append(replace(change, old=before.old))
+        elif before.old != change.new or change.note:
+            result.append(replace(change, operation="update", old=before.old, entry=()))
+    return result
+
+
+def fold_entries(changes: Sequence[DataChange]) -> list[DataChange]:
+    """Make one change of each list entry that is added or removed. The entries of its own lists stay separate."""
+    groups: dict[object, list[DataChange]] = {}
+    for position, change in enumerate(changes):
+        groups.setdefault((change.operation, change.entry) if change.entry else position, []).append(change)
+    return [_join_values(group) for group in groups.values()]
+
+
+def _join_values(group: Sequence[DataChange]) -> DataChange:
+    first = replace(group[0], steps=group[0].entry or group[0].steps, old="", new="")
+    values = [change for change in group if change.steps != first.steps]
+    if not values or (len(values) == 1 and first.operation == "create"):
+        return group[-1]
+    text = _format_mapping((value.steps[len(first.steps) :], value.new or value.old or "{}") for value in values)
+    note = "; ".join(dict.fromkeys(value.note for value in values if value.note))
+    return replace(first, new=text, note=note) if first.operation == "create" else replace(first, old=text, note=note)
+
+
+def _format_mapping(values: Iterable[tuple[DataKey, str]]) -> str:
+    nested: dict[Step, Any] = {}
+    for steps, text in values:
+        if len(steps) == 1:
+            nested[steps[0]] = text
+        else:
+            nested.setdefault(steps[0], []).append((steps[1:], text))
+    pairs = (
+        f"{step.text}: {item if isinstance(item, str) else _format_mapping(item)}" for step, item in nested.items()
+    )
+    return f"{{{', '.join(pairs)}}}"
+
+
+def format_data_change(change: DataChange) -> str:
+    """Return one line that starts with `+`, `-` or `~`."""
+    sign = {"create": "+", "remove": "-"}.get(change.operation, "~")
+    if change.operation == "update":
+        value = f"{change.old or '(none)'} -> {change.new or '(none)'}"
+    else:
+        value = change.old if change.operation == "remove" else change.new
+    return f"{sign} {change.key}{value and f': {value}'}{change.note and f' ({change.note})'}"
+
+
+def format_data_changes(changes: Sequence[DataChange]) -> list[str]:
+    """Return the lines of some changes, with one for each list entry that is added or removed."""
+    return [format_data_change(change) for change in fold_entries(changes)]
+
+
+def format_data_json(changes: Sequence[DataChange]) -> list[JsonObject]:
+    """Return the same lines with their parts."""
+    return [
+        {
+            "operation": change.operation,
+            "key": change.key,
+            "old": change.old or None,
+            "new": change.new or None,
+            "note": change.note,
+            "line": format_data_change(change),
+        }
+        for change in fold_entries(changes)
+    ]

@@ -1,0 +1,216 @@
+"""A configuration as a tree whose list entries are named by their keys. It holds no secret value."""
+
+import json
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import cache
+from typing import Any, Final, Literal, NamedTuple, TypeAlias
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.drivers.iosxe.config.converters import format_vlans
+from gitops_ctl.devices.yang.tables.syntax import Placeholder
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, list_table_keys, load_table
+from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
+
+_PLAIN_NAME: Final = re.compile(r'[^\s\[\],"]+')
+
+
+class Step(NamedTuple):
+    """`name` or `vlans[id=30]`. `hidden` tells entries apart whose keys are secrets."""
+
+    text: str
+    hidden: int = 0
+
+
+DataKey: TypeAlias = tuple[Step, ...]
+
+
+@dataclass(slots=True, eq=False)
+class DataNode:
+    """A value, a mapping, or an entry of a list. Entries are members of the mapping that has their list.
+
+    Attributes:
+        items: the texts of a list of values, or the one text of a value.
+        hidden: a hash of the secrets in the value; 0 if there are none.
+        is_name: the value is one of those that name its entry.
+    """
+
+    kind: Literal["value", "values", "mapping", "entry"]
+    name: str = ""
+    key: DataKey = ()
+    pointer: str = ""
+    items: tuple[str, ...] = ()
+    hidden: int = 0
+    is_name: bool = False
+    members: dict[Step, "DataNode"] = field(default_factory=dict)
+
+    @property
+    def is_value(self) -> bool:
+        return self.kind in ("value", "values")
+
+    def walk(self) -> Iterator["DataNode"]:
+        """Yield all nodes below this one."""
+        for member in self.members.values():
+            yield member
+            yield from member.walk()
+
+    def find(self, key: DataKey) -> "DataNode | None":
+        node: DataNode | None = self
+        for step in key:
+            node = node.members.get(step) if node else None
+        return node
+
+    def find_by_pointer(self, pointer: str) -> "DataNode":
+        """Return the lowest node that a JSON pointer leads through."""
+        for member in self.members.values():
+            if f"{pointer}/".startswith(f"{member.pointer}/"):
+                return member.find_by_pointer(pointer)
+        return self
+
+
+def format_key(key: DataKey) -> str:
+    """Return a key such as `vlan.vlans[id=30].name`."""
+    return ".".join(step.text for step in key)
+
+
+def build_data_tree(configuration: JsonObject, secrets: Mapping[str, str] | None = None) -> DataNode:
+    """Read a configuration, which need not be valid. `secrets` has `secret/key` by pointer."""
+    root, builder = DataNode("mapping"), _TreeBuilder(secrets or {})
+    for name, value in configuration.items():
+        if name in list_table_keys():
+            builder.add(root, name, value, load_table(name).shape, _find_list_keys(name))
+    return root
+
+
+@dataclass(frozen=True, slots=True)
+class _TreeBuilder:
+    secrets: Mapping[str, str]
+
+    def add(self, parent: DataNode, name: str, value: Any, shape: Shape, keys: Mapping[Shape, tuple[str, ...]]) -> None:
+        if value is None or value == []:
+            return
+        pointer, step = f"{parent.pointer}/{name}", Step(name)
+        if isinstance(value, Mapping) and not shape.converter:
+            nodes = [(DataNode("mapping", name, (*parent.key, step), pointer), value)]
+        elif not (nodes := self._name_entries(parent, name, value, shape, keys.get(shape, ()))):
+            parent.members[step] = self._read_value(DataNode("value", name, (*parent.key, step), pointer), value, shape)
+        for node, mapping in nodes:
+            parent.members[node.key[-1]] = node
+            for child, item in mapping.items():
+                if child in shape.children:
+                    self.add(node, child, item, shape.children[child], keys)
+            for member in node.members.values():
+                member.is_name = node.kind == "entry" and member.name in keys[shape]
+
+    def _name_entries(
+        self, parent: DataNode, name: str, value: Any, shape: Shape, names: tuple[str, ...]
+    ) -> list[tuple[DataNode, Any]]:
+        """Return the entries of a list; none if it is no list whose keys tell its entries apart."""
+        entries: dict[Step, tuple[DataNode, Any]] = {}
+        for index, item in enumerate(value) if names and isinstance(value, list | tuple) else ():
+            if item is None:
+                continue
+            pointer = f"{parent.pointer}/{name}/{index}"
+            given = [
+                self._read_value(DataNode("value", key, (), f"{pointer}/{key}"), item[key], shape.children[key])
+                for key in names
+                if isinstance(item, Mapping) and item.get(key) is not None
+            ]
+            texts = ",".join(f"{node.name}={_format_name(node)}" for node in given)
+            step = Step(f"{name}[{texts}]", sum(node.hidden for node in given))
+            if not given or step in entries:
+                return []
+            entries[step] = DataNode("entry", name, (*parent.key, step), pointer), item
+        return list(entries.values())
+
+    def _read_value(self, node: DataNode, value: Any, shape: Shape) -> DataNode:
+        if shape.converter:
+            node.items = (_format_vlan_set({"ranges": value} if shape.converter == "vlan_ranges" else value),)
+        elif isinstance(value, list | tuple):
+            node.kind = "values"
+            items = ((f"{node.pointer}/{index}", item) for index, item in enumerate(value) if item is not None)
+            node.items = tuple(self._format_item(node, pointer, item, shape) for pointer, item in items)
+        else:
+            node.items = (self._format_item(node, node.pointer, value, shape),)
+        return node
+
+    def _format_item(self, node: DataNode, pointer: str, value: Any, shape: Shape) -> str:
+        if isinstance(value, Mapping):
+            texts = {
+                key: self._format_item(node, f"{pointer}/{key}", item, shape.children[key])
+                for key, item in value.items()
+                if key in shape.children and item is not None
+            }
+            pairs = ", ".join(f"{key}: {text}" for key, text in texts.items())
+            return next(iter(texts.values())) if texts.keys() == {"method"} else f"{{{pairs}}}"
+        if isinstance(value, list | tuple):
+            items = (self._format_item(node, f"{pointer}/{index}", item, shape) for index, item in enumerate(value))
+            return f"[{', '.join(items)}]"
+        text = _format_scalar(value)
+        # A rendered tree has the placeholder and the pointer in place of a secret that was not read.
+        source = self.secrets.get(text.removeprefix(SECRET_PLACEHOLDER).strip() or pointer)
+        is_reference = text.startswith(SECRET_PLACEHOLDER) and source is not None
+        if not (is_reference or shape.secret or text == REDACTED):
+            return text
+        node.hidden = hash((node.hidden, source if is_reference else text)) or 1
+        if KEPT_SECRET in (text, source):
+            return KEPT_SECRET
+        return f"<secret {source}>" if is_reference and source else REDACTED
+
+
+def _format_scalar(value: object) -> str:
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    return str(int(value) if isinstance(value, float) and value.is_integer() else value).removeprefix("$string ")
+
+
+def _format_vlan_set(value: Any) -> str:
+    try:
+        return format_vlans(value) or "none"
+    except ValueError:
+        return "(not valid)"
+
+
+def _format_name(node: DataNode) -> str:
+    text = ",".join(node.items)
+    is_plain = text.isprintable() and (node.hidden or _PLAIN_NAME.fullmatch(text))
+    return text if is_plain else quote_text(text)
+
+
+def quote_text(text: str) -> str:
+    """Return a JSON string without characters that could end a line or reorder it."""
+    return json.dumps(text, ensure_ascii=not text.replace("\n", "").isprintable())
+
+
+@cache
+def _find_list_keys(table_key: str) -> Mapping[Shape, tuple[str, ...]]:
+    """Return the keys that name the entries of each list: those that select its YANG nodes."""
+    table = load_table(table_key)
+    found: dict[Shape, dict[str, None]] = {}
+
+    def visit(variants: Iterable[Row | Group], shape: Shape) -> None:
+        for group in (variant for variant in variants if isinstance(variant, Group)):
+            if group.each:
+                found.setdefault(shape, {}).update(dict.fromkeys(_list_selecting_keys(group, shape)))
+            for name, children in group.children.items():
+                visit(children, shape.children[name])
+
+    visit(table.variants, table.shape)
+    return {shape: tuple(names) for shape, names in found.items()}
+
+
+def _list_selecting_keys(group: Group, shape: Shape) -> list[str]:
+    def select(placeholders: Iterable[Placeholder], up: int) -> list[str]:
+        return [item.variable.keys[0] for item in placeholders if item.variable.is_key and item.variable.up == up]
+
+    names = select(group.path.placeholders, 0)
+    if names or not group.shared:
+        return names
+    # Such an entry, a prefix list for example, has no node of its own.
+    for row in group.also:
+        names += select(row.value.placeholders if row.value else (), 0)
+    for variant in (variant for variants in group.children.values() for variant in variants):
+        names += select(variant.path.placeholders, int(isinstance(variant, Group)))
+    return names or [name for name in group.children if shape.children[name].converter]

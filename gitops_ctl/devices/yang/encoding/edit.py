@@ -1,0 +1,113 @@
+"""Builds the NETCONF filter and edits for a plan."""
+
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.devices.drivers.iosxe.config.device_forms import select_moved_nodes, write_moved_nodes
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import append_children, create_element
+from gitops_ctl.devices.drivers.iosxe.config.stored_forms import address_edit
+from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans
+from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.plan.overlay import UnmappedNode
+from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership
+from gitops_ctl.devices.yang.tree import ConfigNode
+
+_NETCONF: Final = "urn:ietf:params:xml:ns:netconf:base:1.0"
+_OPERATION: Final = f"{{{_NETCONF}}}operation"
+_FILTER_DEPTH: Final = 3
+
+
+def build_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
+    """Return a subtree filter for everything that is declared or owned. Lists are selected whole."""
+    native = create_element(None, desired.schema)
+    paths = [original.path for original in ownership.originals]
+    paths += (path for form in ownership.forms for path in (*form.sent, *form.shown))
+    _select(native, desired.schema, desired, ownership, paths, _FILTER_DEPTH)
+    if not len(native):
+        # An empty element would select the whole configuration.
+        etree.SubElement(native, f"{{{desired.schema.namespace}}}hostname")
+    return select_moved_nodes(native)
+
+
+def _select(
+    element: etree._Element,
+    schema: YangNode,
+    desired: ConfigNode | None,
+    owned: Ownership | None,
+    paths: list[NodePath],
+    depth: int,
+) -> None:
+    declared, records = (desired.children if desired else {}), (owned.children if owned else {})
+    names = {node_id[0] for node_id in declared} | {owned_id.partition("\t")[0] for owned_id in records}
+    names |= {path[0][0] for path in paths if path}
+    chosen = [schema.children[name] for name in names if name in schema.children]
+    in_choices = [child for child in chosen if child.cases]
+    for name, child in schema.children.items():
+        # Other cases are read too, because a write displaces them.
+        if name in names or any(child.excludes(other) for other in in_choices):
+            selected = create_element(element, child)
+            if child.kind == "container" and depth > 1:
+                below = [path[1:] for path in paths if path[:1] == ((name,),)]
+                _select(selected, child, declared.get((name,)), records.get(name), below, depth - 1)
+    for tag in sorted({path[0][0] for path in paths if path and path[0][0].startswith("{")}):
+        etree.SubElement(element, tag)
+
+
+def build_edit(plan: Plan | EditNode) -> etree._Element:
+    """Return the `native` element for an edit-config with the default operation merge. It holds secrets."""
+    edit = plan.edit if isinstance(plan, Plan) else plan
+    native = _create_root(edit.node.schema)
+    _append_edits(native, address_edit(edit))
+    return write_moved_nodes(native)
+
+
+def _append_edits(parent: etree._Element, edit: EditNode) -> None:
+    for child in edit.children:
+        if child.move_last:
+            _append_last(parent, child.build_result())
+            continue
+        if isinstance(child.node, UnmappedNode):
+            _append_unmapped(parent, child)
+            continue
+        element = create_element(parent, child.node.schema, child.node.keys)
+        if child.operation == "remove":
+            _mark_removed(element, child.observed or child.node)
+        elif child.operation != "merge":
+            element.set(_OPERATION, child.operation)
+        if child.desired is None or child.operation == "remove":
+            _append_edits(element, child)
+        elif child.operation == "replace" or child.desired.schema.kind == "leaf" or is_trunk_vlans(child.node.schema):
+            append_children(element, child.desired, redact=False)
+        else:
+            _append_edits(element, child)
+
+
+def _append_unmapped(parent: etree._Element, edit: EditNode) -> None:
+    """Without a schema the keys of an element are not known, so it is sent whole, also to remove it."""
+    old, new = (node.elements if isinstance(node, UnmappedNode) else [] for node in (edit.observed, edit.desired))
+    if len(old) == len(new) == 1:
+        steps = [(new[0], "replace")]
+    else:
+        steps = [(xml, "remove") for xml in old if xml not in new] + [(xml, "merge") for xml in new if xml not in old]
+    for xml, operation in steps:
+        parent.append(etree.fromstring(xml))
+        parent[-1].set(_OPERATION, operation)
+
+
+def _mark_removed(element: etree._Element, node: ConfigNode) -> None:
+    element.set(_OPERATION, "remove")
+    # Some servers, netconfd among them, parse the text of a union leaf even to remove it.
+    if node.schema.kind == "leaf" and len(node.schema.type) > 1:
+        element.text = node.value
+
+
+def _append_last(parent: etree._Element, entry: ConfigNode) -> None:
+    """Move an entry to the end of its list by removing and adding it. netconfd does not move entries on `insert`."""
+    create_element(parent, entry.schema, entry.keys).set(_OPERATION, "remove")
+    append_children(create_element(parent, entry.schema, entry.keys), entry, redact=False)
+
+
+def _create_root(schema: YangNode) -> etree._Element:
+    return etree.Element(schema.tag, nsmap={None: schema.namespace, "nc": _NETCONF})  # type: ignore[dict-item]

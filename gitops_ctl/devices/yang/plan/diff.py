@@ -1,0 +1,431 @@
+"""Compares a desired tree with a device, limited to what is declared or owned."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from typing import Final
+
+from msgspec.structs import replace
+
+from gitops_ctl.core.system.gc_pause import pause_gc
+from gitops_ctl.devices.drivers.iosxe.config.snmp_users import assume_users
+from gitops_ctl.devices.drivers.iosxe.config.trunk_changes import build_vlan_list, plan_toggled_vlans
+from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import (
+    ALL_VLANS,
+    allows_same_vlans,
+    is_complete_list,
+    is_trunk_vlans,
+)
+from gitops_ctl.devices.yang.plan.changes import diff_trees, format_owned_path, list_edit_changes
+from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
+from gitops_ctl.devices.yang.plan.kept_secrets import fill_kept_secrets
+from gitops_ctl.devices.yang.plan.model import Change, EditNode, Plan
+from gitops_ctl.devices.yang.plan.ordering import order_entries
+from gitops_ctl.devices.yang.plan.originals import (
+    collect_originals,
+    collect_side_effects,
+    release_restored,
+    restore_originals,
+)
+from gitops_ctl.devices.yang.plan.overlay import Trail
+from gitops_ctl.devices.yang.plan.ownership import (
+    UNKNOWN,
+    Ownership,
+    confirm_record,
+    find_owned_id,
+    hash_content,
+    is_written,
+)
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
+from gitops_ctl.devices.yang.values import normalize_value
+
+__all__ = [
+    "Change",
+    "Plan",
+    "compute_plan",
+    "diff_trees",
+    "is_applied",
+    "plan_remainder",
+    "record_write",
+    "settle_ownership",
+]
+
+_NOTHING: Final = Ownership()
+
+
+@dataclass(slots=True)
+class _NodePlan:
+    """The edit of one node, and its ownership after and during the write."""
+
+    edit: EditNode | None = None
+    owned: Ownership | None = None
+    pending: Ownership | None = None
+
+
+@dataclass(slots=True)
+class _Planner:
+    """`verifying` skips what cannot be checked right after a write: secrets, and what the device adds to an entry."""
+
+    mask: SecretMask
+    verifying: bool = False
+    owned_entries: int = 0
+    removed_entries: int = 0
+    retained: list[Trail] = field(default_factory=list)
+
+    def plan_children(
+        self, desired: ConfigNode | None, observed: ConfigNode | None, owned: Ownership, trail: Trail
+    ) -> tuple[list[EditNode], dict[str, Ownership], dict[str, Ownership]]:
+        declared = desired.children if desired else {}
+        present = observed.children if observed else {}
+        plans: dict[str, _NodePlan] = {}
+        for node_id, child in declared.items():
+            owned_id = find_owned_id(child, owned, self.mask)
+            record = owned.children.get(owned_id)
+            if record is None and child.secret:
+                record = owned.children.get("\t".join(node_id))  # the key has moved to a Secret
+            plans[owned_id] = self._plan_node(child, present.get(node_id), record, observed, trail)
+        is_atomic = not self.verifying and any(node.atomic for node in trail)
+        for node_id, child in present.items() if is_atomic or owned.children.keys() - plans.keys() else ():
+            if node_id in declared:
+                continue
+            owned_id = find_owned_id(child, owned, self.mask)
+            if record := confirm_record(owned.children.get(owned_id), child):
+                plans[owned_id] = self._plan_node(None, child, record, observed, trail)
+            elif is_atomic and _has_settings(child):
+                plans[owned_id] = _NodePlan(EditNode("remove", None, child))
+        for tag in observed.unmapped or () if observed else ():
+            if record := owned.children.get(tag):
+                plans[tag] = _NodePlan(owned=record, pending=record)
+        edits = [plan.edit for plan in plans.values() if plan.edit]
+        if observed is not None and desired is not None:
+            _add_write_only_siblings(edits, desired, observed)
+            edits = order_entries(_resolve_choices(edits, observed), desired, observed)
+        # Removals come first, so that a value can move from one entry to another in one edit.
+        edits.sort(key=lambda edit: edit.operation != "remove")
+        return (
+            edits,
+            {key: plan.owned for key, plan in plans.items() if plan.owned},
+            {key: plan.pending for key, plan in plans.items() if plan.pending},
+        )
+
+    def _plan_node(
+        self,
+        desired: ConfigNode | None,
+        observed: ConfigNode | None,
+        owned: Ownership | None,
+        observed_parent: ConfigNode | None,
+        trail: Trail,
+    ) -> _NodePlan:
+        owned = confirm_record(owned, observed)
+        if desired is not None and desired.exists:
+            if desired.schema.kind == "leaf":
+                return self._plan_leaf(desired, observed, owned, observed_parent)
+            if is_trunk_vlans(desired.schema):
+                return self._plan_trunk_vlans(desired, observed, owned, trail)
+            return self._plan_interior(desired, observed, owned, trail, atomic=desired.atomic)
+        if observed is None:
+            return _NodePlan()
+        if desired is not None and desired.absent:
+            return _NodePlan(EditNode("remove", desired, observed), pending=owned)
+        is_leaf = observed.schema.kind == "leaf"
+        plan = (
+            _plan_undeclared_leaf(observed, owned)
+            if is_leaf
+            else self._plan_undeclared(desired, observed, owned, trail)
+        )
+        return self._undo_toggled(plan, None, observed, owned, trail) if owned and any(owned.toggled) else plan
+
+    def _undo_toggled(
+        self,
+        plan: _NodePlan,
+        desired: ConfigNode | None,
+        observed: ConfigNode | None,
+        owned: Ownership | None,
+        trail: Trail,
+    ) -> _NodePlan:
+        """Record the VLANs that the data adds to a trunk or removes from it, and undo those that have left the data."""
+        after, pending, vlans = plan_toggled_vlans(desired, observed, owned)
+        plan.owned = plan.owned and replace(plan.owned, toggled=after)
+        plan.pending = plan.pending and replace(plan.pending, toggled=pending)
+        if vlans is None or observed is None:
+            return plan
+        if vlans == ALL_VLANS:
+            plan.edit = EditNode("remove", None, observed)
+        else:
+            whole = build_vlan_list(observed, vlans, desired, owned.key if owned else "")
+            plan.edit = self._plan_trunk_vlans(whole, observed, None, trail).edit
+        return plan
+
+    def _plan_trunk_vlans(
+        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail
+    ) -> _NodePlan:
+        """Compare the allowed VLANs as one set, and replace all of its nodes if it differs."""
+        plan = self._plan_interior(desired, observed, owned, trail, atomic=is_complete_list(desired))
+        # When our list has left the data, what remains there applies to all VLANs.
+        is_complete = is_complete_list(desired) or bool(owned and owned.atomic)
+        is_same = allows_same_vlans(desired, observed, replacing=is_complete)
+        if is_same and (observed is not None or (plan.edit and _is_change(plan.edit))):
+            plan.edit = None
+        elif observed is not None:
+            edits = plan.edit.children if plan.edit else []
+            stale = (child for node_id, child in observed.children.items() if node_id not in desired.children)
+            edits += [
+                EditNode("remove", None, child)
+                for child in stale
+                if is_complete and all(edit.observed is not child for edit in edits)
+            ]
+            plan.edit = EditNode("replace" if is_complete else "merge", desired, observed, edits)
+        if is_complete_list(desired):
+            return plan
+        # Without our own list, the changes start from all VLANs.
+        return self._undo_toggled(plan, desired, None if is_complete else observed, owned, trail)
+
+    def _plan_leaf(
+        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, parent: ConfigNode | None
+    ) -> _NodePlan:
+        if desired.kept:
+            after = Ownership(key=desired.key, keep=True, implicit=True)
+            # Only an entry that the device lost during the write is sent with the value that it had.
+            is_lost = observed is None and not self.verifying
+            return _NodePlan(EditNode("merge", desired, None) if is_lost else None, after, owned or after)
+        after = Ownership(key=desired.key, keep=desired.keep)
+        if desired.secret or desired.write_only:
+            after.fingerprint, after.readable = self.mask.fingerprint(desired.value), observed is not None
+            is_lost = observed is None and (parent is None or (owned is not None and owned.readable))
+            differs = not self.verifying and (is_lost or owned is None or owned.fingerprint != after.fingerprint)
+            differs &= observed is None or observed.value != desired.value
+            claim = None if observed else replace(after, fingerprint=UNKNOWN)
+            if differs and owned is not None:
+                # If the outcome of the write is lost, neither the old nor the new value may count as written.
+                owned = replace(owned, fingerprint=UNKNOWN)
+        else:
+            if observed is not None:
+                differs = _normalize(desired) != _normalize(observed)
+            else:
+                differs = not desired.is_default or bool(parent and _find_displaced(desired, parent))
+            claim = replace(after, expected=hash_content(desired)) if differs else None
+        # A default is not a change, but it is sent with a new parent like every other declared value.
+        is_sent = differs or (parent is None and desired.is_default)
+        pending = owned or claim
+        return _NodePlan(EditNode("merge", desired, observed) if is_sent else None, after, pending)
+
+    def _plan_interior(
+        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail, *, atomic: bool
+    ) -> _NodePlan:
+        is_container = desired.schema.kind == "container"
+        if self.verifying and observed is None and not is_container:
+            # An entry that is sent again needs its secrets too.
+            return _Planner(self.mask)._plan_interior(desired, None, owned, trail, atomic=atomic)
+        edits, children, pending_children = self.plan_children(desired, observed, owned or _NOTHING, (*trail, desired))
+        preexisting = not is_container and observed is not None and (owned is None or owned.preexisting)
+        keep = desired.keep or (preexisting and (desired.permanent or not desired.declared))
+        after = Ownership(children, desired.key, keep=keep, atomic=atomic, preexisting=preexisting)
+        self.owned_entries += bool(owned and desired.keys)
+        edit = None
+        if (observed is None and not is_container) or any(_is_change(child) for child in edits):
+            edit = EditNode("replace" if desired.atomic and observed else "merge", desired, observed, edits)
+        elif observed is None and edits:
+            edit = EditNode("merge", desired, None, edits) if trail and not self.verifying else None
+        before = owned or _claim_interior(desired, after, is_changed=edit is not None)
+        return _NodePlan(edit, after, replace(before, children=pending_children))
+
+    def _plan_undeclared(
+        self, absences: ConfigNode | None, observed: ConfigNode, owned: Ownership | None, trail: Trail
+    ) -> _NodePlan:
+        """Plan an interior node that is on the device but that the data does not create."""
+        is_ours = owned is not None and not owned.implicit
+        is_removable = (
+            owned is not None and is_ours and not owned.keep and (owned.atomic or observed.schema.kind != "container")
+        )
+        if owned is not None and is_removable:
+            if owned.atomic or not self._holds_foreign(observed, owned):
+                removed = self._count_entries(observed, owned)
+                self.owned_entries += removed
+                self.removed_entries += removed
+                return _NodePlan(EditNode("remove", None, observed), pending=owned)
+            self.retained.append((*trail, observed))
+        edits, children, pending_children = self.plan_children(
+            absences, observed, owned or _NOTHING, (*trail, observed)
+        )
+        if is_ours and observed.keys:
+            self.owned_entries += 1
+            self.removed_entries += bool(edits)
+        return _NodePlan(
+            EditNode("merge", None, observed, edits) if edits else None,
+            replace(owned, children=children) if owned and (children or is_removable or owned.implicit) else None,
+            replace(owned, children=pending_children) if owned else None,
+        )
+
+    def _holds_foreign(self, observed: ConfigNode, owned: Ownership) -> bool:
+        if not (observed.unmapped or {}).keys() <= owned.children.keys():
+            return True
+        for child, record in self._pair_children(observed, owned):
+            if record is None or not is_written(child, record):
+                if _has_settings(child) or _has_unmapped(child):
+                    return True
+            elif not record.atomic and self._holds_foreign(child, record):
+                return True
+        return False
+
+    def _count_entries(self, observed: ConfigNode, owned: Ownership) -> int:
+        pairs = self._pair_children(observed, owned)
+        below = sum(self._count_entries(child, record) for child, record in pairs if record and not record.implicit)
+        return below + bool(observed.keys)
+
+    def _pair_children(self, observed: ConfigNode, owned: Ownership) -> Iterator[tuple[ConfigNode, Ownership | None]]:
+        for child in observed.children.values():
+            yield child, owned.children.get(find_owned_id(child, owned, self.mask))
+
+
+def _claim_interior(desired: ConfigNode, after: Ownership, *, is_changed: bool) -> Ownership:
+    """Return the record of a newly declared node for the time in which the outcome of the write is not known."""
+    if after.atomic:
+        return replace(after, expected=hash_content(desired) if is_changed else UNKNOWN)
+    if after.preexisting or desired.permanent:
+        # Someone else's entry becomes ours only when the write has succeeded. A port can appear without any write.
+        return replace(after, keep=True, preexisting=True, expected=UNKNOWN)
+    return after
+
+
+def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> _NodePlan:
+    if owned is None or owned.implicit:
+        return _NodePlan(owned=owned, pending=owned)
+    if owned.keep or observed.is_default:
+        return _NodePlan()
+    return _NodePlan(EditNode("remove", None, observed), pending=owned)
+
+
+@pause_gc()
+def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> Plan:
+    """Return the changes that bring the declared nodes to the device and remove those that are no longer declared."""
+    mask, planner = desired.mask, _Planner(desired.mask)
+    observed = assume_users(observed, ownership, desired)
+    declared, waiting, released = restore_originals(desired, observed, ownership)
+    declared, missing_secrets = fill_kept_secrets(declared, observed)
+    desired, observed, forms = apply_forms(declared, observed, ownership.forms)
+    edits, children, pending = planner.plan_children(desired, observed, ownership, ())
+    edit = EditNode("merge", desired, observed, [edit for edit in edits if _is_change(edit)])
+    # An original that was written back and did not come back stays due.
+    unverified = [form.sent[0] for form in forms if not form.is_verified]
+    waiting += (item for item in ownership.originals if any(path[: len(item.path)] == item.path for path in unverified))
+    originals = collect_originals(edit, desired, ownership, waiting)
+    # Until the write is known to have happened, what it restores is still to be restored.
+    pending_originals = {original.path: original for original in (*ownership.originals, *originals)}
+    described = [(form.is_verified, describe_form(form, declared, observed, ownership)) for form in forms]
+    return Plan(
+        changes=tuple(list_edit_changes(edit, ownership, mask)),
+        edit=edit,
+        declared=declared,
+        desired=desired,
+        ownership=Ownership(children, originals=tuple(originals), forms=tuple(forms)),
+        pending_ownership=Ownership(pending, originals=tuple(pending_originals.values()), forms=ownership.forms),
+        previous_ownership=ownership,
+        owned_entries=planner.owned_entries,
+        removed_entries=planner.removed_entries + released,
+        retained=tuple(format_owned_path(trail, ownership, mask) for trail in planner.retained),
+        rewritten=tuple(change for is_verified, change in described if is_verified),
+        unverified=tuple(change for is_verified, change in described if not is_verified),
+        missing_secrets=missing_secrets,
+    )
+
+
+def plan_remainder(plan: Plan, observed: ConfigNode) -> EditNode:
+    """Return the part of a plan's result that the device does not show. Secrets are not compared."""
+    planner = _Planner(plan.desired.mask, verifying=True)
+    observed = assume_users(observed, plan.ownership, plan.desired)
+    edits, _, _ = planner.plan_children(plan.desired, observed, plan.pending_ownership, ())
+    return EditNode("merge", plan.desired, observed, [edit for edit in edits if _is_change(edit)])
+
+
+def is_applied(plan: Plan, observed: ConfigNode) -> bool:
+    """Return True if the device shows the result of the plan."""
+    return not plan_remainder(plan, apply_forms(plan.declared, observed, plan.pending_ownership.forms)[1]).children
+
+
+def settle_ownership(plan: Plan, observed: ConfigNode) -> Ownership:
+    """Return the record after a successful write, given the configuration that was read back."""
+    return release_restored(record_write(plan, plan.ownership, observed), plan.desired, plan.desired.mask)
+
+
+def record_write(plan: Plan, owned: Ownership, observed: ConfigNode) -> Ownership:
+    """Return the record with what the device added and dropped beside the plan's edit."""
+    owned = _settle(owned, plan.edit, observed, plan.desired.mask, is_new=False)
+    return collect_side_effects(plan, owned, observed) if plan.changes else owned
+
+
+def _settle(
+    owned: Ownership, edit: EditNode | None, observed: ConfigNode, mask: SecretMask, *, is_new: bool
+) -> Ownership:
+    children = dict(owned.children)
+    edits = {child.desired: child for child in edit.children} if edit else {}
+    declared = edit.desired.children if edit and edit.desired else {}
+    for node_id, child in observed.children.items():
+        child_edit = edits.get(declared[node_id]) if node_id in declared else None
+        if child_edit is None and not is_new:
+            continue
+        owned_id = find_owned_id(child, owned, mask)
+        is_created = (
+            child_edit is not None
+            and child.schema.kind != "container"
+            and (child_edit.observed is None or child_edit.operation == "replace")
+        )
+        record = children.get(owned_id)
+        if record is None:
+            expected = hash_content(child) if child.schema.kind == "leaf" and not child.secret else ""
+            record = Ownership(key=owned.key, implicit=True, expected=expected)
+        children[owned_id] = _settle(record, child_edit, child, mask, is_new=is_new or is_created)
+    for tag in observed.unmapped or () if is_new else ():
+        children[tag] = Ownership(key=owned.key, implicit=True)
+    return replace(owned, children=children, readable=bool(owned.fingerprint))
+
+
+def _normalize(leaf: ConfigNode) -> str:
+    return normalize_value(leaf.schema, leaf.value)
+
+
+def _has_unmapped(node: ConfigNode) -> bool:
+    return bool(node.unmapped) or any(_has_unmapped(child) for child in node.children.values())
+
+
+def _has_settings(node: ConfigNode) -> bool:
+    if node.schema.kind == "container":
+        return any(_has_settings(child) for child in node.children.values())
+    return not node.is_default
+
+
+def _is_change(edit: EditNode) -> bool:
+    """Return False for an edit that only sets absent leaves to their defaults."""
+    if edit.displaced or edit.observed is not None or edit.desired is None:
+        return True
+    if edit.desired.schema.kind == "container":
+        return any(_is_change(child) for child in edit.children)
+    return not edit.desired.is_default or edit.desired.secret
+
+
+def _find_displaced(desired: ConfigNode, parent: ConfigNode) -> tuple[ConfigNode, ...]:
+    if not desired.schema.cases:
+        return ()
+    return tuple(sibling for sibling in parent.children.values() if desired.schema.excludes(sibling.schema))
+
+
+def _resolve_choices(edits: list[EditNode], observed: ConfigNode) -> list[EditNode]:
+    """Leave out edits of a case that another one displaces: a device rejects two cases in one edit."""
+    displaced: set[ConfigNode] = set()
+    seen = set()
+    for edit in edits:
+        if edit.observed is None and edit.desired is not None and edit.desired.schema.cases not in seen:
+            seen.add(edit.desired.schema.cases)
+            edit.displaced = tuple(node for node in _find_displaced(edit.desired, observed) if node not in displaced)
+            displaced.update(edit.displaced)
+    return [edit for edit in edits if edit.observed not in displaced]
+
+
+def _add_write_only_siblings(edits: list[EditNode], desired: ConfigNode, observed: ConfigNode) -> None:
+    """Send a secret and its encryption type together, because the device has rewritten both."""
+    sent = {edit.desired for edit in edits if edit.desired and edit.desired.schema.kind == "leaf"}
+    if any(leaf.secret or leaf.write_only for leaf in sent):
+        edits.extend(
+            EditNode("merge", child, observed.children.get(node_id))
+            for node_id, child in desired.children.items()
+            if child.schema.kind == "leaf" and child.exists and (child.secret or child.write_only) and child not in sent
+        )

@@ -1,0 +1,146 @@
+"""The plan for one device."""
+
+import hashlib
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Final, Literal
+
+import msgspec
+
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
+
+MASS_REMOVAL_ENTRIES: Final = 5
+MASS_REMOVAL_SHARE: Final = 0.25
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """One leaf, or one node without leaves, that differs. No field holds a secret.
+
+    Attributes:
+        steps: the path, one `name[key=value]` per node.
+        pointer: into the configuration; empty for what has left it.
+        key: the top-level key of the configuration.
+        desired, observed: the value, `present` for a node without one, or empty if the node is absent.
+        fingerprint: set for a secret or write-only leaf, whose value is not compared with the device.
+        restores: the change writes back what the device had before the data that has left Git.
+        kept_steps: for a removal, the number of steps that stay.
+    """
+
+    operation: Literal["create", "update", "remove", "move"]
+    steps: tuple[str, ...]
+    pointer: str
+    key: str
+    desired: str = ""
+    observed: str = ""
+    fingerprint: str = ""
+    restores: bool = False
+    kept_steps: int = field(default=0, compare=False)
+
+    @property
+    def path(self) -> str:
+        """For example `/vlan/vlan-list[id=10]/name`."""
+        return "/" + "/".join(self.steps)
+
+    @property
+    def is_secret(self) -> bool:
+        return bool(self.fingerprint)
+
+    @property
+    def is_redacted(self) -> bool:
+        """True if the value, or the name of an entry without values, is a secret."""
+        return REDACTED in (self.desired, self.observed) or self.steps[-1].endswith(f"={REDACTED}]")
+
+    @property
+    def is_unchanged_type(self) -> bool:
+        """True for an encryption type that is sent only because its secret is."""
+        return self.is_secret and self.desired == self.observed != REDACTED
+
+
+@dataclass(slots=True, eq=False, repr=False)
+class EditNode:
+    """One element of the edit. A node that exists on the device is addressed by the device's spelling of its keys.
+
+    Attributes:
+        desired: None for a removal.
+        observed: None for a creation.
+        displaced: observed siblings in another case of a choice, which the device drops when this node is created.
+        move_last: the entry moves to the end of its list.
+    """
+
+    operation: Literal["merge", "replace", "remove"]
+    desired: ConfigNode | None
+    observed: ConfigNode | None
+    children: list["EditNode"] = field(default_factory=list)
+    displaced: tuple[ConfigNode, ...] = ()
+    move_last: bool = False
+
+    @property
+    def node(self) -> ConfigNode:
+        node = self.observed or self.desired
+        assert node is not None
+        return node
+
+    def build_result(self) -> ConfigNode:
+        """Return the node as it is after the edit, with the content that is not ours."""
+        observed = self.observed
+        if self.desired and (observed is None or self.operation == "replace" or observed.schema.kind == "leaf"):
+            return self.desired
+        children = dict(self.node.children)
+        for child in self.children:
+            for node in (*child.displaced, *([child.node] if child.operation == "remove" or child.move_last else [])):
+                del children[node.node_id]
+            if child.operation != "remove":
+                result = children[child.node.node_id] = child.build_result()
+                if result.schema.kind == "container" and not (result.children or result.unmapped):
+                    del children[child.node.node_id]
+        return replace(self.node, children=children)
+
+
+@dataclass(frozen=True, eq=False, repr=False)
+class Plan:
+    """The changes that turn the observed configuration into the desired one.
+
+    Attributes:
+        declared: the data, and the originals that are to be restored.
+        desired: the same, with the device's own forms in place of what it has rewritten.
+        ownership: what is owned once the edit is applied; pass the plan to `settle_ownership` to get the record.
+        pending_ownership: the record to store before the edit is sent. It is right whether or not the edit is applied.
+        owned_entries: list entries that were owned before this plan.
+        removed_entries: those of them that the plan removes or empties.
+        retained: paths of entries that have left the data but stay, because they hold configuration that is not ours.
+        rewritten: declared values that the device keeps in another form.
+        unverified: declared values, and removals, that were sent and that the device does not show.
+        missing_secrets: pointers of the secrets that are to stay as they are, and that the device lacks. Such a plan
+            is for display only.
+    """
+
+    changes: tuple[Change, ...]
+    edit: EditNode
+    declared: DesiredConfig
+    desired: DesiredConfig
+    ownership: Ownership
+    pending_ownership: Ownership
+    previous_ownership: Ownership
+    owned_entries: int
+    removed_entries: int
+    retained: tuple[str, ...]
+    rewritten: tuple[Change, ...]
+    unverified: tuple[Change, ...]
+    missing_secrets: tuple[str, ...] = ()
+
+    @property
+    def observed(self) -> ConfigNode:
+        return self.edit.node
+
+    @property
+    def is_mass_removal(self) -> bool:
+        return self.removed_entries > max(MASS_REMOVAL_ENTRIES, self.owned_entries * MASS_REMOVAL_SHARE)
+
+    @cached_property
+    def digest(self) -> str:
+        """Identifies exactly these changes."""
+        rows = sorted((c.steps, c.operation, c.desired, c.observed, c.fingerprint) for c in self.changes)
+        return f"sha256:{hashlib.sha256(msgspec.json.encode(rows)).hexdigest()}"

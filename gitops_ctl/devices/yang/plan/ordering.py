@@ -1,0 +1,45 @@
+"""Positions the entries of lists that YANG orders by user."""
+
+from itertools import pairwise
+from typing import Final
+
+from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.plan.model import EditNode
+from gitops_ctl.devices.yang.tree import ConfigNode, NodeId
+
+# YANG orders these by user, but their order has no effect and a device prints them in its own: line transports, communities.
+_SETS: Final = frozenset(
+    {"input", "output", "community-list", "extcommunity-list", "permit-list", "deny-list", "asn-nn"}
+)
+
+
+def is_order_significant(schema: YangNode) -> bool:
+    """Return True for a list in user order, unless its key is a sequence number, by which the device sorts."""
+    if not schema.user_ordered or schema.name in _SETS:
+        return False
+    return schema.kind == "leaf-list" or schema.key_nodes[0].type[0].base != "integer"
+
+
+def order_entries(edits: list[EditNode], desired: ConfigNode, observed: ConfigNode) -> list[EditNode]:
+    """Return the edits with the moves that bring the declared entries into their order. Other entries are not moved."""
+    lists: dict[str, list[NodeId]] = {}
+    for node_id, child in desired.children.items():
+        if child.schema.user_ordered and child.exists and is_order_significant(child.schema):
+            lists.setdefault(node_id[0], []).append(node_id)
+    for node_ids in lists.values():
+        # The longest start of the list that is already in order stays. The other entries go to the end, one by one.
+        positions = {node_id: index for index, node_id in enumerate(observed.children)}
+        order = [-1, *(positions.get(node_id, -1) for node_id in node_ids)]
+        in_order = next(
+            (index for index, (first, second) in enumerate(pairwise(order)) if second <= first), len(node_ids)
+        )
+        by_node = {edit.desired: edit for edit in edits}
+        moves = [
+            by_node.get(node) or EditNode("merge", node, observed.children[node.node_id])
+            for node in map(desired.children.__getitem__, node_ids[in_order:])
+        ]
+        for edit in moves:
+            edit.move_last = edit.observed is not None
+        moved = set(moves)
+        edits = [edit for edit in edits if edit not in moved] + moves
+    return edits

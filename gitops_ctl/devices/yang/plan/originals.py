@@ -1,0 +1,334 @@
+"""What a device had before the data changed it. It is written back when that data leaves Git.
+
+What the data matched when it first declared it counts as imported. It has no original, and is deleted.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field, replace
+
+import msgspec
+
+from gitops_ctl.core.unreadable_text import is_unreadable
+from gitops_ctl.devices.drivers.iosxe.config.snmp_users import AssumedNode
+from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.plan.overlay import (
+    Trail,
+    TreeOverlay,
+    build_path,
+    find_entry,
+    find_node,
+    find_trail,
+    find_trail_record,
+)
+from gitops_ctl.devices.yang.plan.ownership import (
+    UNKNOWN,
+    NodePath,
+    Original,
+    Ownership,
+    confirm_record,
+    find_owned_id,
+    find_record,
+)
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, build_node_id
+
+
+class SavedNode(msgspec.Struct, array_like=True, omit_defaults=True):
+    """The content of an original."""
+
+    name: str
+    keys: tuple[str, ...] = ()
+    value: str = ""
+    children: tuple["SavedNode", ...] = ()
+    atomic: bool = False
+    secret: bool = False
+    unmapped: dict[str, list[bytes]] | None = None
+
+
+def restore_originals(
+    desired: DesiredConfig, observed: ConfigNode, owned: Ownership
+) -> tuple[DesiredConfig, list[Original], int]:
+    """Return the desired tree with the originals that are due, those that are not, and the entries that are given up."""
+    overlay, waiting, mask = TreeOverlay(desired), [], desired.mask
+    released: set[Trail] = set()
+    for original in sorted(owned.originals, key=lambda original: len(original.path)):
+        present = find_trail(observed, original.path, mask)
+        record = find_trail_record(present, owned, mask) if len(present) == len(original.path) else None
+        if len(present) == len(original.path) and not _is_ours(present[-1], record, mask):
+            continue  # the write did not happen, or someone has set the node since
+        if any(_is_declared(desired, path) for path in (original.path, *original.causes)):
+            waiting.append(original)
+        elif (trail := _load(original, observed, present, mask)) is None:
+            continue
+        elif _is_excluded(desired, trail):
+            waiting.append(original)
+        elif not original.is_entry or record is not None:
+            # A node that was removed from Git while its entry stayed is not brought back.
+            node = _keep_owned(trail[-1], record, mask) if original.is_entry and record else trail[-1]
+            overlay.put((*trail[:-1], node), pointer=f"/{original.key}", restored=True)
+            if node.keys and record is not None:
+                released.add(present)
+    return overlay.root, waiting, len(released)
+
+
+def _is_declared(desired: DesiredConfig, path: NodePath) -> bool:
+    node = find_node(desired, path, desired.mask)
+    return node is not None and (node.exists or node.absent) and not (node.restored or node.kept)
+
+
+def _is_excluded(desired: ConfigNode, trail: Trail) -> bool:
+    """Return True if the data rules the node out: by `false` above it, or by another case of a choice."""
+    for node in trail:
+        if node.schema.cases and any(
+            sibling.exists and node.schema.excludes(sibling.schema) for sibling in desired.children.values()
+        ):
+            return True
+        if node.node_id not in desired.children:
+            return False
+        desired = desired.children[node.node_id]
+        if desired.absent:
+            return True
+    return False
+
+
+def _is_ours(node: ConfigNode, record: Ownership | None, mask: SecretMask) -> bool:
+    """Return True if a write of the node, or of something below it, is known to have happened."""
+    record = confirm_record(record, node)
+    if record is None or record.implicit:
+        return False
+    if record.expected != UNKNOWN and node.schema.kind != "container":
+        return True
+    return record.atomic or any(
+        _is_ours(child, find_record(child, record, mask)[0], mask) for child in node.children.values()
+    )
+
+
+def _keep_owned(node: ConfigNode, record: Ownership, mask: SecretMask) -> ConfigNode:
+    if node.atomic or record.atomic:
+        return node
+    records = ((child, find_record(child, record, mask)[0]) for child in node.children.values())
+    kept = (_keep_owned(child, below, mask) for child, below in records if below)
+    return replace(node, children={child.node_id: child for child in kept})
+
+
+def _keep_foreign(node: ConfigNode, parent: Ownership, mask: SecretMask) -> ConfigNode | None:
+    record = find_record(node, parent, mask)[0]
+    if record is None or not _is_ours(node, record, mask):
+        return node
+    kept = [] if record.atomic else [_keep_foreign(child, record, mask) for child in node.children.values()]
+    return replace(node, children={child.node_id: child for child in kept if child}) if any(kept) else None
+
+
+def _load(original: Original, observed: ConfigNode, present: Trail, mask: SecretMask) -> Trail | None:
+    """Return the trail to the saved node; None if it has no content, its entry is gone, or the release lacks it."""
+    text = mask.unseal(original.content) if original.is_sealed else original.content
+    if not text:
+        return None
+    trail = [observed, *present[: len(original.path) - 1]]
+    for step in original.path[len(trail) - 1 : -1]:
+        schema = trail[-1].schema.children.get(step[0])
+        if schema is None or schema.kind != "container":
+            return None
+        trail.append(ConfigNode(schema, step))
+    node = _build_node(msgspec.json.decode(text, type=SavedNode), trail[-1])
+    return None if node is None else (*trail[1:], node)
+
+
+def _build_node(saved: SavedNode, parent: ConfigNode) -> ConfigNode | None:
+    if (schema := parent.schema.children.get(saved.name)) is None or saved.name in parent.schema.missing:
+        return None
+    node = ConfigNode(schema, build_node_id(saved.name, schema, saved.keys), saved.keys, saved.value)
+    node.atomic, node.secret, node.unmapped = saved.atomic, saved.secret, saved.unmapped
+    children = (_build_node(child, node) for child in saved.children)
+    node.children = {child.node_id: child for child in children if child}
+    return node
+
+
+@dataclass(slots=True)
+class _Collector:
+    """`is_first`: the object owns nothing yet."""
+
+    mask: SecretMask
+    is_first: bool
+    originals: dict[NodePath, Original] = field(default_factory=dict)
+
+    def collect(self, edit: EditNode, owned: Ownership, trail: Trail) -> bool:
+        """Save what an edit replaces below its node. Return True if it changes more than secrets."""
+        is_changed = False
+        secrets: list[tuple[Trail, ConfigNode]] = []
+        for child in edit.children:
+            desired, observed = child.desired, child.observed
+            if desired is not None and desired.restored:
+                continue
+            for node in child.displaced:
+                if desired and (foreign := _keep_foreign(node, owned, self.mask)):
+                    self.save((*trail, foreign), desired.key)
+            if observed is None:
+                is_changed |= _has_comparable(child) or not self.is_first
+                continue
+            record = confirm_record(find_record(observed, owned, self.mask)[0], observed)
+            if record is not None and record.implicit and record.keep:
+                record = None  # a secret that was left alone is still the device's own
+            is_changed |= self._collect_existing(child, record, (*trail, observed))
+            if desired is not None and record is None and not _has_comparable(child) and not child.children:
+                secrets.append(((*trail, observed), desired))
+        # A secret and its encryption type are one command.
+        if any(build_path(leaf, self.mask) in self.originals for leaf, _ in secrets):
+            for leaf, desired in secrets:
+                self.save(leaf, desired.key, desired)
+        return is_changed
+
+    def _collect_existing(self, edit: EditNode, record: Ownership | None, trail: Trail) -> bool:
+        desired, observed = edit.desired, trail[-1]
+        is_known = record is not None and record.expected != UNKNOWN
+        if edit.operation == "merge" and observed.schema.kind != "leaf":
+            is_changed = self.collect(edit, record or Ownership(), trail)
+            if is_changed and not is_known and desired and desired.exists and observed.schema.kind != "container":
+                self.save(trail, desired.key, desired, is_entry=True)
+            return is_changed or edit.move_last
+        # A device hashes secrets, so at the first write they differ also if the data was made for this device.
+        is_changed = _has_comparable(edit) or not (self.is_first or (desired and desired.value == observed.value))
+        if desired is not None and not is_known and is_changed:
+            self.save(trail, desired.key, desired)
+        return is_changed
+
+    def save(
+        self,
+        trail: Trail,
+        key: str,
+        desired: ConfigNode | None = None,
+        *,
+        is_entry: bool = False,
+        causes: tuple[NodePath, ...] = (),
+    ) -> None:
+        """Keep the last node of an observed trail, unless there is an earlier original."""
+        path = build_path(trail, self.mask)
+        if path in self.originals or (saved := _save_node(trail[-1], desired, is_whole=not is_entry)) is None:
+            return
+        text, is_sealed = msgspec.json.encode(saved).decode(), _holds_secret(saved, self.mask)
+        content = self.mask.seal(text) if is_sealed else text
+        self.originals[path] = Original(path, key, content, is_sealed, is_entry, causes)
+
+
+def _has_comparable(edit: EditNode) -> bool:
+    desired = edit.desired
+    if desired is not None and desired.schema.kind == "container" and edit.operation == "merge":
+        return any(map(_has_comparable, edit.children))
+    return desired is None or desired.schema.kind != "leaf" or not (desired.secret or desired.write_only)
+
+
+def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) -> SavedNode | None:
+    """Return a node whole, or only with the children to which the data gives a value."""
+    if isinstance(node, AssumedNode) or any(map(is_unreadable, (node.value, *node.keys))):
+        return None
+    is_atomic = desired is not None and desired.atomic
+    is_whole |= is_atomic
+    declared = desired.children if desired else {}
+    children = (
+        _save_node(child, declared.get(node_id), is_whole=is_whole)
+        for node_id, child in node.children.items()
+        if is_whole or (node_id in declared and not declared[node_id].kept)
+    )
+    saved = SavedNode(node.node_id[0], node.keys, node.value, tuple(filter(None, children)), is_atomic, node.secret)
+    if node.node_id[0] != node.schema.name and ":" not in node.node_id[0]:
+        saved.name = node.schema.name  # a form that shares its id with another one
+    saved.secret |= desired is not None and desired.secret
+    saved.unmapped = node.unmapped if is_atomic else None
+    return saved
+
+
+def _holds_secret(saved: SavedNode, mask: SecretMask) -> bool:
+    is_secret = saved.secret or bool(saved.unmapped) or not mask.values.isdisjoint((saved.value, *saved.keys))
+    return is_secret or any(_holds_secret(child, mask) for child in saved.children)
+
+
+def collect_originals(
+    edit: EditNode, desired: DesiredConfig, owned: Ownership, known: list[Original]
+) -> list[Original]:
+    """Return the known originals, and those of the nodes that an edit changes for the first time."""
+    collector = _Collector(desired.mask, not owned.children, {original.path: original for original in known})
+    absences = {build_path(trail, desired.mask): trail[-1].key for trail in _list_absences(desired, ())}
+    # An absence has no ownership record. Without this mark, a later change by hand would pass for the original.
+    marks = (original for original in owned.originals if original.path in absences)
+    collector.originals |= {original.path: original for original in marks}
+    collector.collect(edit, owned, ())
+    for path, key in absences.items():
+        collector.originals.setdefault(path, Original(path, key))
+    return list(collector.originals.values())
+
+
+def _list_absences(node: ConfigNode, trail: Trail) -> Iterator[Trail]:
+    for child in node.children.values():
+        if child.absent:
+            yield (*trail, child)
+        elif child.children:
+            yield from _list_absences(child, (*trail, child))
+
+
+def collect_side_effects(plan: Plan, owned: Ownership, after: ConfigNode) -> Ownership:
+    """Return the record with what the device dropped beside a write. It comes back when that write is reverted."""
+    mask, found = plan.desired.mask, []
+    dropped = list(_list_dropped(plan.observed, after, plan.edit, plan.pending_ownership, mask, ()))
+    written = list(_list_written(plan.edit, ())) if dropped else []
+    for trail in dropped:
+        place = find_entry(trail) or tuple(node.node_id for node in trail[:-1])
+        causes = [cause for cause in written if tuple(node.node_id for node in cause[: len(place)]) == place]
+        # A neighboring entry goes only by being merged into a form. Otherwise a person has removed it.
+        is_merged = any(form.sent[0][:-1] == place for form in owned.forms if form.is_verified)
+        if place and causes and (find_entry(trail) or not trail[-1].keys or is_merged):
+            found.append((trail, causes[0][-1].key, tuple(build_path(cause, mask) for cause in causes)))
+    return save_originals(owned, found, mask)
+
+
+def save_originals(
+    owned: Ownership, nodes: Iterable[tuple[Trail, str, tuple[NodePath, ...]]], mask: SecretMask
+) -> Ownership:
+    """Return the record with more originals, each given by its observed trail, its top-level key and its causes."""
+    collector = _Collector(mask, False, {original.path: original for original in owned.originals})
+    for trail, key, causes in nodes:
+        collector.save(trail, key, causes=causes)
+    return msgspec.structs.replace(owned, originals=tuple(collector.originals.values()))
+
+
+def _list_dropped(
+    before: ConfigNode,
+    after: ConfigNode | None,
+    edit: EditNode | None,
+    owned: Ownership,
+    mask: SecretMask,
+    trail: Trail,
+) -> Iterator[Trail]:
+    edits = {child.observed: child for child in edit.children} if edit else {}
+    displaced = {node for child in edit.children for node in child.displaced} if edit else set()
+    for node_id, child in before.children.items():
+        child_edit, kept = edits.get(child), after.children.get(node_id) if after else None
+        if child in displaced or (child_edit.operation != "merge" if child_edit else child.keys and kept):
+            continue
+        record = find_record(child, owned, mask)[0]
+        if kept is not None or child.schema.kind == "container":
+            yield from _list_dropped(child, kept, child_edit, record or Ownership(), mask, (*trail, child))
+        elif record is None and not child.is_default:
+            yield (*trail, child)
+
+
+def _list_written(edit: EditNode, trail: Trail) -> Iterator[Trail]:
+    for child in edit.children:
+        if child.desired is None or child.desired.restored:
+            continue
+        if child.operation == "merge" and child.children and (child.observed or child.node.schema.kind == "container"):
+            yield from _list_written(child, (*trail, child.desired))
+        else:
+            yield (*trail, child.desired)
+
+
+def release_restored(owned: Ownership, desired: ConfigNode, mask: SecretMask) -> Ownership:
+    """Return the record without the nodes that were written back, which belong to the device again."""
+    children = dict(owned.children)
+    for child in desired.children.values():
+        if (child.restored or child.children) and (owned_id := find_owned_id(child, owned, mask)) in children:
+            record = children[owned_id] = release_restored(children[owned_id], child, mask)
+            if child.restored and all(below.implicit for below in record.children.values()):
+                del children[owned_id]
+            elif child.restored:
+                record.keep = True
+    return msgspec.structs.replace(owned, children=children)

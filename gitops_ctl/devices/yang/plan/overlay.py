@@ -1,0 +1,138 @@
+"""Stored paths to configuration nodes, and changes to a tree that leave the tree itself as it is."""
+
+from collections.abc import Iterator, Sequence
+from copy import copy
+from typing import Final, Generic, TypeAlias, TypeVar
+
+from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, find_record
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tree import ConfigNode, NodeId
+
+Trail: TypeAlias = tuple[ConfigNode, ...]
+"""The nodes from below `native` down to a node."""
+
+_HIDDEN: Final = "\t"
+Root = TypeVar("Root", bound=ConfigNode)
+Node = TypeVar("Node", bound=ConfigNode)
+
+
+class UnmappedNode(ConfigNode):
+    """All elements with one tag that no table names. `unmapped` has their XML, and the tag is the id."""
+
+    __slots__ = ()
+
+    @property
+    def elements(self) -> list[bytes]:
+        return (self.unmapped or {})[self.node_id[0]]
+
+
+def list_unmapped(parent: ConfigNode) -> Iterator[UnmappedNode]:
+    """Yield the children of an observed node that no table names."""
+    for tag, elements in (parent.unmapped or {}).items():
+        if tag not in parent.schema.names_by_tag:
+            namespace, _, name = tag[1:].partition("}")
+            yield UnmappedNode(YangNode(name, namespace, "presence"), (tag,), unmapped={tag: elements})
+
+
+def build_path(trail: Sequence[ConfigNode], mask: SecretMask) -> NodePath:
+    """Return the path of the last of these nodes. A secret key is replaced by its fingerprint."""
+    return tuple(
+        _hide_keys(node, mask) if node.keys and _has_secret_key(node, mask) else node.node_id for node in trail
+    )
+
+
+def _has_secret_key(node: ConfigNode, mask: SecretMask) -> bool:
+    return node.secret or not mask.values.isdisjoint(node.keys)
+
+
+def _hide_keys(node: ConfigNode, mask: SecretMask) -> NodeId:
+    return node.node_id[0], _HIDDEN, mask.fingerprint("\t".join(node.node_id))
+
+
+def find_trail(root: ConfigNode, path: NodePath, mask: SecretMask) -> Trail:
+    """Return the nodes on a path, as far as the tree has them."""
+    trail = [root]
+    for step in path:
+        parent = trail[-1]
+        child = parent.children.get(step)
+        if child is None and step[1:2] == (_HIDDEN,):
+            siblings = (node for node in parent.children.values() if node.node_id[0] == step[0])
+            child = next((node for node in siblings if _hide_keys(node, mask) == step), None)
+        elif child is None and step[0].startswith("{"):
+            child = next((node for node in list_unmapped(parent) if node.node_id == step), None)
+        if child is None:
+            break
+        trail.append(child)
+    return tuple(trail[1:])
+
+
+def find_node(root: ConfigNode, path: NodePath, mask: SecretMask) -> ConfigNode | None:
+    """Return the node at a path."""
+    trail = (root, *find_trail(root, path, mask))
+    return trail[-1] if len(trail) > len(path) else None
+
+
+def find_trail_record(trail: Trail, owned: Ownership, mask: SecretMask) -> Ownership | None:
+    """Return the ownership record of the last node of a trail."""
+    record: Ownership | None = owned
+    for node in trail:
+        record = find_record(node, record, mask)[0] if record else None
+    return record
+
+
+def find_entry(trail: Trail) -> tuple[NodeId, ...]:
+    """Return the ids down to the nearest list entry above the last node; empty for a global setting."""
+    depth = max((index + 1 for index, node in enumerate(trail[:-1]) if node.keys), default=0)
+    return tuple(node.node_id for node in trail[:depth])
+
+
+class TreeOverlay(Generic[Root]):
+    """A changed view of a tree. Only the nodes on the way to a change are copied."""
+
+    def __init__(self, root: Root) -> None:
+        self.root = root
+        self._copies: set[ConfigNode] = set()
+
+    def open(self, trail: Trail, *, pointer: str = "", restored: bool = False) -> ConfigNode:
+        """Return the last node of a trail from any tree, ready to be changed. What the view lacks is added empty."""
+        self.root = self._copy(self.root)
+        parent: ConfigNode = self.root
+        for node in trail:
+            child = parent.children.get(node.node_id)
+            if child is None:
+                child = ConfigNode(node.schema, node.node_id, node.keys, secret=node.secret, exists=False)
+            child = parent.children[node.node_id] = self._copy(child)
+            if pointer and not child.exists:
+                child.exists, child.pointer, child.restored = True, pointer, restored
+            parent = child
+        return parent
+
+    def put(self, trail: Trail, *, pointer: str, restored: bool = False) -> None:
+        """Declare the last node of a trail with all that is below it, except what the view says must be absent."""
+        parent = self.open(trail[:-1], pointer=pointer, restored=restored)
+        node = trail[-1]
+        parent.children[node.node_id] = _declare(node, parent.children.get(node.node_id), pointer, restored=restored)
+
+    def remove(self, trail: Trail) -> None:
+        self.open(trail[:-1]).children.pop(trail[-1].node_id, None)
+
+    def _copy(self, node: Node) -> Node:
+        if node not in self._copies:
+            node = copy(node)
+            node.children = dict(node.children)
+            self._copies.add(node)
+        return node
+
+
+def _declare(node: ConfigNode, old: ConfigNode | None, pointer: str, *, restored: bool) -> ConfigNode:
+    if old is not None and old.absent:
+        return old
+    declared = copy(node)
+    declared.declared, declared.pointer, declared.restored = True, pointer, restored
+    declared.atomic |= isinstance(node, UnmappedNode)
+    absences = {key: child for key, child in old.children.items() if not child.exists} if old else {}
+    declared.children = absences | {
+        key: _declare(child, absences.get(key), pointer, restored=restored) for key, child in node.children.items()
+    }
+    return declared

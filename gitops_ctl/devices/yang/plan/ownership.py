@@ -1,0 +1,192 @@
+"""The record of the YANG nodes that one IOSXEConfig owns on its device."""
+
+import hashlib
+from collections.abc import Collection, Iterator
+from typing import Final, TypeAlias
+
+import msgspec
+from msgspec.structs import replace
+
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.devices.drivers.iosxe.config.device_forms import resolve_synonym
+from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import parse_entry_id
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tree import ConfigNode, NodeId
+from gitops_ctl.devices.yang.values import normalize_value
+from gitops_ctl.kube.packed_field import pack_record, unpack_record
+
+UNKNOWN: Final = "?"
+NO_VLANS: Final = ("", "")
+_HIDDEN: Final = "\t\t"
+
+NodePath: TypeAlias = tuple[NodeId, ...]
+"""The ids of the nodes from below `native` down to a node. A secret key is replaced by its fingerprint."""
+
+
+class Original(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
+    """What the device had at a path before the data changed it.
+
+    Attributes:
+        key: the top-level key of that data.
+        content: the encoded node, encrypted if `is_sealed`; empty if the device had none.
+        is_entry: the content is a list entry with only the children that the data declared.
+        causes: other paths whose write replaced the node. It is restored once none of them is declared.
+    """
+
+    path: NodePath
+    key: str
+    content: str = ""
+    is_sealed: bool = False
+    is_entry: bool = False
+    causes: tuple[NodePath, ...] = ()
+
+
+class DeviceForm(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
+    """What a device shows in place of the nodes that were sent.
+
+    Attributes:
+        key: the top-level key of the data.
+        is_verified: the shown nodes stand for the same setting. If not, the value did not come back.
+        is_order: `sent` is a list, whose entries the device shows in another order.
+        sent_hash, shown_hash: fingerprints of the data and of the device. The record holds while both are unchanged.
+    """
+
+    sent: tuple[NodePath, ...]
+    shown: tuple[NodePath, ...]
+    key: str
+    is_verified: bool = False
+    is_order: bool = False
+    sent_hash: str = ""
+    shown_hash: str = ""
+
+
+class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
+    """An owned node and the owned nodes below it. The root stands for `native`.
+
+    Attributes:
+        children: by node id. An id that holds a secret is replaced by its fingerprint.
+        key: the top-level key of the data that declared the node.
+        keep: only what is below the node is removed when it leaves the data.
+        atomic: the node is removed as a whole.
+        implicit: the device added the node to an entry that we created. It is removed only with that entry.
+            Together with `keep`: a secret, or its type, that the data leaves as the device has it.
+        preexisting: the node was on the device before we declared it.
+        fingerprint: of the secret or write-only value that was last written; "?" if that is not known.
+        readable: the device shows this secret or write-only leaf, so its absence is drift.
+        expected: the node is implicit, or its write is not confirmed. It is ours only if the device has the content with
+            this hash. "?" for an entry of which only what is below can be ours.
+        toggled: the VLANs that the data has added to the list of a trunk, and those that it has removed.
+        originals, forms: in the root only.
+    """
+
+    children: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="c")
+    key: str = msgspec.field(default="", name="k")
+    keep: bool = msgspec.field(default=False, name="p")
+    atomic: bool = msgspec.field(default=False, name="a")
+    implicit: bool = msgspec.field(default=False, name="i")
+    preexisting: bool = msgspec.field(default=False, name="e")
+    fingerprint: str = msgspec.field(default="", name="f")
+    readable: bool = msgspec.field(default=False, name="r")
+    expected: str = msgspec.field(default="", name="x")
+    toggled: tuple[str, str] = msgspec.field(default=NO_VLANS, name="t")
+    originals: tuple[Original, ...] = msgspec.field(default=(), name="o")
+    forms: tuple[DeviceForm, ...] = msgspec.field(default=(), name="d")
+
+
+def encode_ownership(ownership: Ownership) -> str:
+    """Return the compact form that is stored in status; empty if nothing is owned."""
+    return pack_record(ownership) if ownership.children or ownership.originals or ownership.forms else ""
+
+
+def decode_ownership(text: str) -> Ownership:
+    """Read what `encode_ownership` wrote.
+
+    Raises:
+        Refused: the text is damaged or from a newer version.
+    """
+    ownership = unpack_record(text, Ownership) if text else Ownership()
+    if ownership is None:
+        raise Refused(
+            "status.ownership is damaged or was written by a newer version",
+            hint="run the newer worker, or delete the IOSXEConfig so that the Sync creates it again",
+        )
+    for name in ownership.children.keys() & {"aaa", "router", "spanning-tree"}:
+        _rename_records(ownership.children[name], has_vlan_sets=name == "spanning-tree")
+    return ownership
+
+
+def _rename_records(parent: Ownership, *, has_vlan_sets: bool = False) -> None:
+    """Earlier versions recorded a node under the form that they sent, and a range of VLANs as one entry."""
+    children = {}
+    for owned_id, record in parent.children.items():
+        _rename_records(record)
+        node_id = tuple(owned_id.split("\t"))
+        vlans = parse_entry_id(node_id) if has_vlan_sets else ()
+        for renamed in [f"vlan\t{vlan}" for vlan in vlans] or ["\t".join(resolve_synonym(node_id))]:
+            if renamed not in children or not record.implicit:
+                children[renamed] = record
+    parent.children = children
+
+
+def find_owned_id(node: ConfigNode, parent: Ownership, mask: SecretMask) -> str:
+    """Return the key of a node in the `children` of its parent's record."""
+    plain = "\t".join(node.node_id)
+    # A device's entry is secret by its leaf, also where the data has a plain value: the user of an SNMP host.
+    if not node.keys or (plain in parent.children and not (node.secret and node.pointer)):
+        return plain
+    # A key can come from a Secret although its leaf is not a secret one, so an observed entry is looked up both ways.
+    hidden = f"{node.node_id[0]}{_HIDDEN}{mask.fingerprint(plain)}"
+    return hidden if node.secret or hidden in parent.children else plain
+
+
+def find_record(node: ConfigNode, parent: Ownership, mask: SecretMask) -> tuple[Ownership | None, bool]:
+    """Return the record of a node, and whether its keys are secret."""
+    if not parent.children:
+        return None, False
+    owned_id = find_owned_id(node, parent, mask)
+    return parent.children.get(owned_id), _HIDDEN in owned_id
+
+
+def hash_content(node: ConfigNode) -> str:
+    """Return a short hash of a leaf's value, or of the settings below a node. Secrets below it are left out."""
+    content = (
+        normalize_value(node.schema, node.value) if node.schema.kind == "leaf" else repr(sorted(_list_settings(node)))
+    )
+    return hashlib.sha256(content.encode()).hexdigest()[:6]
+
+
+def _list_settings(node: ConfigNode, path: tuple[str, ...] = ()) -> Iterator[tuple[str, ...]]:
+    for node_id, child in node.children.items():
+        if child.exists and not child.secret and not child.is_default:
+            if child.schema.kind != "container":
+                yield (*path, *node_id, normalize_value(child.schema, child.value))
+            if child.children:
+                yield from _list_settings(child, (*path, *node_id))
+
+
+def is_written(observed: ConfigNode, record: Ownership) -> bool:
+    """Return False if the record is for other content than the device has."""
+    return not record.expected or (record.expected != UNKNOWN and record.expected == hash_content(observed))
+
+
+def confirm_record(record: Ownership | None, observed: ConfigNode | None) -> Ownership | None:
+    """Decide an unconfirmed record by what the device has: return it confirmed, or None if the node is not ours."""
+    if record is None or not record.expected or (record.expected == UNKNOWN and not record.atomic):
+        return record
+    if observed is None or not is_written(observed, record):
+        return None
+    return record if record.implicit else replace(record, expected="")
+
+
+def release_keys(ownership: Ownership, keys: Collection[str]) -> Ownership:
+    """Forget what these top-level keys declared, without removing it from the device."""
+    if not keys:
+        return ownership
+    children = {}
+    for node_id, child in ownership.children.items():
+        remaining = release_keys(child, keys)
+        if child.key not in keys or any(not below.implicit for below in remaining.children.values()):
+            children[node_id] = remaining
+    originals = tuple(original for original in ownership.originals if original.key not in keys)
+    forms = tuple(form for form in ownership.forms if form.key not in keys)
+    return replace(ownership, children=children, originals=originals, forms=forms)

@@ -1,0 +1,139 @@
+"""Follows one plan through its write: the stages, what must be sent again, and the forms that the device keeps. No I/O."""
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Final
+
+import msgspec
+
+from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
+from gitops_ctl.devices.yang.plan.diff import compute_plan, plan_remainder, record_write, settle_ownership
+from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
+from gitops_ctl.devices.yang.plan.learning import Place, WriteResult, list_differences
+from gitops_ctl.devices.yang.plan.model import Change, EditNode, Plan
+from gitops_ctl.devices.yang.plan.originals import release_restored, save_originals
+from gitops_ctl.devices.yang.plan.overlay import TreeOverlay, find_node, find_trail, find_trail_record
+from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, find_owned_id
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tree import ConfigNode
+
+_MAX_RESENDS: Final = 3
+
+
+class WriteReview:
+    """Judges the reads that follow a write. `is_accepted` tells the differences that Git accepts as unverified."""
+
+    def __init__(self, plan: Plan, profile: Profile, is_accepted: Callable[[Change], bool], *, is_repair: bool) -> None:
+        addresses, overlay = list_unmanaged_addresses(plan), TreeOverlay(plan.declared)
+        for trail in addresses:
+            overlay.put(trail, pointer="/interfaces", restored=True)
+        self._plan = replace(plan, declared=overlay.root)
+        self._before = plan.observed
+        self.pending_ownership = save_originals(
+            plan.pending_ownership, [(trail, "interfaces", ()) for trail in addresses], plan.declared.mask
+        )
+        """The record to store before the write. If that is interrupted, the next plan sets those addresses again."""
+        self._profile = profile
+        self._is_repair = is_repair
+        self._is_accepted = is_accepted
+        self._forms = list(plan.ownership.forms)
+        self._pending = plan.pending_ownership
+        self._resent: set[tuple[NodePath, bool]] = set()
+        self._resends = 0
+        self.unverified: list[Change] = []
+        """The values that this write did not bring about, and that Git does not accept as such."""
+
+    @property
+    def has_learned(self) -> bool:
+        return tuple(self._forms) != self._plan.ownership.forms
+
+    def is_applied(self, native: ConfigNode) -> bool:
+        """Return True if a datastore shows the whole change as it was sent."""
+        return not self._plan_remainder(native)[1].children
+
+    def review(self, before: ConfigNode, after: ConfigNode, *, is_locked: bool, may_resend: bool) -> EditNode | None:
+        """Learn from a read. Return what must be sent once more; a value that is still missing then is unverified.
+
+        Args:
+            is_locked: nobody else could change the device since the write.
+        """
+        self._before = before
+        self._forms = apply_forms(self._plan.declared, after, self._forms)[2]
+        result, places = self._list_differences(before, after)
+        is_final = not may_resend or self._resends >= _MAX_RESENDS
+        for is_trusted in (False, True):
+            eligible = [p for p in places if is_locked or is_final or not is_trusted or (p.ids, False) in self._resent]
+            for form, explained in result.explain(eligible, is_trusted=is_trusted):
+                self._forms.append(form)
+                places = [place for place in places if place not in explained]
+            result, places = self._list_differences(before, after)
+        # The order of a list can be judged only when all of its entries are accounted for.
+        for is_order in (False, True):
+            for place in [p for p in places if _is_move(p) == is_order]:
+                self._give_up(result, place, is_final=is_final or (place.ids, is_locked) in self._resent)
+            result, places = self._list_differences(before, after)
+            if not all(map(_is_move, places)):
+                break
+        if not places:
+            return None
+        self._resends += 1
+        self._resent |= {(place.ids, is_locked) for place in places}
+        return self._plan_remainder(after)[1]
+
+    def _give_up(self, result: WriteResult, place: Place, *, is_final: bool) -> None:
+        if result.is_gone(place):
+            self._pending = _forget(self._pending, place.trail, self._plan)
+            return
+        form = result.build_unverified(place)
+        change = describe_form(form, result.desired, result.after, self._pending)
+        if (is_final or self._is_accepted(change)) and form not in self._forms:
+            self._forms.append(form)
+            self.unverified += [] if self._is_accepted(change) else [change]
+
+    def _list_differences(self, before: ConfigNode, after: ConfigNode) -> tuple[WriteResult, list[Place]]:
+        plan, edit = self._plan_remainder(after)
+        return WriteResult(
+            plan.desired, before, after, self._plan.previous_ownership, self._profile, self._is_repair
+        ), list(list_differences(edit))
+
+    def _plan_remainder(self, after: ConfigNode) -> tuple[Plan, EditNode]:
+        desired = apply_forms(self._plan.declared, after, self._forms)[0]
+        seen = apply_forms(self._plan.declared, after, (*self._pending.forms, *self._forms))[1]
+        plan = replace(self._plan, desired=desired, pending_ownership=self._pending)
+        return plan, plan_remainder(plan, seen)
+
+    def settle(self, after: ConfigNode) -> Ownership:
+        """Return the ownership record, in which the device's forms have the place of what was sent."""
+        plan, mask = self._plan, self._plan.declared.mask
+        if not self.has_learned:
+            return settle_ownership(plan, after)
+        owned = msgspec.structs.replace(
+            plan.pending_ownership, children=plan.ownership.children, forms=tuple(self._forms)
+        )
+        overwritten = (
+            (trail, form.key, form.sent)
+            for form in self._forms
+            for path in form.shown
+            if len(trail := find_trail(self._before, path, mask)) == len(path)
+            and trail[-1].value != (find_node(after, path, mask) or trail[-1]).value
+            and find_trail_record(trail, plan.previous_ownership, mask) is None
+        )
+        written = record_write(plan, owned, after)
+        replanned = compute_plan(plan.declared, after, written)
+        # The place of a form that was just written has no record yet, so the second plan would drop its original.
+        kept = {item.path: item for item in (*replanned.ownership.originals, *plan.ownership.originals)}
+        owned = msgspec.structs.replace(replanned.ownership, originals=tuple(kept.values()))
+        return release_restored(save_originals(owned, overwritten, mask), replanned.desired, mask)
+
+
+def _is_move(place: Place) -> bool:
+    return place.edit is not None and place.edit.move_last and not place.edit.children
+
+
+def _forget(owned: Ownership, trail: tuple[ConfigNode, ...], plan: Plan) -> Ownership:
+    children, owned_id = dict(owned.children), find_owned_id(trail[0], owned, plan.declared.mask)
+    if trail[1:] and owned_id in children:
+        children[owned_id] = _forget(children[owned_id], trail[1:], plan)
+    else:
+        children.pop(owned_id, None)
+    return msgspec.structs.replace(owned, children=children)

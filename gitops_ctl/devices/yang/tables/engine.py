@@ -1,0 +1,167 @@
+"""Validates a resolved `configuration` mapping and renders it as a YANG tree."""
+
+import os
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from functools import cache
+from typing import Literal
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.system.gc_pause import pause_gc
+from gitops_ctl.devices.drivers.iosxe.config.older_nodes import require_flags
+from gitops_ctl.devices.drivers.iosxe.config.secret_types import find_mistyped_secrets
+from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import split_vlan_entries
+from gitops_ctl.devices.yang.facts import load_facts
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tables.data import (
+    DataReader,
+    MappingDiagnostic,
+    describe_pointer,
+    find_unused,
+    report_unknown_key,
+)
+from gitops_ctl.devices.yang.tables.render import TableRenderer
+from gitops_ctl.devices.yang.tables.table import list_table_keys, load_table
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
+
+__all__ = ["InvalidConfiguration", "MappingDiagnostic", "render_configuration", "validate_configuration"]
+
+
+class InvalidConfiguration(Refused):
+    """The configuration cannot be mapped. `diagnostics` has every error; the message has the first."""
+
+    code = ErrorCode.CONFIGURATION_INVALID
+
+    def __init__(self, diagnostics: list[MappingDiagnostic]) -> None:
+        first, more = diagnostics[0], len(diagnostics) - 1
+        message = first.message + (f" (and {more} more)" if more else "")
+        super().__init__(message, subject=first.pointer, hint=first.hint)
+        self.diagnostics = diagnostics
+
+
+def validate_configuration(
+    configuration: JsonObject,
+    *,
+    secret_pointers: Iterable[str] = (),
+    release: str = "",
+    platform: str = "",
+    mistyped: Literal["error", "warning"] | None = None,
+) -> list[MappingDiagnostic]:
+    """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked.
+
+    `mistyped` is the severity of a secret that cannot be of its type; without it, none is reported.
+    """
+    mask = SecretMask(_get_process_key())
+    root, diagnostics = _render(configuration, dict.fromkeys(secret_pointers), mask, Profile(release, platform))
+    if mistyped:
+        diagnostics += (replace(found, severity=mistyped) for found in find_mistyped_secrets(root))
+    return diagnostics
+
+
+def render_configuration(
+    configuration: JsonObject,
+    *,
+    secrets: Mapping[str, str] | None = None,
+    secret_pointers: Iterable[str] = (),
+    mask: SecretMask | None = None,
+    release: str = "",
+    platform: str = "",
+) -> DesiredConfig:
+    """Return the YANG tree that the configuration declares.
+
+    Args:
+        secrets: values from Secrets, by pointer.
+        secret_pointers: places whose Secrets were not read. Such a tree is for display, not for a device.
+        mask: needed if fingerprints are stored; the default is valid in this process only.
+        release, platform: of the device. If empty, what any of them takes is accepted, in its newest form.
+
+    Raises:
+        InvalidConfiguration: the configuration has errors.
+    """
+    values = {**dict.fromkeys(secret_pointers), **(secrets or {})}
+    root, diagnostics = _render(
+        configuration, values, mask or SecretMask(_get_process_key()), Profile(release, platform)
+    )
+    if errors := [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]:
+        raise InvalidConfiguration(errors)
+    return root
+
+
+def validate_and_render(configuration: JsonObject, profile: Profile) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
+    """Do both in one pass, for data without secret references. After an error, the tree is incomplete."""
+    return _render(configuration, {}, SecretMask(_get_process_key()), profile)
+
+
+@cache
+def _get_process_key() -> bytes:
+    return os.urandom(32)
+
+
+@pause_gc()
+def _render(
+    configuration: JsonObject, secrets: Mapping[str, str | None], mask: SecretMask, profile: Profile
+) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
+    root = DesiredConfig(load_facts(profile), mask=mask)
+    diagnostics: list[MappingDiagnostic] = []
+    reader = DataReader(secrets, diagnostics)
+    renderer = TableRenderer(root, profile, diagnostics)
+    for key in sorted(configuration, key=str):
+        if key not in list_table_keys():
+            diagnostics.append(report_unknown_key("", str(key), list_table_keys()))
+            continue
+        table = load_table(key)
+        if (data := reader.read(configuration[key], table.shape, f"/{key}")) is not None:
+            renderer.render(table.variants, data, (), (root,))
+            diagnostics.extend(find_unused(data))
+    diagnostics.extend(_finish_tree(root, profile))
+    split_vlan_entries(root)
+    if profile.is_older:
+        require_flags(root)
+    for *_, parent, secret in root.secret_leaves:
+        for leaf in parent.children.values():
+            leaf.kept |= secret.kept and leaf.write_only
+    if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
+        diagnostics.extend(
+            MappingDiagnostic(
+                pointer, f"the secret reference {pointer} points to no single value", "correct the pointer"
+            )
+            for pointer in secrets
+            if pointer not in reader.used_secrets
+        )
+    # Variants of one row can each reject the same value.
+    return root, list({(item.pointer, item.severity): item for item in reversed(diagnostics)}.values())[::-1]
+
+
+def _finish_tree(node: ConfigNode, profile: Profile) -> Iterator[MappingDiagnostic]:
+    """Drop the branches that no row wrote to; report nodes that the device lacks, and two cases of one choice."""
+    in_choices: dict[tuple[tuple[str, str], ...], ConfigNode] = {}
+    for node_id, child in list(node.children.items()):
+        if node_id[0] in node.schema.missing:
+            del node.children[node_id]
+            hint = "remove the key for this device, or use a CLI template"
+            for pointer in _list_sources(child):
+                yield MappingDiagnostic(
+                    pointer, f"{describe_pointer(pointer)} is not in the YANG model of {profile}", hint
+                )
+            continue
+        if child.children:
+            yield from _finish_tree(child, profile)
+        if not (child.exists or child.absent or child.children):
+            del node.children[node_id]
+        elif child.exists and child.schema.cases and child.schema.cases not in in_choices:
+            if other := next((other for other in in_choices.values() if other.schema.excludes(child.schema)), None):
+                message = f"{describe_pointer(child.pointer)} cannot be combined with {describe_pointer(other.pointer)}"
+                yield MappingDiagnostic(child.pointer, message, "keep one of the two")
+            in_choices[child.schema.cases] = child
+
+
+def _list_sources(node: ConfigNode) -> Iterator[str]:
+    """Yield the pointers of the uppermost keys that create something in a branch."""
+    if node.declared:
+        yield node.pointer
+    else:
+        for child in node.children.values():
+            yield from _list_sources(child)

@@ -1,0 +1,104 @@
+"""Turns the configuration of a device into Network as Code data."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.drivers.iosxe.config.deprecated_leaves import add_deprecated_settings, is_declared
+from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities
+from gitops_ctl.devices.yang.plan.diff import compute_plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.engine import validate_and_render
+from gitops_ctl.devices.yang.tables.reverse import TableReader
+from gitops_ctl.devices.yang.tables.table import Shape, list_table_keys, load_table
+from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+
+
+@dataclass(frozen=True, slots=True)
+class ImportResult:
+    """The data, the pointers of its secret placeholders, and the YANG paths that it does not cover."""
+
+    configuration: JsonObject
+    secret_pointers: tuple[str, ...]
+    unmapped: tuple[str, ...]
+    kept_pointers: tuple[str, ...] = ()
+    """The secrets that the data leaves as the device has them."""
+
+
+def import_configuration(
+    observed: ConfigNode, *, release: str = "", platform: str = "", keep_secrets: bool = False
+) -> ImportResult:
+    """Return data that is valid and would change nothing on the device. What cannot be expressed so is unmapped."""
+    reader = TableReader()
+    configuration: dict[str, Any] = {}
+    for key in list_table_keys():
+        table = load_table(key)
+        if (value := reader.read(table.variants, table.shape, (), (observed,))) is not None:
+            configuration[key] = value
+    group_priorities(configuration)
+    add_deprecated_settings(configuration, observed)
+    while True:
+        # Warnings count too: a value that has no effect would only seem to be managed.
+        desired, diagnostics = validate_and_render(configuration, Profile(release, platform))
+        wrong = {item.pointer for item in diagnostics if item.severity == "error"} or {
+            item.pointer for item in diagnostics
+        }
+        if not wrong:
+            changes = compute_plan(desired, observed, Ownership()).changes
+            wrong = {
+                change.pointer for change in changes if change.pointer and not (change.is_secret and change.observed)
+            }
+        if not wrong:
+            break
+        configuration = _drop(configuration, "", wrong)
+    secrets: list[str] = []
+    if not keep_secrets:
+        configuration = {
+            key: _hide_secrets(value, load_table(key).shape, f"/{key}", secrets) for key, value in configuration.items()
+        }
+    return ImportResult(configuration, tuple(secrets), tuple(_list_unmapped(observed, desired, "")))
+
+
+def _drop(value: Any, pointer: str, wrong: set[str]) -> Any:
+    if isinstance(value, dict):
+        kept = {
+            key: _drop(item, f"{pointer}/{key}", wrong)
+            for key, item in value.items()
+            if f"{pointer}/{key}" not in wrong
+        }
+        return {key: item for key, item in kept.items() if item not in ([], {}) or item == value[key]}
+    if isinstance(value, list):
+        return [
+            _drop(item, f"{pointer}/{index}", wrong)
+            for index, item in enumerate(value)
+            if f"{pointer}/{index}" not in wrong
+        ]
+    return value
+
+
+def _hide_secrets(value: Any, shape: Shape, pointer: str, pointers: list[str]) -> Any:
+    if isinstance(value, dict) and "converted" not in shape.kinds:
+        return {
+            key: _hide_secrets(item, shape.children[key], f"{pointer}/{key}", pointers) for key, item in value.items()
+        }
+    if isinstance(value, list):
+        return [_hide_secrets(item, shape, f"{pointer}/{index}", pointers) for index, item in enumerate(value)]
+    if shape.secret:
+        pointers.append(pointer)
+        return SECRET_PLACEHOLDER
+    return value
+
+
+def _list_unmapped(observed: ConfigNode, desired: ConfigNode | None, path: str) -> Iterator[str]:
+    for node_id, child in observed.children.items():
+        covered = desired.children.get(node_id) if desired else None
+        if (covered is not None and covered.exists) or child.schema.kind == "container":
+            yield from _list_unmapped(child, covered, f"{path}/{child.format_step()}")
+        else:
+            yield f"{path}/{child.format_step()}"
+    for tag in observed.unmapped or ():
+        if not is_declared(name := tag.rpartition("}")[2], desired):
+            yield f"{path}/{name}"

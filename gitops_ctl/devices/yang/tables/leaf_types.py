@@ -1,0 +1,152 @@
+"""The types of the values at each key of the data, from the YANG leaves that the tables write them to."""
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterable
+from functools import cache
+from typing import Any, Final
+
+from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
+from gitops_ctl.devices.yang.facts import YangNode, YangType, load_facts
+from gitops_ctl.devices.yang.tables.syntax import PathTemplate, Template
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, find_shape, list_table_keys, load_table
+from gitops_ctl.devices.yang.values import accepts_text
+from gitops_ctl.documents.nac.scalars import ANY_INTERFACE, DataModel
+
+_BOOLEAN: Final = YangType("boolean")
+_INTEGER: Final = YangType("integer")
+_STRING: Final = YangType("string")
+_FLAGS: Final = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
+_DIGITS: Final = re.compile(r"[-+]?[0-9]+")
+# A spreadsheet writes 10.0. In 1.000 the dot may separate thousands.
+_WHOLE_NUMBER: Final = re.compile(r"[^.]*(?:\.00?)?")
+
+
+class TableModel(DataModel):
+    """The IOS-XE data model, as the mapping tables define it."""
+
+    def list_keys(self, path: tuple[str, ...]) -> Collection[str] | None:
+        if not path:
+            return list_table_keys()
+        shapes = _find_shapes(path)
+        if not shapes or any(shape.ignored or shape.unsupported for shape in shapes):
+            return None
+        converted = (leaf for shape in shapes if shape.converter for leaf in CONVERTERS[shape.converter].leaves)
+        return {key for shape in shapes for key in shape.children}.union(*(leaf.split(".") for leaf in converted))
+
+    def is_secret(self, path: tuple[str, ...]) -> bool:
+        shapes = _find_shapes(path)  # an unknown key may be a misspelled `password`
+        return not shapes or any(shape.secret for shape in shapes)
+
+    def read_scalar(self, path: tuple[str, ...], text: str, value: Any) -> Any:
+        members = find_types(path)
+        bases = {member.base for member in members}
+        is_text = any(member.base in ("string", "enumeration") and accepts_text(member, text) for member in members)
+        if value is None:
+            return text if is_text else None
+        if isinstance(value, bool):
+            return text if is_text and "boolean" not in bases else value
+        if isinstance(value, str):
+            return _FLAGS[text.lower()] if bases == {"boolean"} else text
+        # The pattern of a port takes 1 and not 01.
+        if _DIGITS.fullmatch(text) and any(
+            member.base == "integer"
+            or (bool(member.patterns) and accepts_text(member, str(value)) and not accepts_text(member, text))
+            for member in members
+        ):
+            return value
+        if is_text or "string" in bases:
+            return text
+        return value if "decimal" in bases or _WHOLE_NUMBER.fullmatch(text) else text
+
+
+@cache
+def find_types(path: tuple[str, ...]) -> frozenset[YangType]:
+    """Return what any release takes at these keys below `configuration`; nothing for an unknown key."""
+    return frozenset(member for shape in _find_shapes(path) for member in _collect_types(path[0]).get(shape, ()))
+
+
+@cache
+def _find_shapes(path: tuple[str, ...]) -> tuple[Shape, ...]:
+    shapes = [load_table(path[0]).shape] if path and path[0] in list_table_keys() else []
+    for key in path[1:]:
+        if key == ANY_INTERFACE:
+            shapes = [child for shape in shapes for child in shape.children.values()]
+        else:
+            shapes = [child for shape in shapes if (child := shape if shape.converter else shape.children.get(key))]
+    return tuple(shapes)
+
+
+@cache
+def _collect_types(key: str) -> dict[Shape, set[YangType]]:
+    table, collector = load_table(key), _TypeCollector()
+    collector.add_variants(table.variants, table.shape, (), [(load_facts(),)])
+    return collector.types
+
+
+class _TypeCollector:
+    """Follows the paths of a table through the YANG facts. A cursor holds the nodes from `native` on."""
+
+    def __init__(self) -> None:
+        self.types: dict[Shape, set[YangType]] = defaultdict(set)
+
+    def add_variants(
+        self, variants: Iterable[Row | Group], own: Shape, scopes: tuple[Shape, ...], bases: list[tuple[YangNode, ...]]
+    ) -> None:
+        for variant in variants:
+            inner = (*scopes, own) if isinstance(variant, Group) else scopes
+            cursors = self._follow(variant.path, own, inner, bases)
+            for condition in variant.when:
+                if condition.operator == "=":
+                    self._add_choices(find_shape(condition.variable, own, inner), condition.operands)
+            if isinstance(variant, Row):
+                self._add_row(variant, own, scopes, {cursor[-1] for cursor in cursors})
+                continue
+            for key, children in variant.children.items():
+                self.add_variants(children, own.children[key], inner, cursors)
+            self.add_variants(variant.also, Shape(), inner, cursors)
+
+    def _add_row(self, row: Row, own: Shape, scopes: tuple[Shape, ...], nodes: Iterable[YangNode]) -> None:
+        for node in nodes:
+            members = node.type if node.has_value else (_BOOLEAN,)
+            if row.value is not None:
+                self._add_template(row.value, members, own, scopes)
+            elif node.has_value or not row.selects_node:
+                self.types[own].update(members)
+        if row.converter and CONVERTERS[row.converter].schema is not None:
+            self.types[own] = {_INTEGER}  # VLAN ids, whatever they are written to
+
+    def _follow(
+        self, path: PathTemplate, own: Shape, scopes: tuple[Shape, ...], bases: list[tuple[YangNode, ...]]
+    ) -> list[tuple[YangNode, ...]]:
+        cursors = list({base[:1] if path.absolute else base[: len(base) - path.up] for base in bases})
+        for step in path.steps:
+            below = []
+            for cursor in cursors:
+                children = cursor[-1].children
+                for name in children if step.name.placeholders else {step.name.text} & children.keys():
+                    if (values := step.name.match(name)) is not None and step.keys.keys() == set(children[name].keys):
+                        below.append((*cursor, children[name]))
+                        for variable, text in values:
+                            self._add_choices(find_shape(variable, own, scopes), (text,))
+            cursors = below
+            for node in {cursor[-1] for cursor in cursors}:
+                for key, template in step.keys.items():
+                    self._add_template(template, node.children[key].type, own, scopes)
+        return cursors
+
+    def _add_template(
+        self, template: Template, members: Iterable[YangType], own: Shape, scopes: tuple[Shape, ...]
+    ) -> None:
+        for placeholder in template.placeholders:
+            shape = find_shape(placeholder.variable, own, scopes)
+            if placeholder.options is not None:
+                self._add_choices(shape, placeholder.options)
+            else:
+                # A part of a value, such as the number of an interface, can be a number or text.
+                self.types[shape].update(members if len(template.parts) == 1 else (_INTEGER, _STRING))
+
+    def _add_choices(self, shape: Shape, names: Iterable[str]) -> None:
+        self.types[shape].update(
+            _BOOLEAN if name in ("true", "false") else YangType("enumeration", names=(name,)) for name in names
+        )

@@ -1,0 +1,338 @@
+"""Applies the rows of a table to data and builds the desired YANG tree."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from typing import TypeAlias
+
+from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
+from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.tables.data import Data, DataMapping, DataValue, MappingDiagnostic, describe_pointer
+from gitops_ctl.devices.yang.tables.forms import has_path, is_chosen
+from gitops_ctl.devices.yang.tables.hints import is_interface_id, suggest_value
+from gitops_ctl.devices.yang.tables.syntax import (
+    OWN_VALUE,
+    POSITION,
+    Condition,
+    PathStep,
+    PathTemplate,
+    Template,
+    Variable,
+)
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, build_node_id, format_path
+from gitops_ctl.devices.yang.values import (
+    describe_type,
+    find_enumeration_name,
+    is_valid_value,
+    normalize_value,
+)
+
+Cursor: TypeAlias = tuple[ConfigNode, ...]
+"""The nodes from `native` to a node."""
+
+
+class _NotApplicable(Exception):
+    """A variant does not apply. `needs` is the key that it lacks, if that is why."""
+
+    def __init__(self, needs: str = "") -> None:
+        self.needs = needs
+
+
+class _InvalidValue(Exception):
+    """A value is wrong and was reported."""
+
+
+@dataclass(slots=True)
+class _Context:
+    """The variables of one variant, and the values that it has read so far."""
+
+    scopes: tuple[DataMapping, ...]
+    own: DataValue | None
+    position: int
+    read: list[DataValue | DataMapping]
+
+    def lookup(self, variable: Variable) -> Data | None:
+        if variable == OWN_VALUE:
+            return self.own
+        if not variable.is_key:
+            return DataValue(str(self.position), "", Shape())
+        data: Data | None = self.scopes[-1 - variable.up]
+        for key in variable.keys:
+            if not isinstance(data, DataMapping):
+                return None
+            shape = data.shape.children[key]
+            if key not in data.items and shape.default is not None:
+                return DataValue(shape.default, data.pointer, shape)
+            data = data.items.get(key)
+        return data
+
+    def find_failed(self, conditions: Iterable[Condition]) -> Condition | None:
+        for condition in conditions:
+            data = self.lookup(condition.variable)
+            if not condition.holds(data.text if isinstance(data, DataValue) else None if data is None else "given"):
+                return condition
+            if (
+                isinstance(data, DataValue)
+                and data.shape.allows(data.text)
+                and (not condition.negated or data.text == "true")
+            ):
+                self.read.append(data)
+        return None
+
+    def fill(self, template: Template) -> tuple[str, list[DataValue]]:
+        """Return the text of a template and the values in it."""
+        if not template.placeholders:
+            return template.text, []
+        pieces, values = [], []
+        for part in template.parts:
+            if isinstance(part, str):
+                pieces.append(part)
+                continue
+            value = self.lookup(part.variable)
+            if not isinstance(value, DataValue):
+                raise _NotApplicable(str(part.variable))
+            if part.options is not None and value.text not in part.options:
+                value.expected = (*value.expected, *part.options)
+                if part.variable == POSITION and self.own is not None:
+                    self.own.unavailable = f"position {self.position} of the list"
+                raise _NotApplicable
+            pieces.append(value.text if part.options is None else part.options[value.text])
+            values.append(value)
+        self.read.extend(values)
+        return "".join(pieces), values
+
+    def mark_used(self) -> None:
+        for data in self.read:
+            data.used = True
+
+
+class TableRenderer:
+    """Writes data into one desired tree and collects the diagnostics."""
+
+    def __init__(self, root: DesiredConfig, profile: Profile, diagnostics: list[MappingDiagnostic]) -> None:
+        self._root = root
+        self._profile = profile
+        self._diagnostics = diagnostics
+
+    def render(
+        self, variants: Iterable[Row | Group], data: Data, scopes: tuple[DataMapping, ...], base: Cursor
+    ) -> None:
+        """Apply every variant that fits the kind of the data."""
+        items: Iterable[DataValue | DataMapping] = data if isinstance(data, list) else (data,)
+        entries: dict[tuple[Group, ConfigNode], DataMapping] = {}
+        for position, item in enumerate(items, start=1):
+            for variant in variants:
+                if variant.each != isinstance(data, list) and not (
+                    isinstance(item, DataValue) and item.structured is not None
+                ):
+                    continue
+                if isinstance(variant, Row) and isinstance(item, DataValue):
+                    self._apply_row(variant, _Context(scopes, item, position, [item]), base)
+                elif isinstance(variant, Group) and isinstance(item, DataMapping):
+                    context = _Context((*scopes, item), None, position, [item])
+                    self._apply_group(variant, context, base, entries)
+
+    def _apply_group(
+        self, group: Group, context: _Context, base: Cursor, entries: dict[tuple[Group, ConfigNode], DataMapping]
+    ) -> None:
+        item = context.scopes[-1]
+        if not is_chosen(group, base):
+            return
+        if failed := context.find_failed(group.when):
+            value = context.lookup(failed.variable)
+            # A switch such as `managed: false` turns the whole mapping off on purpose.
+            item.reported |= isinstance(value, DataValue) and value.text == "false"
+            if value is None and not failed.negated and group.each:
+                item.needs = item.needs or str(failed.variable)
+            return
+        try:
+            cursor = self._resolve_path(group.path, context, base)
+        except _NotApplicable as error:
+            item.needs = error.needs or item.needs
+            return
+        except _InvalidValue:
+            item.reported = True
+            return
+        context.mark_used()
+        node = cursor[-1]
+        if group.path.steps and (group.each or node.schema.kind == "list") and node.schema.kind != "container":
+            first = entries.setdefault((group, node), item)
+            if first is not item and not group.shared:
+                self._report(
+                    item.pointer,
+                    f"duplicate entry {node.format_step()} in {describe_pointer(item.pointer)}",
+                    "merge the two items, or remove one",
+                )
+                item.reported = True
+                return
+            self._create(cursor, item.pointer)
+            node.atomic |= group.atomic
+            node.keep |= group.keep
+            node.permanent |= group.permanent is not None and context.find_failed(group.permanent) is None
+        self._apply_children(group, context, cursor)
+
+    def _apply_children(self, group: Group, context: _Context, cursor: Cursor) -> None:
+        scopes, item = context.scopes, context.scopes[-1]
+        for key, variants in group.children.items():
+            if (data := item.items.get(key)) is not None:
+                self.render(variants, data, scopes, cursor)
+                continue
+            for row in variants:
+                if isinstance(row, Row) and row.default is not None and has_path(row.path, cursor):
+                    value = DataValue(row.default, item.pointer, item.shape.children[key])
+                    self._apply_row(row, _Context(scopes, value, 1, []), cursor)
+        for row in group.also:
+            value = DataValue("true", item.pointer, Shape())
+            self._apply_row(row, _Context(scopes, value, context.position, []), cursor)
+
+    def _apply_row(self, row: Row, context: _Context, base: Cursor) -> None:
+        own = context.own
+        assert own is not None
+        if not is_chosen(row, base):
+            return
+        try:
+            if failed := context.find_failed(row.when):
+                is_missing = not failed.negated and context.lookup(failed.variable) is None
+                own.needs = str(failed.variable) if is_missing else own.needs
+                return
+            for context.own in self._convert(row, own) if row.converter else (own,):
+                self._write_row(row, context, base)
+        except _NotApplicable as error:
+            own.needs = error.needs or own.needs
+            return
+        except _InvalidValue:
+            pass
+        context.mark_used()
+
+    def _convert(self, row: Row, own: DataValue) -> list[DataValue]:
+        if own.unknown:
+            return [own]
+        try:
+            result = CONVERTERS[row.converter].to_yang(own.text if own.structured is None else own.structured)
+        except ValueError as error:
+            self._report(own.pointer, f"invalid {own.label}: {error}")
+            raise _InvalidValue from None
+        texts = [result] if isinstance(result, str) else result or []
+        return [DataValue(text, own.pointer, own.shape, secret=own.secret) for text in texts]
+
+    def _write_row(self, row: Row, context: _Context, base: Cursor) -> None:
+        own = context.own
+        assert own is not None
+        text, sources = context.fill(row.value) if row.value else (own.text, [own])
+        if not row.multiline:
+            text = text.rstrip("\r\n")
+        cursor = self._resolve_path(row.path, context, base, entry=(text, sources))
+        node = cursor[-1]
+        if node.schema.kind == "leaf" and node.schema.has_value:
+            text = self._check_value(node.schema, text, sources or [own], multiline=row.multiline)
+            if node.exists and normalize_value(node.schema, node.value) != normalize_value(node.schema, text):
+                other = describe_pointer(node.pointer)
+                self._report(
+                    own.pointer,
+                    f"{own.label} conflicts with {other}: both set {format_path(cursor[1:])}",
+                    "keep one of the two",
+                )
+                raise _InvalidValue
+            node.value, node.write_only = text, row.write_only
+            node.secret, node.kept = self._remember_secrets(sources) or own.secret, own.kept
+            if own.shape.secret and (own.kept or not own.unknown):
+                self._root.secret_leaves.append(cursor)
+        elif node.schema.kind != "leaf-list" and (row.value or not row.selects_node) and text != "true":
+            if text != "false":
+                self._report(own.pointer, f"invalid {own.label}: expected true or false")
+                raise _InvalidValue
+            if not node.exists:
+                node.absent, node.pointer = True, own.pointer
+            return
+        if node.schema.kind == "container":
+            # Other releases have a presence container here. This one cannot say that it exists.
+            own.unavailable = str(self._profile)
+            raise _NotApplicable
+        node.keep |= row.keep
+        self._create(cursor, own.pointer)
+
+    def _resolve_path(
+        self, path: PathTemplate, context: _Context, base: Cursor, entry: tuple[str, list[DataValue]] = ("", [])
+    ) -> Cursor:
+        """Return the nodes to the end of a path. `entry` is the value if the path ends in a leaf-list."""
+        cursor = base[:1] if path.absolute else base[: len(base) - path.up]
+        for step in path.steps:
+            parent = cursor[-1]
+            name, schema = self._find_child(step, context, cursor)
+            filled = [entry] if schema.kind == "leaf-list" else [context.fill(step.keys[key]) for key in schema.keys]
+            if kept := next((value for _, sources in filled for value in sources if value.kept), None):
+                kept.used = True
+                message = f"{kept.label} names its entry, so it cannot stay on the device"
+                self._report(kept.pointer, message, "give it a value, or remove the entry to leave it alone")
+                raise _InvalidValue
+            keys = tuple(
+                self._check_value(leaf, text, sources) if sources else text
+                for leaf, (text, sources) in zip(schema.key_nodes, filled, strict=True)
+            )
+            node_id = build_node_id(name, schema, keys)
+            if (node := parent.children.get(node_id)) is None:
+                node = parent.children[node_id] = ConfigNode(schema, node_id, keys, exists=False)
+            node.secret |= self._remember_secrets(value for _, sources in filled for value in sources)
+            cursor = (*cursor, node)
+        return cursor
+
+    def _find_child(self, step: PathStep, context: _Context, cursor: Cursor) -> tuple[str, YangNode]:
+        name, sources = context.fill(step.name)
+        children = cursor[-1].schema.children
+        # A node of another release is rendered too, so that `_finish_tree` can name every key that needs it.
+        child = children.get(name) or cursor[-1].schema.missing.get(name)
+        if child is not None and step.keys.keys() == set(child.keys) and not any(value.secret for value in sources):
+            return name, child
+        for value in sources:
+            value.expected = (*value.expected, *_list_matching_values(step.name, children))
+        culprit = context.own or (sources[0] if sources else context.scopes[-1])
+        entry = next((f"{node.schema.name} in " for node in reversed(cursor) if node.keys), "")
+        is_position = any(part.variable == POSITION for part in step.name.placeholders)
+        culprit.unavailable = f"position {context.position} of the list" if is_position else f"{entry}{self._profile}"
+        raise _NotApplicable
+
+    def _check_value(self, leaf: YangNode, text: str, sources: list[DataValue], *, multiline: bool = False) -> str:
+        if any(value.unknown for value in sources):
+            return text
+        culprit = next((value for value in reversed(sources) if value.pointer), sources[-1])
+        if not multiline and ("\n" in text or "\r" in text):
+            # The device turns values into CLI lines, where a line break would start another command.
+            problem = "a single line"
+        elif leaf.compare == "trunk_vlans" or is_valid_value(leaf, text):
+            return text
+        elif name := find_enumeration_name(leaf, text):
+            return name
+        elif is_interface_id(describe_pointer(culprit.pointer)) and any(member.patterns for member in leaf.type):
+            problem = "the number of one interface, such as 1/0/1 or 2.100"
+        else:
+            problem = describe_type(leaf) + (f" in {self._profile}" if self._profile != Profile() else "")
+        culprit.used = True
+        hint = "" if culprit.secret else suggest_value(describe_pointer(culprit.pointer), culprit.text, leaf)
+        self._report(culprit.pointer, f"invalid {culprit.label}: expected {problem}", hint)
+        raise _InvalidValue
+
+    def _remember_secrets(self, values: Iterable[DataValue]) -> bool:
+        secrets = [value.text for value in values if value.secret and not value.kept]
+        for text in secrets:
+            self._root.mask.remember(text.strip())
+        return bool(secrets)
+
+    def _create(self, cursor: Cursor, pointer: str) -> None:
+        cursor[-1].declared = True
+        for node in reversed(cursor):
+            if node.exists:
+                break
+            if node.absent and node.pointer.count("/") > 1:
+                message = (
+                    f"{describe_pointer(node.pointer)}: false has no effect, because {describe_pointer(pointer)} is set"
+                )
+                self._diagnostics.append(MappingDiagnostic(node.pointer, message, "keep one of the two", "warning"))
+            node.exists, node.absent, node.pointer = True, False, pointer
+
+    def _report(self, pointer: str, message: str, hint: str = "") -> None:
+        self._diagnostics.append(MappingDiagnostic(pointer, message, hint))
+
+
+def _list_matching_values(name: Template, children: Mapping[str, YangNode]) -> list[str]:
+    return [values[0][1] for child in children if (values := name.match(child))]

@@ -1,0 +1,337 @@
+"""Runs a table backwards: from an observed YANG tree to data."""
+
+import re
+from collections.abc import Iterable, Iterator
+from typing import Any, TypeAlias
+
+from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
+from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.tables.forms import is_chosen
+from gitops_ctl.devices.yang.tables.reverse_index import index_keys
+from gitops_ctl.devices.yang.tables.syntax import (
+    OWN_VALUE,
+    POSITION,
+    Condition,
+    PathStep,
+    PathTemplate,
+    Template,
+    Variable,
+)
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape
+from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.values import normalize_value
+
+Mutable: TypeAlias = dict[str, Any]
+Scopes: TypeAlias = tuple[Mutable, ...]
+Cursor: TypeAlias = tuple[ConfigNode, ...]
+Bindings: TypeAlias = dict[Variable, Any]
+"""Values that a match found for variables that the data does not have yet."""
+
+
+class TableReader:
+    """Reads data from one observed tree. A node goes to the first row that matches it."""
+
+    def __init__(self) -> None:
+        self._claimed: set[ConfigNode] = set()
+        self._indexes: dict[tuple[ConfigNode, int], dict[tuple[str, str], list[ConfigNode]]] = {}
+
+    def read(
+        self, variants: Iterable[Row | Group], shape: Shape, scopes: Scopes, base: Cursor, known: Any = None
+    ) -> Any:
+        """Return the value of one key, or None. `known` is what placeholders have put there already."""
+        variants = [variant for variant in variants if is_chosen(variant, base)]
+        rows = [variant for variant in variants if isinstance(variant, Row)]
+        value = self._read_items([row for row in rows if row.each], scopes, base) if known is None else None
+        known = known if value is None else value
+        for row in rows:
+            if not row.each and (value := self._read_row(row, scopes, base, known)) is not None:
+                known = value
+        items: dict[frozenset[tuple[Variable, Any]], Mutable] = {}
+        for group in variants:
+            if isinstance(group, Group) and group.each and known is None:
+                self._read_list(group, shape, scopes, base, items)
+            elif isinstance(group, Group) and not group.each and (known is None or isinstance(known, dict)):
+                known = self._read_mapping(group, shape, scopes, base, known)
+        return [items[key] for key in sorted(items, key=lambda key: dict(key).get(POSITION, 0))] or known
+
+    def _read_row(self, row: Row, scopes: Scopes, base: Cursor, known: Any) -> Any:
+        start: Bindings = {} if known is None or row.converter else {OWN_VALUE: known}
+        for node, bindings in self._match_row(row, scopes, base, start):
+            self._claimed.add(node)
+            _store(bindings, scopes)
+            value = bindings.get(OWN_VALUE, True)
+            return CONVERTERS[row.converter].from_yang(_format(value)) if row.converter else value
+        if (
+            known is None
+            and row.default == "true"
+            and not row.value
+            and self._check(row.when, scopes, {}, assume=False) is not None
+        ):
+            nodes = [cursor[-1] for cursor, _ in self._match_path(row.path, scopes, base, {}, virtual=True)]
+            if nodes and not nodes[0].exists and not nodes[0].schema.has_value:
+                return False
+        return None
+
+    def _read_items(self, rows: list[Row], scopes: Scopes, base: Cursor) -> Any:
+        items: dict[tuple[int, str], Any] = {}
+        for row in rows:
+            for node, bindings in self._match_row(row, scopes, base, {}):
+                if OWN_VALUE in bindings and not (row.converter and node in self._claimed):
+                    self._claimed.add(node)
+                    _store(bindings, scopes)
+                    items[int(bindings.get(POSITION, 0)), _format(bindings[OWN_VALUE])] = bindings[OWN_VALUE]
+        values = [items[key] for key in sorted(items, key=lambda key: key[0])]
+        if values and rows[0].converter:
+            converter = CONVERTERS[rows[0].converter]
+            texts = [_format(value) for value in values]
+            return (
+                converter.from_yang(",".join(texts))
+                if converter.schema
+                else [converter.from_yang(text) for text in texts]
+            )
+        return values or None
+
+    def _match_row(
+        self, row: Row, scopes: Scopes, base: Cursor, start: Bindings
+    ) -> Iterator[tuple[ConfigNode, Bindings]]:
+        for cursor, match_bindings in self._match_path(row.path, scopes, base, start):
+            node, bindings = cursor[-1], match_bindings
+            if node in self._claimed and node.schema.kind in {"leaf", "leaf-list"}:
+                continue
+            text = node.keys[0] if node.schema.kind == "leaf-list" else node.value if node.schema.has_value else "true"
+            if row.value is not None:
+                matched = _unify(row.value, text, node.schema, scopes, bindings)
+            elif row.selects_node and not node.schema.has_value:
+                matched = bindings
+            else:
+                matched = _bind(OWN_VALUE, text, node.schema, scopes, bindings)
+            if matched is not None and (matched := self._check(row.when, scopes, matched)) is not None:
+                yield node, matched
+
+    def _read_mapping(self, group: Group, shape: Shape, scopes: Scopes, base: Cursor, known: Mutable | None) -> Any:
+        item = _copy(known or {})
+        for cursor, bindings in self._match_path(group.path, (*scopes, item), base, {}, virtual=True):
+            if self._read_group(group, shape, (*scopes, item), cursor, bindings):
+                return item
+            item = _copy(known or {})
+        return known
+
+    def _read_list(
+        self,
+        group: Group,
+        shape: Shape,
+        scopes: Scopes,
+        base: Cursor,
+        items: dict[frozenset[tuple[Variable, Any]], Mutable],
+    ) -> None:
+        blank = (*scopes, {})
+        prefix = (_fill(group.prefix, blank, {}) or "") if group.prefix else ""
+        for cursor, bindings in self._match_path(
+            group.path, blank, base, {}, virtual=not group.path.placeholders, prefix=prefix
+        ):
+            # Where the path does not tell the items apart, the rows that every item writes do.
+            is_entry = any(variable.up == 0 for variable in bindings)
+            further = (
+                []
+                if is_entry
+                else [
+                    match_bindings
+                    for row in group.also
+                    for _, match_bindings in self._match_row(row, blank, cursor, bindings)
+                ]
+            )
+            if group.shared and not is_entry and not further:
+                further = self._find_item_keys(group, blank, cursor)
+            for match_bindings in further or [bindings]:
+                match_bindings.pop(OWN_VALUE, None)
+                identity = frozenset(match_bindings.items())
+                item = _copy(items.get(identity, {}))
+                if self._read_group(group, shape, (*scopes, item), cursor, match_bindings):
+                    items[identity] = item
+
+    def _find_item_keys(self, group: Group, scopes: Scopes, cursor: Cursor) -> list[Bindings]:
+        """Return the keys of the items that have no node of their own, such as prefix lists, from the paths below."""
+        items: dict[frozenset[tuple[Variable, Any]], Bindings] = {}
+        for variants in group.children.values():
+            for child in variants:
+                up, inner = (1, (*scopes, {})) if isinstance(child, Group) else (0, scopes)
+                for _, match_bindings in self._match_path(child.path, inner, cursor, {}):
+                    keys = {
+                        Variable(0, key.keys): value
+                        for key, value in match_bindings.items()
+                        if key.is_key and key.up == up
+                    }
+                    if (checked := self._check(group.when, scopes, keys)) is not None:
+                        items[frozenset(checked.items())] = checked
+        return list(items.values())
+
+    def _read_group(self, group: Group, shape: Shape, scopes: Scopes, cursor: Cursor, bindings: Bindings) -> bool:
+        """Fill the last scope and return True if the group matches something that no other group has."""
+        checked = self._check(group.when, scopes, bindings)
+        if checked is None:
+            return False
+        item, claimed = scopes[-1], len(self._claimed)
+        _store({variable: value for variable, value in checked.items() if variable.up == 0}, scopes)
+        present = {node_id[0] for node_id in cursor[-1].children}
+        for key, variants, needed in index_keys(group):
+            if needed is not None and needed.isdisjoint(present):
+                continue
+            if (value := self.read(variants, shape.children[key], scopes, cursor, item.get(key))) is not None:
+                item[key] = value
+        for row in (row for row in group.also if is_chosen(row, cursor)):
+            for node, match_bindings in self._match_row(row, scopes, cursor, {}):
+                self._claimed.add(node)
+                _store(match_bindings, scopes)
+                break
+        if (
+            group.path.steps
+            and cursor[-1].exists
+            and (cursor[-1].keys or (group.each and cursor[-1].schema.kind != "container"))
+        ):
+            self._claimed.add(cursor[-1])
+        if len(self._claimed) == claimed and not (group.each and bindings and group.shared):
+            return False
+        _store(checked, scopes)
+        return True
+
+    def _check(
+        self, conditions: Iterable[Condition], scopes: Scopes, bindings: Bindings, *, assume: bool = True
+    ) -> Bindings | None:
+        """Return the bindings with the values that the conditions imply, or None if one cannot hold."""
+        for condition in conditions:
+            value = _lookup(condition.variable, scopes, bindings)
+            if value is not None or not assume:
+                if not condition.holds(None if value is None else _format(value)):
+                    return None
+            elif condition.operator == "=" and not condition.negated:
+                bindings = {**bindings, condition.variable: _parse(condition.operands[0], None)}
+        return bindings
+
+    def _match_path(
+        self,
+        path: PathTemplate,
+        scopes: Scopes,
+        base: Cursor,
+        bindings: Bindings,
+        *,
+        virtual: bool = False,
+        prefix: str = "",
+    ) -> list[tuple[Cursor, Bindings]]:
+        """Return the nodes that the path can name. With `virtual`, a missing node counts, as the base of other paths.
+
+        The first key of the last node must start with `prefix`.
+        """
+        matches = [(base[:1] if path.absolute else base[: len(base) - path.up], bindings)]
+        for step in path.steps:
+            start = prefix if step is path.steps[-1] else ""
+            matches = [
+                ((*cursor, node), match_bindings)
+                for cursor, known in matches
+                for node, match_bindings in self._match_step(step, cursor[-1], scopes, known, start, virtual=virtual)
+            ]
+        return [match for match in matches if virtual or match[0][-1].exists]
+
+    def _match_step(
+        self, step: PathStep, parent: ConfigNode, scopes: Scopes, bindings: Bindings, prefix: str, *, virtual: bool
+    ) -> list[tuple[ConfigNode, Bindings]]:
+        matches = []
+        for name in (
+            parent.schema.children if step.name.placeholders else {step.name.text} & parent.schema.children.keys()
+        ):
+            schema = parent.schema.children[name]
+            named = _unify(step.name, name, None, scopes, bindings)
+            if named is None or step.keys.keys() != set(schema.keys):
+                continue
+            for node in self._find_candidates(step, parent, name, scopes, named, prefix):
+                match_bindings: Bindings | None = named
+                for key, text in zip(schema.keys, node.keys, strict=False):
+                    match_bindings = (
+                        None
+                        if match_bindings is None
+                        else _unify(step.keys[key], text, schema.children[key], scopes, match_bindings)
+                    )
+                if match_bindings is not None:
+                    matches.append((node, match_bindings))
+            if virtual and not matches and not step.name.placeholders:
+                matches.append((ConfigNode(schema, exists=False), bindings))
+        return matches
+
+    def _find_candidates(
+        self, step: PathStep, parent: ConfigNode, name: str, scopes: Scopes, bindings: Bindings, prefix: str
+    ) -> list[ConfigNode]:
+        schema = parent.schema.children[name]
+        keys = [_fill(step.keys[key], scopes, bindings) for key in schema.keys]
+        if schema.kind != "leaf-list" and None not in keys:
+            node_id = (name, *(normalize_value(leaf, key) for leaf, key in zip(schema.key_nodes, keys, strict=True)))
+            return [parent.children[node_id]] if node_id in parent.children else []
+        if keys and keys[0] is not None:
+            prefix = normalize_value(schema.key_nodes[0], keys[0])
+        # Indexed by the start of the first key, so that each port or prefix list does not read all entries.
+        if (index := self._indexes.get((parent, len(prefix)))) is None:
+            index = self._indexes[parent, len(prefix)] = {}
+            for node_id, child in parent.children.items():
+                index.setdefault((node_id[0], "".join(node_id[1:2])[: len(prefix)]), []).append(child)
+        return index.get((name, prefix), [])
+
+
+def _lookup(variable: Variable, scopes: Scopes, bindings: Bindings) -> Any:
+    if variable in bindings or not variable.is_key:
+        return bindings.get(variable)
+    value: Any = scopes[-1 - variable.up]
+    for key in variable.keys:
+        value = value.get(key) if isinstance(value, dict) else None
+    return value
+
+
+def _fill(template: Template, scopes: Scopes, bindings: Bindings) -> str | None:
+    pieces = []
+    for part in template.parts:
+        value = part if isinstance(part, str) else _lookup(part.variable, scopes, bindings)
+        if value is None:
+            return None
+        text = _format(value)
+        pieces.append(text if isinstance(part, str) or part.options is None else part.options.get(text, text))
+    return "".join(pieces)
+
+
+def _unify(template: Template, text: str, leaf: YangNode | None, scopes: Scopes, bindings: Bindings) -> Bindings | None:
+    if (filled := _fill(template, scopes, bindings)) is not None:
+        is_equal = filled == text or (leaf is not None and normalize_value(leaf, filled) == normalize_value(leaf, text))
+        return bindings if is_equal else None
+    values = template.match(text)
+    result = None if values is None else bindings
+    is_whole = len(template.parts) == 1 and template.placeholders[0].options is None
+    for variable, value in values or ():
+        result = None if result is None else _bind(variable, value, leaf if is_whole else None, scopes, result)
+    return result
+
+
+def _bind(variable: Variable, text: str, leaf: YangNode | None, scopes: Scopes, bindings: Bindings) -> Bindings | None:
+    known = _lookup(variable, scopes, bindings)
+    if known is None:
+        return {**bindings, variable: _parse(text, leaf)}
+    return bindings if _format(known) == text else None
+
+
+def _store(bindings: Bindings, scopes: Scopes) -> None:
+    for variable, value in bindings.items():
+        if variable.is_key:
+            mapping = scopes[-1 - variable.up]
+            for key in variable.keys[:-1]:
+                mapping = mapping.setdefault(key, {})
+            mapping[variable.keys[-1]] = value
+
+
+def _parse(text: str, leaf: YangNode | None) -> Any:
+    bases = {member.base for member in leaf.type} if leaf and leaf.has_value else {"boolean", "integer"}
+    if "boolean" in bases and text in {"true", "false"}:
+        return text == "true"
+    return int(text) if "integer" in bases and re.fullmatch(r"0|-?[1-9][0-9]{0,14}", text) else text
+
+
+def _format(value: Any) -> str:
+    return ("true" if value else "false") if isinstance(value, bool) else str(value)
+
+
+def _copy(item: Mutable) -> Mutable:
+    return {key: _copy(value) if isinstance(value, dict) else value for key, value in item.items()}

@@ -1,0 +1,263 @@
+"""Loads the mapping tables; see docs/reference/mapping-tables.md."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import cache
+from pathlib import Path
+from typing import Any, Final, Literal, TypeAlias
+
+import yaml
+
+from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
+from gitops_ctl.devices.yang.tables.syntax import (
+    OWN_VALUE,
+    Condition,
+    PathTemplate,
+    Placeholder,
+    TableError,
+    Template,
+    Variable,
+    parse_conditions,
+    parse_path,
+    parse_template,
+)
+
+TABLES_DIRECTORY: Final = Path(__file__).parent / "tables"
+_ROW_OPTIONS: Final = {
+    "$to",
+    "$items",
+    "$when",
+    "$value",
+    "$default",
+    "$convert",
+    "$secret",
+    "$writeonly",
+    "$multiline",
+    "$permanent",
+}
+_DECLARATION_OPTIONS: Final = {"$default", "$secret", "$ignore", "$unsupported"}
+_GROUP_OPTIONS: Final = {"$at", "$list", "$when", "$also", "$atomic", "$permanent", "$shared", "$prefix", "$blocks"}
+
+DataKind: TypeAlias = Literal["value", "values", "mapping", "mappings", "converted"]
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Row:
+    """Writes one value, or each value of a list if `each` is set, to a YANG node.
+
+    `forms` has the paths of all variants of a `$first`, of which one applies to a release.
+    """
+
+    path: PathTemplate
+    when: tuple[Condition, ...]
+    value: Template | None
+    default: str | None
+    each: bool
+    converter: str
+    write_only: bool
+    multiline: bool
+    keep: bool
+    forms: tuple[PathTemplate, ...] = ()
+
+    @property
+    def selects_node(self) -> bool:
+        """True if the row's value is part of its path."""
+        return any(placeholder.variable == OWN_VALUE for placeholder in self.path.placeholders)
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Group:
+    """Maps a mapping, or each mapping of a list if `each` is set. `permanent` is None or the conditions for it."""
+
+    path: PathTemplate
+    when: tuple[Condition, ...]
+    each: bool
+    children: Mapping[str, tuple["Row | Group", ...]]
+    also: tuple[Row, ...]
+    atomic: bool
+    permanent: tuple[Condition, ...] | None
+    keep: bool
+    shared: bool
+    prefix: Template | None
+    forms: tuple[PathTemplate, ...] = ()
+
+
+@dataclass(slots=True, eq=False)
+class Shape:
+    """The data that is valid at one key, over all variants.
+
+    Attributes:
+        choices: the values that placeholders and conditions name.
+        is_open: some use accepts values other than `choices`.
+    """
+
+    kinds: set[DataKind] = field(default_factory=set)
+    children: dict[str, "Shape"] = field(default_factory=dict)
+    choices: dict[str, None] = field(default_factory=dict)
+    is_open: bool = False
+    default: str | None = None
+    secret: bool = False
+    converter: str = ""
+    ignored: str = ""
+    unsupported: str = ""
+
+    def allows(self, text: str) -> bool:
+        """Return False for a value that no placeholder or condition accepts."""
+        return self.is_open or not self.choices or text in self.choices
+
+    def declare(self, key: str) -> "Shape":
+        return self.children.setdefault(key, Shape())
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Table:
+    """The mapping of one top-level key."""
+
+    key: str
+    variants: tuple[Row | Group, ...]
+    shape: Shape
+
+
+@cache
+def list_table_keys() -> tuple[str, ...]:
+    """Return the top-level keys that have a table."""
+    return tuple(sorted(path.stem for path in TABLES_DIRECTORY.glob("*.yaml")))
+
+
+@cache
+def load_table(key: str) -> Table:
+    """Load the table of a top-level key."""
+    # Our own data files, which need YAML's merge keys and no positions.
+    source = yaml.load((TABLES_DIRECTORY / f"{key}.yaml").read_bytes(), Loader=yaml.CSafeLoader)  # noqa: TID251
+    return parse_table(key, source)
+
+
+def parse_table(key: str, source: object) -> Table:
+    """Build a table from the content of its file."""
+    shape = Shape()
+    return Table(key, tuple(_parse_variants(source, shape, (), key)), shape)
+
+
+def _parse_variants(source: object, shape: Shape, scopes: tuple[Shape, ...], where: str) -> Iterator[Row | Group]:
+    if isinstance(source, list):
+        for variant in source:
+            yield from _parse_variants(variant, shape, scopes, where)
+        return
+    options = {"$to": source} if isinstance(source, str) else source
+    if not isinstance(options, dict) or not all(isinstance(key, str) for key in options):
+        raise TableError(f"{where}: expected a path, a list, or a mapping with string keys (quote on, off, no, null)")
+    if "$first" in options:
+        yield from _parse_forms(options, shape, scopes, where)
+    elif "$to" in options or "$items" in options:
+        _check_options(options, _ROW_OPTIONS, where)
+        yield _parse_row(options, shape, scopes)
+    elif options.keys() <= _DECLARATION_OPTIONS:
+        shape.default = _format_constant(options.get("$default", shape.default))
+        shape.secret |= options.get("$secret", False)
+        shape.ignored = options.get("$ignore", "")
+        shape.unsupported = options.get("$unsupported", "")
+    else:
+        _check_options({key: None for key in options if key.startswith("$")}, _GROUP_OPTIONS, where)
+        yield _parse_group(options, shape, (*scopes, shape), where)
+
+
+def _parse_forms(
+    options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str
+) -> Iterator[Row | Group]:
+    shared = {key: value for key, value in options.items() if key != "$first"}
+    sources = [shared | ({"$to": form} if isinstance(form, str) else form) for form in options["$first"]]
+    variants = list(_parse_variants(sources, shape, scopes, where))
+    forms = tuple(variant.path for variant in variants)
+    return (replace(variant, forms=forms) for variant in variants)
+
+
+def _check_options(options: Mapping[str, object], known: set[str], where: str) -> None:
+    if unknown := options.keys() - known:
+        raise TableError(f"{where}: {', '.join(sorted(unknown))} is not valid here")
+
+
+def _parse_row(options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...]) -> Row:
+    value = _format_constant(options.get("$value"))
+    row = Row(
+        path=parse_path(options.get("$to") or options["$items"]),
+        when=parse_conditions(options.get("$when", "")),
+        value=None if value is None else parse_template(value),
+        default=_format_constant(options.get("$default")),
+        each="$items" in options,
+        converter=options.get("$convert", ""),
+        write_only=options.get("$writeonly", False),
+        multiline=options.get("$multiline", False),
+        keep=options.get("$permanent") == "always",
+    )
+    if row.converter and row.converter not in CONVERTERS:
+        raise TableError(f"unknown converter {row.converter}")
+    is_structured = bool(row.converter) and CONVERTERS[row.converter].schema is not None
+    shape.kinds.add("converted" if is_structured else "values" if row.each else "value")
+    shape.converter = row.converter if is_structured else shape.converter
+    shape.secret |= options.get("$secret", False)
+    if row.default is not None and not row.when:
+        shape.default = row.default
+    placeholders = (*row.path.placeholders, *(row.value.placeholders if row.value else ()))
+    restricted = any(c.variable == OWN_VALUE and c.operator == "=" and not c.negated for c in row.when)
+    if not restricted and all(placeholder.variable != OWN_VALUE for placeholder in placeholders):
+        shape.is_open = True
+    _declare_variables(placeholders, row.when, shape, scopes)
+    return row
+
+
+def _parse_group(options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str) -> Group:
+    permanent = options.get("$permanent")
+    also = _parse_variants(options.get("$also", []), Shape(), scopes, f"{where}.$also")
+    group = Group(
+        path=parse_path(options.get("$list") or options.get("$at", ".")),
+        when=parse_conditions(options.get("$when", "")),
+        each="$list" in options,
+        children={
+            key: tuple(_parse_variants(child, shape.declare(key), scopes, f"{where}.{key}"))
+            for key, child in options.items()
+            if not key.startswith("$")
+        },
+        also=tuple(row for row in also if isinstance(row, Row)),
+        atomic=options.get("$atomic", False),
+        permanent=parse_conditions("" if permanent in (True, "always") else permanent) if permanent else None,
+        keep=permanent == "always",
+        shared=options.get("$shared", False),
+        prefix=parse_template(options["$prefix"]) if "$prefix" in options else None,
+    )
+    shape.kinds.add("mappings" if group.each else "mapping")
+    _declare_variables(group.path.placeholders, (*group.when, *(group.permanent or ())), Shape(), scopes)
+    return group
+
+
+def _declare_variables(
+    placeholders: tuple[Placeholder, ...], conditions: tuple[Condition, ...], own: Shape, scopes: tuple[Shape, ...]
+) -> None:
+    restricted = {c.variable for c in conditions if c.operator == "=" and not c.negated}
+    for placeholder in placeholders:
+        shape = find_shape(placeholder.variable, own, scopes)
+        shape.is_open |= placeholder.options is None and placeholder.variable not in restricted
+        shape.choices.update(dict.fromkeys(placeholder.options or ()))
+    for condition in conditions:
+        shape = find_shape(condition.variable, own, scopes)
+        if condition.operator == "=" and not condition.negated:
+            shape.choices.update(dict.fromkeys(condition.operands))
+
+
+def find_shape(variable: Variable, own: Shape, scopes: tuple[Shape, ...]) -> Shape:
+    """Return the shape of the key that a variable names, declaring the key if it is new."""
+    if not variable.is_key:
+        return own if variable == OWN_VALUE else Shape()
+    if variable.up >= len(scopes):
+        raise TableError(f"{'^' * variable.up}{variable} is above the top of the table")
+    shape = scopes[-1 - variable.up]
+    for index, key in enumerate(variable.keys):
+        if index and "mappings" not in shape.kinds:
+            shape.kinds.add("mapping")
+        shape = shape.declare(key)
+    return shape
+
+
+def _format_constant(value: object) -> str | None:
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    return None if value is None else str(value)

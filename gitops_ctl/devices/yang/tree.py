@@ -1,0 +1,113 @@
+"""A device configuration as a tree of YANG data nodes, desired or observed."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from typing import TypeAlias
+
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.drivers.iosxe.config.device_forms import resolve_synonym
+from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.values import normalize_value
+from gitops_ctl.documents.nac.model import KEPT_SECRET
+
+NodeId: TypeAlias = tuple[str, ...]
+"""Identifies a node among its siblings: its name, then its normalized keys."""
+
+
+@dataclass(slots=True, eq=False, repr=False)
+class ConfigNode:
+    """One node. Values and keys can be secrets, so there is no repr; use `format_step` and `format_value`.
+
+    Attributes:
+        keys: as written. A leaf-list entry has its value as its only key.
+        exists: False for a desired node that is only the path to nodes that must be absent.
+        absent: the data says that the node must not exist.
+        declared: the data names the node itself, not only something below it.
+        secret: the value, or for an entry a key, is a secret.
+        kept: a secret, or its encryption type, that stays as the device has it.
+        permanent, keep: the node is not deleted if it existed before; is never deleted.
+        restored: the node is desired because the device had it before, and not because the data declares it.
+        older: the device shows the node, and all below it, only in an older form, which is never written.
+        explicit: a desired default that the device has only if it shows it.
+        pointer: the place in the data that a desired node comes from.
+        unmapped: the XML of the observed children that no table names, by tag.
+        stored: what the device holds and the tree shows in another form: the entries of `spanning-tree`, or a
+            second node with this id.
+    """
+
+    schema: YangNode
+    node_id: NodeId = ()
+    keys: tuple[str, ...] = ()
+    value: str = ""
+    children: dict[NodeId, "ConfigNode"] = field(default_factory=dict)
+    exists: bool = True
+    absent: bool = False
+    declared: bool = False
+    secret: bool = False
+    write_only: bool = False
+    kept: bool = False
+    atomic: bool = False
+    permanent: bool = False
+    keep: bool = False
+    restored: bool = False
+    older: bool = False
+    explicit: bool = False
+    pointer: str = ""
+    unmapped: dict[str, list[bytes]] | None = None
+    stored: tuple["ConfigNode", ...] = ()
+
+    @property
+    def key(self) -> str:
+        """The top-level key of the data that a desired node comes from."""
+        return self.pointer[1:].partition("/")[0]
+
+    @property
+    def is_default(self) -> bool:
+        """True if the node is a leaf with the value that applies when it is absent."""
+        default = None if self.explicit else self.schema.default
+        return default is not None and normalize_value(self.schema, self.value) == normalize_value(self.schema, default)
+
+    def format_step(self, *, secret: bool = False) -> str:
+        """Return `name[key=value]` without secrets."""
+        if not self.keys:
+            return self.schema.name
+        hide_all = secret or self.secret
+        return self.schema.name + "".join(
+            f"[{'.' if leaf is self.schema else leaf.name}={REDACTED if hide_all or leaf.secret else value}]"
+            for leaf, value in zip(self.schema.key_nodes, self.keys, strict=True)
+        )
+
+    def format_value(self, *, secret: bool = False) -> str:
+        """Return the value of a leaf without secrets, or `present` for a node that has no value."""
+        if self.schema.kind != "leaf" or not self.schema.has_value:
+            return "present"
+        if self.kept and self.secret:
+            return KEPT_SECRET
+        return REDACTED if secret or self.secret or self.schema.secret else self.value
+
+
+@dataclass(slots=True, eq=False, repr=False, kw_only=True)
+class DesiredConfig(ConfigNode):
+    """The root of a rendered configuration, with the mask that fingerprints its secrets.
+
+    Attributes:
+        secret_leaves: the nodes from the root to each secret leaf, unless its Secret was not read.
+    """
+
+    mask: SecretMask
+    secret_leaves: list[tuple[ConfigNode, ...]] = field(default_factory=list)
+
+
+def build_node_id(name: str, schema: YangNode, keys: tuple[str, ...]) -> NodeId:
+    """Return the id of a node, the same for every spelling of its keys."""
+    if not keys:
+        return resolve_synonym((name,))
+    return resolve_synonym(
+        (name, *(normalize_value(leaf, key) for leaf, key in zip(schema.key_nodes, keys, strict=True)))
+    )
+
+
+def format_path(nodes: Iterable[ConfigNode]) -> str:
+    """Return the YANG path of the last of these nodes, without secrets."""
+    return "".join(f"/{node.format_step()}" for node in nodes)
