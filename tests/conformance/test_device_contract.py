@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.model import TransactionMode
 from tests.support.devices.config.device import RealDevice
 from tests.unit.devices.config.worker.transaction.test_device_contract import (
     TestConfirmedCommit,

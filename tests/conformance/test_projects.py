@@ -11,14 +11,15 @@ import pytest
 import yaml
 from lxml import etree
 
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
-from gitops_ctl.devices.yang.facts import load_facts
-from gitops_ctl.devices.yang.plan.diff import diff_trees
-from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_table_keys
-from gitops_ctl.devices.yang.tables.engine import render_configuration
-from gitops_ctl.devices.yang.tables.importer import import_configuration
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.encoding.tree import build_xml
+from gitops_ctl.devices.yang.plan.changes import diff_trees
+from gitops_ctl.devices.yang.tables.catalog import list_leaves
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.resolve import resolve_project
+from tests.support.devices.config.engine import import_configuration, render_configuration
 from tools.conformance.apply import JUDGED_PROFILE, ManagedDevice
 from tools.conformance.netconfd import NATIVE_NAMESPACE
 
@@ -91,7 +92,7 @@ def test_resolved_data_equals_upstream(configuration, expected_file):
 def test_xml_equals_upstream(configuration, expected_file):
     expected = etree.parse(expected_file.with_name(expected_file.name.replace(".resolved.json", ".xml"))).getroot()
     assert flatten(
-        build_native(render_configuration(configuration, release=JUDGED_PROFILE.release), redact=False)
+        build_xml(render_configuration(configuration, release=JUDGED_PROFILE.release), redact=False)
     ) == flatten(expected)
 
 
@@ -127,8 +128,8 @@ def test_import_then_resolve_gives_an_empty_diff(configuration, netconfd, tmp_pa
 
 def test_the_tables_map_95_percent_of_the_upstream_model(capsys):
     upstream = set((NAC / "model-leaves.txt").read_text().split())
-    mapped = upstream & {leaf for key in list_table_keys() for leaf in list_leaves(key)}
+    mapped = upstream & {leaf for key in TABLES.keys for leaf in list_leaves(TABLES, key)}
     with capsys.disabled():
         print(f"\n{len(mapped)} of {len(upstream)} upstream leaves are mapped")
-    assert {leaf.partition(".")[0] for leaf in upstream} <= set(list_table_keys())
+    assert {leaf.partition(".")[0] for leaf in upstream} <= set(TABLES.keys)
     assert len(mapped) >= 0.95 * len(upstream)

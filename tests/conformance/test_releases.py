@@ -10,14 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS_FILE
+from gitops_ctl.devices.drivers.iosxe.config.profile import PLATFORMS, RELEASES, Profile, find_platform
 from gitops_ctl.devices.drivers.iosxe.config.validation.routed_ports import MANAGEMENT_PORT, check_routed_ports
-from gitops_ctl.devices.yang.facts import FACTS_FILE
-from gitops_ctl.devices.yang.profile import PLATFORMS, RELEASES, Profile, find_platform
-from gitops_ctl.devices.yang.tables.catalog import list_table_keys
-from gitops_ctl.devices.yang.tables.engine import render_configuration, validate_configuration
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.resolve import resolve_project
+from tests.support.devices.config.engine import render_configuration, validate_configuration
 from tests.support.devices.config.table_rows import NOT_SHOWN, find_prerequisites, matches
 from tests.support.devices.config.worker import find_condition, run_with_worker
 from tools.conformance.apply import JUDGED_PROFILE
@@ -84,7 +84,7 @@ def list_imported_rows(key):
 
 def test_every_row_that_a_profile_takes_is_valid_for_it(profile, validator):
     """Without `must` and `when`: the prerequisites of the rows are those of the release that test_rows.py loads."""
-    cases = [(key, case) for key in list_table_keys() for case in generate_cases(key, find_prerequisites, profile)]
+    cases = [(key, case) for key in TABLES.keys for case in generate_cases(key, find_prerequisites, profile)]
     failures = [
         f"{row}: {check}: {why}"
         for key, case in cases
@@ -126,7 +126,7 @@ def render_xml(device, profile):
         is_management = profile.platform == "C9000" and port["id"] == MANAGEMENT_PORT
         if is_management or f"/interfaces/ethernets/{position}/ipv4/address" in named:
             port["switchport"] = {"enable": False}
-    return build_native(render_configuration(configuration, **asdict(profile)), redact=False)
+    return build_xml(render_configuration(configuration, **asdict(profile)), redact=False)
 
 
 def test_a_project_is_valid_or_its_key_is_refused(profile, validator, device):

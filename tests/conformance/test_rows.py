@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from gitops_ctl.devices.yang.tables.catalog import list_table_keys
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
 from tests.support.devices.config.table_rows import NOT_SHOWN, find_prerequisites, matches
 from tools.conformance.apply import JUDGED_PROFILE
 from tools.conformance.row_cases import generate_cases
@@ -21,10 +21,10 @@ def counts(request):
 
 def test_every_listed_row_belongs_to_a_table():
     keys = {pattern.split(".")[0].split(" ")[0] for pattern, _ in NOT_SHOWN}
-    assert keys <= set(list_table_keys())
+    assert keys <= set(TABLES.keys)
 
 
-@pytest.mark.parametrize("key", list_table_keys())
+@pytest.mark.parametrize("key", TABLES.keys)
 def test_table(key, libyang, running_server, counts):
     cases = generate_cases(key, find_prerequisites, JUDGED_PROFILE)
     listings = [(pattern, check) for pattern, check in NOT_SHOWN if pattern.split(".")[0].split(" ")[0] == key]

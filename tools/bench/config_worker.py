@@ -15,7 +15,7 @@ from typing import Any
 import aiohttp
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
-from gitops_ctl.devices.yang.profile import RELEASES
+from gitops_ctl.devices.drivers.iosxe.config.profile import RELEASES
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.server.processes import ProcessGroup

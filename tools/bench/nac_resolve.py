@@ -11,6 +11,7 @@ from pathlib import Path
 
 from gitops_ctl.cli.nac.options import resolve_files
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import decode_ownership
 from gitops_ctl.devices.yang.tables.engine import render_configuration
@@ -91,7 +92,7 @@ def resolve_and_plan(directory: Path, count: int) -> float:
     project = resolve_files(DirectoryFiles(directory), "")
     assert not project.problems, project.problems
     plan = compute_plan(
-        render_configuration(project.devices[0].configuration), parse_native(None), decode_ownership("")
+        render_configuration(project.devices[0].configuration, Profile()), parse_native(None), decode_ownership("")
     )
     used = time.process_time() - began
     assert len(plan.changes) >= count

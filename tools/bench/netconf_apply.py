@@ -21,14 +21,14 @@ from ncclient import manager
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps
-from gitops_ctl.devices.config.worker.transaction.context import TransactionContext
 from gitops_ctl.devices.config.worker.transaction.model import Attempt, PreparedChange, RunningConfig, TransactionResult
 from gitops_ctl.devices.config.worker.transaction.run import run_transaction
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.yang.encoding.edit import build_edit, build_filter
+from gitops_ctl.devices.config.worker.transaction.state import TransactionContext
+from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, build_filter, parse_native
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied
 from gitops_ctl.devices.yang.plan.ownership import decode_ownership
-from gitops_ctl.devices.yang.profile import Profile
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
@@ -67,7 +67,7 @@ async def run_rounds(
     rounds: int,
 ) -> dict[str, list[float]]:
     """Time each contestant from an empty device, in alternating order, and check what it left there."""
-    plan = compute_plan(render_configuration(configuration), parse_native(None), decode_ownership(""))
+    plan = compute_plan(render_configuration(configuration, Profile()), parse_native(None), decode_ownership(""))
     xml = f'<config xmlns="{BASE_NAMESPACE}">{etree.tostring(build_edit(plan), encoding="unicode")}</config>'
     contestants: dict[str, Callable[[], Awaitable[None]]] = {
         "ours": lambda: apply_with_transaction(endpoint, configuration),
@@ -121,16 +121,17 @@ def start_device() -> Iterator[tuple[Netconfd | SimulatedSwitch, SshEndpoint]]:
 
 
 async def apply_with_transaction(endpoint: SshEndpoint, configuration: dict[str, Any]) -> None:
-    desired, ownership = render_configuration(configuration), decode_ownership("")
+    desired, ownership = render_configuration(configuration, Profile()), decode_ownership("")
 
     async def prepare(observation: RunningConfig) -> PreparedChange:
-        plan = compute_plan(desired, parse_native(observation.native), ownership)
-        return PlanSteps(plan, Profile()).prepare()
+        plan = compute_plan(desired, parse_native(observation.payload), ownership)
+        return PlanSteps(CONFIG_DRIVER, plan, Profile()).prepare()
 
     async def record(_attempt: Attempt) -> None:
         """The API server is not part of this comparison."""
 
     context = TransactionContext(
+        driver=CONFIG_DRIVER,
         client=NetconfClient(limits=LIMITS),
         endpoint=endpoint,
         filter=build_filter(desired, ownership),

@@ -1,13 +1,13 @@
 """Drive the mapping engine against netconfd the way the worker does: read, plan, edit, read again."""
 
-from dataclasses import asdict
 from typing import Any
 
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.yang.encoding.edit import build_edit, build_filter
-from gitops_ctl.devices.yang.plan.diff import Plan, compute_plan, is_applied, settle_ownership
-from gitops_ctl.devices.yang.plan.ownership import decode_ownership, encode_ownership
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.dialect import IOS_XE
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, build_filter, parse_native
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied, settle_ownership
+from gitops_ctl.devices.yang.plan.model import Plan
+from gitops_ctl.devices.yang.plan.ownership import encode_ownership
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from tools.conformance.netconfd import Netconfd
@@ -27,8 +27,8 @@ class ManagedDevice:
 
     def plan(self, configuration: dict[str, Any]) -> Plan:
         """Plan from one filtered read."""
-        desired = render_configuration(configuration, mask=self._mask, **asdict(self._profile))
-        ownership = decode_ownership(self._ownership)
+        desired = render_configuration(configuration, self._profile, mask=self._mask)
+        ownership = IOS_XE.read_ownership(self._ownership)
         observed = parse_native(self._server.read(build_filter(desired, ownership)), self._mask, self._profile)
         return compute_plan(desired, observed, ownership)
 

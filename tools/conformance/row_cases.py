@@ -8,13 +8,14 @@ from functools import reduce
 from itertools import islice
 from typing import Any
 
-from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
-from gitops_ctl.devices.yang.facts import YangNode, load_facts
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration
 from gitops_ctl.devices.yang.tables.forms import is_chosen
 from gitops_ctl.devices.yang.tables.syntax import OWN_VALUE, POSITION, Condition, Placeholder, Template, Variable
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, load_table
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.devices.yang.values import is_valid_value
 from tools.conformance.row_data import Key, RowCase
@@ -106,7 +107,7 @@ def generate_cases(key: str, find_prerequisites: Callable[[str], Mapping[Key, An
     """
     cases: list[RowCase] = []
     names: Counter[str] = Counter()
-    for chain in _list_chains((key,), load_table(key).variants, ()):
+    for chain in _list_chains((key,), TABLES.load(key).variants, ()):
         if _is_excluded(chain) or not _is_available(chain, (ConfigNode(load_facts(profile)),)):
             continue
         by_choices: dict[tuple[str, ...], RowCase] = {}
@@ -274,7 +275,7 @@ def _propose(key: Key, last: _Link, target: _Target, conditions: tuple[tuple[Key
     if key[-1] == "#":
         return texts or ["1", "2"]
     texts += [text for slot in target.slots for text in slot.propose(key)]
-    texts += reduce(lambda shape, name: shape.children.get(name, Shape()), key[1:], load_table(key[0]).shape).choices
+    texts += reduce(lambda shape, name: shape.children.get(name, Shape()), key[1:], TABLES.load(key[0]).shape).choices
     texts += [
         *COMMON_VALUES,
         *(text for test in tests if test.operator == "~" for text in list_matches(*test.operands)),
@@ -284,7 +285,7 @@ def _propose(key: Key, last: _Link, target: _Target, conditions: tuple[tuple[Key
     converted = []
     for text in dict.fromkeys(texts):
         with suppress(ValueError):
-            converted.append(CONVERTERS[last.variant.converter].from_yang(text))
+            converted.append(last.variant.converter.from_yang(text))
     return converted
 
 

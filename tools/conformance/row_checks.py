@@ -1,13 +1,13 @@
 """Judges generated row cases: libyang and import one by one, netconfd in batches because its edits are slow."""
 
 from collections.abc import Callable, Iterator
-from dataclasses import asdict
 from typing import NamedTuple
 
 from lxml import etree
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.tables.engine import validate_configuration
 from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
@@ -34,7 +34,7 @@ def check_alone(
     if case.problem:
         yield RowFailure(case.name, "generate", case.problem)
         return
-    native = build_native(case.render(), redact=False)
+    native = build_xml(case.render(), redact=False)
     if error := find_error(native):
         yield RowFailure(case.name, "libyang", error)
     if imports and (difference := _compare_import(case, parse_native(native, None, case.profile))):
@@ -89,11 +89,11 @@ def _find_device_problem(case: RowCase, server: Netconfd) -> str | None:
 
 
 def _compare_import(case: RowCase, observed: ConfigNode) -> str | None:
-    imported = import_configuration(observed, **asdict(case.profile), keep_secrets=True).configuration
+    imported = import_configuration(observed, case.profile, keep_secrets=True).configuration
     difference = _list_nodes(observed) ^ _list_nodes(case.render(imported))
     if difference:
         return f"{min(difference)} differs in {imported}"
-    if _has_secret(observed) and not import_configuration(observed, **asdict(case.profile)).secret_pointers:
+    if _has_secret(observed) and not import_configuration(observed, case.profile).secret_pointers:
         return f"a secret stays in {imported}"
     return None
 
@@ -103,9 +103,7 @@ def _has_secret(node: ConfigNode) -> bool:
 
 
 def _has_errors(case: RowCase) -> bool:
-    return any(
-        item.severity == "error" for item in validate_configuration(case.build_configuration(), **asdict(case.profile))
-    )
+    return any(item.severity == "error" for item in validate_configuration(case.build_configuration(), case.profile))
 
 
 def _list_nodes(node: ConfigNode, path: str = "") -> set[str]:

@@ -4,10 +4,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tables.syntax import Condition
-from gitops_ctl.devices.yang.tables.table import Shape, load_table
+from gitops_ctl.devices.yang.tables.table import Shape
 from gitops_ctl.devices.yang.tree import DesiredConfig
 
 Key: TypeAlias = tuple[str, ...]
@@ -34,7 +35,7 @@ class RowCase:
     def render(self, configuration: dict[str, Any] | None = None) -> DesiredConfig:
         """Render the case, or other data, for the case's profile."""
         data = self.build_configuration() if configuration is None else configuration
-        return render_configuration(data, release=self.profile.release, platform=self.profile.platform)
+        return render_configuration(data, self.profile)
 
     def build_configuration(self) -> dict[str, Any]:
         nested: dict[str, Any] = {}
@@ -42,7 +43,7 @@ class RowCase:
             mapping = nested
             for step in key:
                 mapping = mapping.setdefault(step, {})
-        return {name: self._build_data((name,), below, load_table(name).shape) for name, below in nested.items()}
+        return {name: self._build_data((name,), below, TABLES.load(name).shape) for name, below in nested.items()}
 
     def _build_data(self, key: Key, below: dict[str, Any], shape: Shape) -> Any:
         if key in self.values:

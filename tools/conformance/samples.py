@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from functools import cache
 from re import _constants, _parser
 
-from gitops_ctl.devices.yang.facts import YangNode, YangType
+from gitops_ctl.devices.yang.schema import YangNode, YangType
 from gitops_ctl.devices.yang.values import is_valid_value, normalize_value
 
 COMMON_VALUES = (

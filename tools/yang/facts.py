@@ -15,18 +15,13 @@ import msgspec
 import yaml
 
 from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
-from gitops_ctl.devices.yang.facts import (
-    FACTS_FILE,
-    MODULE_PREFIX,
-    OTHER_PLATFORM,
-    NodeRecord,
-    Target,
-    YangType,
-    select_targets,
-)
-from gitops_ctl.devices.yang.profile import PLATFORMS, RELEASES
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS, FACTS_FILE, MODULE_PREFIX
+from gitops_ctl.devices.drivers.iosxe.config.profile import PLATFORMS, RELEASES
+from gitops_ctl.devices.yang.facts import OTHER_PLATFORM, NodeRecord, Target
+from gitops_ctl.devices.yang.schema import YangType
 from gitops_ctl.devices.yang.tables.syntax import OWN_VALUE, PathStep, PathTemplate, TableError, Template
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, find_shape, list_table_keys, load_table
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, find_shape
 from tools.yang.releases import MergedNode, load_releases
 from tools.yang.types import resolve_default, resolve_type
 
@@ -76,8 +71,8 @@ class FactsBuilder:
             self._use(target)
             if is_secret and target.kind.startswith("leaf"):
                 self._secret.add(target)
-            if row.converter and CONVERTERS[row.converter].normalize and target.kind.startswith("leaf"):
-                self._compare[target] = row.converter
+            if row.converter and row.converter.normalize and target.kind.startswith("leaf"):
+                self._compare[target] = next(name for name, known in CONVERTERS.items() if known is row.converter)
 
     def _resolve(
         self, variant: Row | Group, shape: Shape, scopes: tuple[Shape, ...], bases: list[MergedNode]
@@ -189,7 +184,7 @@ def _format_targets(targets: set[Target], among: set[Target]) -> str:
     """Return few words that select these targets, and no other of `among`."""
     words, left = [], set(targets)
     for word in (*RELEASES, *PLATFORMS, OTHER_PLATFORM, *map("/".join, sorted(targets))) if targets else ():
-        if (selected := select_targets(word) & among) <= targets and selected & left:
+        if (selected := FACTS.select_targets(word) & among) <= targets and selected & left:
             words.append(word)
             left -= selected
     return " ".join(words)
@@ -228,9 +223,9 @@ def build_facts(directory: Path) -> tuple[bytes, list[str]]:
     """Return the content of yang-facts.json and the problems in the tables."""
     builder = FactsBuilder(load_releases(directory))
     problems = []
-    for key in list_table_keys():
+    for key in TABLES.keys:
         try:
-            table = load_table(key)
+            table = TABLES.load(key)
         except (TableError, yaml.YAMLError) as error:
             problems.append(f"{key}: {error}")
         else:
@@ -251,7 +246,7 @@ def main() -> int:
         partial.replace(FACTS_FILE)
     elif content != FACTS_FILE.read_bytes():
         problems.append(f"{FACTS_FILE.name} is out of date")
-    print(*problems, f"{len(list_table_keys())} tables, {len(problems)} problems", sep="\n")
+    print(*problems, f"{len(TABLES.keys)} tables, {len(problems)} problems", sep="\n")
     return 1 if problems else 0
 
 

@@ -4,8 +4,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
-from gitops_ctl.devices.yang.facts import TARGETS, Target
-from gitops_ctl.devices.yang.profile import PLATFORMS, RELEASES
+from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS
+from gitops_ctl.devices.drivers.iosxe.config.profile import PLATFORMS, RELEASES
+from gitops_ctl.devices.yang.facts import Target
 from tools.yang.schema import Modules, SchemaNode
 
 
@@ -36,7 +37,7 @@ class MergedNode:
     def targets(self) -> list[Target]:
         return [
             (release, platform)
-            for release, platform in TARGETS
+            for release, platform in FACTS.targets
             if release in self.by_release and platform in self.by_release[release].place.platforms
         ]
 

@@ -14,7 +14,8 @@ from functools import cached_property
 from pathlib import Path
 from typing import NamedTuple
 
-from gitops_ctl.devices.yang.facts import MODULE_PREFIX, OTHER_PLATFORM
+from gitops_ctl.devices.drivers.iosxe.config.facts import MODULE_PREFIX
+from gitops_ctl.devices.yang.facts import OTHER_PLATFORM
 from tools.yang.module_sets import read_module_sets
 
 DATA_KEYWORDS = {"container", "list", "leaf", "leaf-list"}

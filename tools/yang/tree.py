@@ -3,7 +3,7 @@
 import argparse
 from pathlib import Path
 
-from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.values import describe_type
 from tools.yang.schema import Modules, SchemaNode, split_path
 from tools.yang.types import resolve_default, resolve_type

@@ -4,7 +4,7 @@ import re
 
 from msgspec.structs import replace
 
-from gitops_ctl.devices.yang.facts import YangType
+from gitops_ctl.devices.yang.schema import YangType
 from gitops_ctl.devices.yang.values import compile_pattern
 from tools.yang.named_numbers import find_numbers
 from tools.yang.schema import SchemaNode, Statement, split_path

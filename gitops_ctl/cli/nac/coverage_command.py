@@ -11,7 +11,8 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, outp
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_table_keys, list_unsupported
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_unsupported
 from gitops_ctl.documents.nac.files import DirectoryFiles, read_text
 from gitops_ctl.documents.nac.model import NacError
 
@@ -28,7 +29,7 @@ def command(file: Path | None, output: OutputFormat) -> None:
     FILE has one dotted leaf path per line, such as vlan.vlans.name. With it, the share of those leaves that is covered
     is shown, and `-o name` lists the missing ones.
     """
-    leaves = {key: list_leaves(key) for key in list_table_keys()}
+    leaves = {key: list_leaves(TABLES, key) for key in TABLES.keys}
     if file is None:
         result, lines = _count_leaves(leaves)
     else:
@@ -51,7 +52,7 @@ def _count_leaves(leaves: dict[str, list[str]]) -> tuple[CommandResult, list[str
 
 
 def _compare_leaves(paths: list[str], mapped: set[str]) -> tuple[CommandResult, list[str]]:
-    reasons = {path: reason for key in list_table_keys() for path, reason in list_unsupported(key).items()}
+    reasons = {path: reason for key in TABLES.keys for path, reason in list_unsupported(TABLES, key).items()}
     missing = {path: _find_reason(path, reasons) for path in paths if path not in mapped}
     totals = Counter(path.partition(".")[0] for path in paths)
     covered = Counter(path.partition(".")[0] for path in paths if path in mapped)

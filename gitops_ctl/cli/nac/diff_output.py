@@ -6,8 +6,7 @@ from gitops_ctl.cli.nac.stale import StaleDirectory
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.devices.config.explain.text import DiffForm, fold_diffs, format_diff, name_devices
-from gitops_ctl.devices.drivers.iosxe.config.commands.commands import RENDERING_NOTE
+from gitops_ctl.devices.config.explain.text import RENDERING_NOTE, DiffForm, fold_diffs, format_diff, name_devices
 from gitops_ctl.devices.yang.data.diff import format_data_json
 
 

@@ -22,9 +22,9 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.unreadable_text import decode_xml
 from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
 from gitops_ctl.devices.drivers.iosxe.config.coverage import ImportCoverage, measure_coverage
+from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_MODULE, NATIVE_TAG
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.yang.facts import load_facts
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.tables.data import describe_pointer
 from gitops_ctl.devices.yang.tables.importer import ImportResult
 from gitops_ctl.documents.nac.device import build_object_name
@@ -155,9 +155,9 @@ def _read_xml(file: Path) -> etree._Element:
         raise refuse("the file is not well-formed XML", error.lineno or 0) from None
     if root.getroottree().docinfo.internalDTD is not None:
         raise refuse("the file declares a document type, which NETCONF forbids")
-    result: list[etree._Element] = list(root.iter(load_facts().tag))
+    result: list[etree._Element] = list(root.iter(NATIVE_TAG))
     if len(result) != 1:
-        raise refuse(f"the file has {len(result)} <native> elements of Cisco-IOS-XE-native; one is required")
+        raise refuse(f"the file has {len(result)} <native> elements of {NATIVE_MODULE}; one is required")
     return result[0]
 
 

@@ -14,8 +14,8 @@ import click
 from gitops_ctl.cli.output import echo, sanitize
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.devices.drivers.iosxe.config.dialect import IOS_XE, TABLES
 from gitops_ctl.devices.yang.tables.leaf_types import TableModel
-from gitops_ctl.devices.yang.tables.table import list_table_keys, load_table
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.files import DirectoryFiles, ProjectFiles
@@ -29,9 +29,9 @@ path_argument = click.argument("path", type=click.Path(exists=True, path_type=Pa
 
 def find_model_type(path: tuple[str, ...]) -> type | None:
     """Return `list` or `dict` if the mapping tables have one at these keys."""
-    if path[0] not in list_table_keys():
+    if path[0] not in TABLES.keys:
         return None
-    shape = load_table(path[0]).shape
+    shape = TABLES.load(path[0]).shape
     for key in path[1:]:
         if key not in shape.children:
             return None
@@ -45,7 +45,7 @@ def resolve_files(files: ProjectFiles, root: str, *, selection: DeviceSelection 
     was_enabled = gc.isenabled()
     gc.disable()
     try:
-        return resolve_project(files, root, find_type=find_model_type, model=TableModel(), selection=selection)
+        return resolve_project(files, root, find_type=find_model_type, model=TableModel(IOS_XE), selection=selection)
     finally:
         if was_enabled:
             gc.enable()

@@ -10,8 +10,9 @@ from lxml import etree
 from gitops_ctl.api import patterns
 from gitops_ctl.cli.nac.options import load_project, path_argument, select_device
 from gitops_ctl.cli.output import echo
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
-from gitops_ctl.devices.yang.profile import PLATFORMS, Profile, read_profile
+from gitops_ctl.devices.config.driver import read_profile
+from gitops_ctl.devices.drivers.iosxe.config.profile import PLATFORMS, Profile
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 
 
@@ -46,13 +47,8 @@ def command(path: Path, device: str, release: str, platform: str | None) -> None
     resolved = select_device(load_project(path), device)
     declared = read_profile(resolved.declared_profile)
     profile = Profile(release or declared.release, platform or declared.platform)
-    tree = render_configuration(
-        resolved.configuration,
-        secret_pointers=resolved.secret_pointers,
-        release=profile.release,
-        platform=profile.platform,
-    )
-    sys.stdout.write(etree.tostring(build_native(tree), pretty_print=True, encoding="unicode"))
+    tree = render_configuration(resolved.configuration, profile, secret_pointers=resolved.secret_pointers)
+    sys.stdout.write(etree.tostring(build_xml(tree), pretty_print=True, encoding="unicode"))
     if profile.release_note:
         echo(f"Note: {profile.release_note}.", err=True)
     if resolved.cli:

@@ -7,7 +7,7 @@ from lxml import etree
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.drivers.iosxe.config.coverage import ImportCoverage, measure_coverage
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.tables.importer import ImportResult
 
 

@@ -8,9 +8,9 @@ from gitops_ctl.cli.device_lists.model import ListedDevice
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.devices.access.credentials import SshEndpoint
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
 from gitops_ctl.devices.drivers.iosxe.config.coverage import ImportCoverage
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.yang.tables.importer import ImportResult
 
 StoredSecrets = Mapping[str, Mapping[str, bytes]]

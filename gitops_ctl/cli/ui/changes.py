@@ -13,8 +13,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.observation import read_observation
-from gitops_ctl.devices.config.explain.text import format_diff
-from gitops_ctl.devices.drivers.iosxe.config.commands.commands import format_commands, format_configuration
+from gitops_ctl.devices.config.explain.text import format_commands, format_configuration, format_diff
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,11 +7,12 @@ from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Grant, GrantedConsent, Outcome, PublishedPlan
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.drivers.registry import find_kind_driver
 
 HALTED_CHANGE: Final = "HaltedChange"
 """The consent to go on after a halt. Only the manager reads it, so it is no `ConsentType`."""
 
-ROLLBACK_ADVICE: Final = "configure `netconf-yang feature candidate-datastore` on it so that it can roll back"
+CONFIG_KIND: Final = "IOSXEConfig"
 
 
 class GrantReason(enum.StrEnum):
@@ -161,3 +162,8 @@ class DeviceState:
     is_upgrading: bool = False
     allows_unconfirmed_writes: bool = False
     access: str = ""
+
+
+def get_rollback_advice() -> str:
+    """Say how to make a device offer confirmed commits."""
+    return find_kind_driver(CONFIG_KIND).rollback_advice

@@ -23,21 +23,36 @@ class Capability(Generic[T]):
 
 @dataclass(frozen=True, slots=True)
 class Driver:
-    """One network operating system. `capabilities` maps the name of a capability to `module:attribute`."""
+    """One network operating system.
+
+    Attributes:
+        capabilities: `module:attribute` by the name of a capability.
+        config_kind: the kind of object that holds the configuration of its devices.
+        rollback_advice: how to make one of its devices offer confirmed commits.
+    """
 
     name: str
     capabilities: Mapping[str, str]
+    config_kind: str = ""
+    rollback_advice: str = "enable confirmed commits on it so that it can roll back"
 
     def load(self, capability: Capability[T]) -> T:
         return cast("T", resolve_name(self.capabilities[capability.name]))
 
 
 def find_driver(name: str) -> Driver | None:
+    """Return the driver of this name, if there is one."""
     path = DRIVERS.get(name.upper())
     return None if path is None else cast("Driver", resolve_name(path))
 
 
+def find_kind_driver(kind: str) -> Driver:
+    """Return the driver whose data a kind holds, which is needed also where no device is at hand."""
+    return next(driver for name in DRIVERS if (driver := find_driver(name)) and driver.config_kind == kind)
+
+
 def supports(name: str, capability: str) -> bool:
+    """Return True if the driver exists and offers the capability."""
     driver = find_driver(name)
     return driver is not None and capability in driver.capabilities
 

@@ -1,44 +1,21 @@
-"""The YANG nodes that the mapping tables name, read from the generated `yang-facts.json`."""
+"""Builds the schema of each release and platform from a generated file with the YANG nodes that the tables name."""
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
-from functools import cache
+from collections.abc import Callable, Mapping, Sequence
+from functools import cache, cached_property
 from pathlib import Path
-from typing import Any, Final, Literal, TypeAlias
+from typing import Any, Final, TypeAlias
 
 import msgspec
 from msgspec.structs import replace
 
-from gitops_ctl.devices.yang.profile import PLATFORMS, RELEASES, Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import NETCONF, Converter, NodeKind, NodeRules, YangNode, YangType
 
-FACTS_FILE: Final = Path(__file__).parent / "yang-facts.json"
-MODULE_PREFIX: Final = "Cisco-IOS-XE-"
-NAMESPACE_PREFIX: Final = f"http://cisco.com/ns/yang/{MODULE_PREFIX}"
-_IRREGULAR_NAMESPACES: Final = {name: f"http://cisco.com/ns/yang/ios-xe/{name}" for name in ("sisf", "template")}
-
-NodeKind: TypeAlias = Literal["container", "presence", "list", "leaf", "leaf-list"]
 Target: TypeAlias = tuple[str, str]
 """A release and a platform."""
 OTHER_PLATFORM: Final = "other"
 """Stands for the platforms without facts of their own: every module and feature, and no deviation."""
-TARGETS: Final = tuple((release, name) for release in reversed(RELEASES) for name in (OTHER_PLATFORM, *PLATFORMS))
-"""The newest first."""
-_NO_NODES: Final[Mapping[str, "YangNode"]] = {}
-_SHARED: Final[dict[tuple[object, ...], "YangNode"]] = {}
-
-
-class YangType(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True):
-    """A type without unions. `ranges` bounds the value of a number and the length of a string."""
-
-    base: Literal["string", "integer", "decimal", "boolean", "empty", "enumeration"]
-    ranges: tuple[tuple[int | float, int | float], ...] = ()
-    patterns: tuple[str, ...] = ()
-    inverted_patterns: tuple[str, ...] = ()
-    names: tuple[str, ...] = ()
-    numbers: tuple[int | None, ...] = ()
-    """The number that each name stands for, where a device treats both as the same value (`www` and 80)."""
-    format: str = ""
-    """`ipv4`, `ipv6` or `mac`."""
+_NO_NODES: Final[Mapping[str, YangNode]] = {}
 
 
 class NodeRecord(msgspec.Struct, omit_defaults=True):
@@ -66,142 +43,122 @@ class NodeRecord(msgspec.Struct, omit_defaults=True):
 
 
 class FactsFile(msgspec.Struct):
-    """The content of `yang-facts.json`."""
+    """The content of a `yang-facts.json`.
+
+    `root` is the id of the model's one top-level node. If there are several, they are the children of a container
+    `config` without a module, which stands for the `<config>` of NETCONF.
+    """
 
     root: str
     types: dict[str, tuple[YangType, ...]]
     nodes: dict[str, NodeRecord]
 
 
-@dataclass(slots=True, eq=False)
-class YangNode:
-    """A schema node.
+class YangFacts:
+    """The facts of one driver.
 
     Attributes:
-        type: the members of the union, or the one type; empty for an interior node.
-        cases: `(choice, case)` for each choice between this node and its parent.
-        secret: a table maps a secret to this leaf.
-        compare: the converter that normalizes the values of this leaf.
-        children: by the name that table paths use.
-        missing: the children that only other releases or platforms have.
+        targets: each release with each platform, the newest first.
     """
 
-    name: str
-    namespace: str
-    kind: NodeKind
-    keys: tuple[str, ...] = ()
-    type: tuple[YangType, ...] = ()
-    default: str | None = None
-    cases: tuple[tuple[str, str], ...] = ()
-    user_ordered: bool = False
-    obsolete: bool = False
-    secret: bool = False
-    compare: str = ""
-    children: Mapping[str, "YangNode"] = field(default_factory=dict, repr=False)
-    missing: Mapping[str, "YangNode"] = field(default_factory=dict, repr=False)
-    tag: str = field(init=False, repr=False)
-    names_by_tag: Mapping[str, str] = field(init=False, repr=False)
-    has_value: bool = field(init=False, repr=False)
+    def __init__(
+        self,
+        file: Path,
+        profile: DeviceProfile,
+        converters: Mapping[str, Converter],
+        find_namespace: Callable[[str], str],
+        find_rules: Callable[[YangNode], NodeRules] = lambda node: node.rules,
+    ) -> None:
+        self._file, self._converters = file, converters
+        self._find_namespace, self._find_rules = find_namespace, find_rules
+        platforms = (OTHER_PLATFORM, *profile.platform_names)
+        self.targets = tuple((release, name) for release in reversed(profile.releases) for name in platforms)
+        self._shared: dict[tuple[object, ...], YangNode] = {}
+        self._load_root = cache(self._build_root)
+        self.select_targets = cache(self._select_targets)
 
-    def __post_init__(self) -> None:
-        self.tag = f"{{{self.namespace}}}{self.name}"
-        self.names_by_tag = {child.tag: name for name, child in self.children.items()}
-        self.has_value = any(member.base != "empty" for member in self.type)
+    def load(self, profile: DeviceProfile | None = None) -> YangNode:
+        """Return the root for a release and platform. Profiles share the subtrees that are equal.
 
-    @property
-    def key_nodes(self) -> tuple["YangNode", ...]:
-        """The leaves that identify an entry. The value of a leaf-list entry is its key."""
-        return (self,) if self.kind == "leaf-list" else tuple(self.children[key] for key in self.keys)
+        Where the profile leaves the release or platform open, the result has every node and accepts every value that one
+        of them does, and a leaf has a default only if it is the same for all.
+        """
+        if profile is None:
+            return self._load_root("", "")
+        return self._load_root(
+            profile.model_release, profile.platform if profile.platform in profile.platform_names else ""
+        )
 
-    def excludes(self, sibling: "YangNode") -> bool:
-        """Return True if the two nodes are in different cases of one choice."""
-        for (choice, case), (other_choice, other_case) in zip(self.cases, sibling.cases, strict=False):
-            if choice != other_choice:
-                return False
-            if case != other_case:
-                return True
-        return False
+    @cached_property
+    def _stored(self) -> FactsFile:
+        return msgspec.json.decode(self._file.read_bytes(), type=FactsFile)
 
+    def _build_root(self, release: str, platform: str) -> YangNode:
+        stored = self._stored
+        selected = {target for target in self.targets if release in ("", target[0]) and platform in ("", target[1])}
+        built: dict[tuple[str, frozenset[Target]], YangNode] = {}
 
-def load_facts(profile: Profile | None = None) -> YangNode:
-    """Return the `native` container of a release and platform. Profiles share the subtrees that are equal.
+        def build(node_id: str, present: frozenset[Target]) -> YangNode:
+            if (node := built.get((node_id, present))) is None:
+                record = stored.nodes[node_id]
+                targets = present & selected or present
+                children: dict[str, YangNode] = {}
+                missing: dict[str, YangNode] = {}
+                for name, child_id in record.children.items():
+                    words = stored.nodes[child_id].missing
+                    below = present - self.select_targets(words) if words else present
+                    (missing if below.isdisjoint(targets) else children)[name] = build(child_id, below)
+                forms = self._list_forms(record, targets)
+                identity = (node_id, forms, *children.values(), None, *missing.values())
+                node = built[node_id, present] = self._shared.get(identity) or self._shared.setdefault(
+                    identity, self._build_node(record, forms, children, missing)
+                )
+            return node
 
-    Where the profile leaves the release or platform open, the result has every node and accepts every value that one
-    of them does, and a leaf has a default only if it is the same for all.
-    """
-    release, platform = (profile.model_release, profile.platform) if profile else ("", "")
-    return _load_native(release, platform if platform in PLATFORMS else "")
+        root = build(stored.root, frozenset(self.targets))
+        built.clear()  # `build` refers to itself, which would keep this until a full garbage collection
+        return root
 
+    def _select_targets(self, words: str) -> frozenset[Target]:
+        """Return what words such as `17.9 17.12/ISR` name."""
+        return frozenset(target for target in self.targets if {*target, "/".join(target)}.intersection(words.split()))
 
-@cache
-def _load_native(release: str, platform: str) -> YangNode:
-    stored = _read_file()
-    selected = {target for target in TARGETS if release in ("", target[0]) and platform in ("", target[1])}
-    built: dict[tuple[str, frozenset[Target]], YangNode] = {}
+    def _list_forms(self, record: NodeRecord, targets: frozenset[Target]) -> tuple[str, ...]:
+        """Return the keys of the differences that apply, the newest first. "" is the record itself."""
+        if not record.differences:
+            return ("",)
+        by_target = {target: words for words in record.differences for target in self.select_targets(words)}
+        return tuple(dict.fromkeys(by_target.get(target, "") for target in self.targets if target in targets))
 
-    def build(node_id: str, present: frozenset[Target]) -> YangNode:
-        if (node := built.get((node_id, present))) is None:
-            record = stored.nodes[node_id]
-            targets = present & selected or present
-            children: dict[str, YangNode] = {}
-            missing: dict[str, YangNode] = {}
-            for name, child_id in record.children.items():
-                words = stored.nodes[child_id].missing
-                below = present - select_targets(words) if words else present
-                (missing if below.isdisjoint(targets) else children)[name] = build(child_id, below)
-            forms = _list_forms(record, targets)
-            identity = (node_id, forms, *children.values(), None, *missing.values())
-            node = _SHARED.get(identity) or _SHARED.setdefault(identity, _build_node(record, forms, children, missing))
-            built[node_id, present] = node
+    def _build_node(
+        self,
+        record: NodeRecord,
+        differences: tuple[str, ...],
+        children: dict[str, YangNode],
+        missing: dict[str, YangNode],
+    ) -> YangNode:
+        forms = [
+            msgspec.convert(msgspec.to_builtins(record) | record.differences[words], NodeRecord) if words else record
+            for words in differences
+        ]
+        newest = forms[0]
+        node = YangNode(
+            name=newest.name,
+            namespace=self._find_namespace(newest.module) if newest.module else NETCONF,
+            kind=newest.kind,
+            keys=newest.keys,
+            type=_merge_types([self._stored.types.get(form.type, ()) for form in forms]),
+            default=newest.default if all(form.default == newest.default for form in forms) else None,
+            cases=newest.cases,
+            user_ordered=newest.user_ordered,
+            obsolete=newest.obsolete,
+            secret=newest.secret,
+            compare=self._converters[newest.compare] if newest.compare else None,
+            children=children or _NO_NODES,
+            missing=missing or _NO_NODES,
+        )
+        node.rules = self._find_rules(node)
         return node
-
-    native = build(stored.root, frozenset(TARGETS))
-    built.clear()  # `build` refers to itself, which would keep this until a full garbage collection
-    return native
-
-
-@cache
-def _read_file() -> FactsFile:
-    return msgspec.json.decode(FACTS_FILE.read_bytes(), type=FactsFile)
-
-
-@cache
-def select_targets(words: str) -> frozenset[Target]:
-    """Return what words such as `17.9 17.12/ISR` name."""
-    return frozenset(target for target in TARGETS if {*target, "/".join(target)}.intersection(words.split()))
-
-
-def _list_forms(record: NodeRecord, targets: frozenset[Target]) -> tuple[str, ...]:
-    """Return the keys of the differences that apply, the newest first. "" is the record itself."""
-    if not record.differences:
-        return ("",)
-    by_target = {target: words for words in record.differences for target in select_targets(words)}
-    return tuple(dict.fromkeys(by_target.get(target, "") for target in TARGETS if target in targets))
-
-
-def _build_node(
-    record: NodeRecord, differences: tuple[str, ...], children: dict[str, YangNode], missing: dict[str, YangNode]
-) -> YangNode:
-    forms = [
-        msgspec.convert(msgspec.to_builtins(record) | record.differences[words], NodeRecord) if words else record
-        for words in differences
-    ]
-    newest = forms[0]
-    return YangNode(
-        name=newest.name,
-        namespace=_IRREGULAR_NAMESPACES.get(newest.module, NAMESPACE_PREFIX + newest.module),
-        kind=newest.kind,
-        keys=newest.keys,
-        type=_merge_types([_read_file().types.get(form.type, ()) for form in forms]),
-        default=newest.default if all(form.default == newest.default for form in forms) else None,
-        cases=newest.cases,
-        user_ordered=newest.user_ordered,
-        obsolete=newest.obsolete,
-        secret=newest.secret,
-        compare=newest.compare,
-        children=children or _NO_NODES,
-        missing=missing or _NO_NODES,
-    )
 
 
 def _merge_types(types: Sequence[tuple[YangType, ...]]) -> tuple[YangType, ...]:

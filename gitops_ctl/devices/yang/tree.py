@@ -1,12 +1,11 @@
 """A device configuration as a tree of YANG data nodes, desired or observed."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.drivers.iosxe.config.device_forms import resolve_synonym
-from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.values import normalize_value
 from gitops_ctl.documents.nac.model import KEPT_SECRET
@@ -32,8 +31,8 @@ class ConfigNode:
         explicit: a desired default that the device has only if it shows it.
         pointer: the place in the data that a desired node comes from.
         unmapped: the XML of the observed children that no table names, by tag.
-        stored: what the device holds and the tree shows in another form: the entries of `spanning-tree`, or a
-            second node with this id.
+        stored: what the device holds and the tree shows in another form: entries that each stand for a
+            range of keys, or a second node with this id.
     """
 
     schema: YangNode
@@ -99,11 +98,17 @@ class DesiredConfig(ConfigNode):
     secret_leaves: list[tuple[ConfigNode, ...]] = field(default_factory=list)
 
 
+class AssumedNode(ConfigNode):
+    """A node that was written and that the device does not show. Its value is not known."""
+
+    __slots__ = ()
+
+
 def build_node_id(name: str, schema: YangNode, keys: tuple[str, ...]) -> NodeId:
     """Return the id of a node, the same for every spelling of its keys."""
     if not keys:
-        return resolve_synonym((name,))
-    return resolve_synonym(
+        return schema.rules.resolve_id((name,))
+    return schema.rules.resolve_id(
         (name, *(normalize_value(leaf, key) for leaf, key in zip(schema.key_nodes, keys, strict=True)))
     )
 
@@ -111,3 +116,12 @@ def build_node_id(name: str, schema: YangNode, keys: tuple[str, ...]) -> NodeId:
 def format_path(nodes: Iterable[ConfigNode]) -> str:
     """Return the YANG path of the last of these nodes, without secrets."""
     return "".join(f"/{node.format_step()}" for node in nodes)
+
+
+def set_node(root: ConfigNode, trail: Iterable[ConfigNode], value: str) -> None:
+    """Create the nodes of a path, and give the last one a value."""
+    node = root
+    for step in trail:
+        node = node.children.setdefault(step.node_id, replace(step, children={}))
+        node.exists = True
+    node.value = value if node.schema.has_value else ""

@@ -8,8 +8,7 @@ from typing import Final
 
 import jsonschema_rs
 
-from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
-from gitops_ctl.devices.yang.facts import YangNode, YangType
+from gitops_ctl.devices.yang.schema import YangNode, YangType
 
 _INTEGER: Final = re.compile(r"[+-]?[0-9]{1,20}")
 _DECIMAL: Final = re.compile(r"[+-]?[0-9]{1,20}(\.[0-9]{1,18})?")
@@ -65,7 +64,7 @@ def find_enumeration_name(leaf: YangNode, text: str) -> str | None:
 @lru_cache(maxsize=4096)
 def normalize_value(leaf: YangNode, text: str) -> str:
     """Return one spelling for all values that a device treats as equal."""
-    normalize = CONVERTERS[leaf.compare].normalize if leaf.compare else None
+    normalize = leaf.compare.normalize if leaf.compare else None
     return normalize(text.strip()) if normalize else _normalize_by_type(leaf, text.strip())
 
 

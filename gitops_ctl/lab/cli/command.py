@@ -17,7 +17,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.access.lab_clients import LAB_ADDRESS, LAB_USERNAME
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.lab.cli.rehearsal import format_keep_command, plan_rehearsal, require_nothing_to_keep, start_rehearsal
 from gitops_ctl.lab.cli.show import print_configuration

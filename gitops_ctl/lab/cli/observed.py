@@ -9,7 +9,7 @@ from gitops_ctl.cli.connection import ClusterTarget, connect, is_cluster_named
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 
 _TIMEOUT_S: Final = 30.0

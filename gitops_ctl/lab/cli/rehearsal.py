@@ -36,9 +36,9 @@ from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.git_cli import read_git_config, run_git
 from gitops_ctl.devices.access.lab_clients import LAB_ADDRESS
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.model.jump_host import list_secret_names
-from gitops_ctl.devices.yang.profile import Profile
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration
 from gitops_ctl.lab.cli.observed import ObservedDevice, fetch_observed
 from gitops_ctl.lab.cli.show import build_login

@@ -15,9 +15,10 @@ from gitops_ctl.devices.access.credentials import parse_ssh_endpoint
 from gitops_ctl.devices.access.lab_clients import LAB_ADDRESS, LAB_USERNAME
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_resolvable
-from gitops_ctl.devices.drivers.iosxe.config.commands.commands import RENDERING_NOTE, format_configuration
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.config.explain.text import RENDERING_NOTE, format_configuration
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.lab.devices.state import LabDirectory, LabPlan, LabSwitch
 from gitops_ctl.server.lab_processes import LAB_KINDS
@@ -38,7 +39,7 @@ def print_configuration(name: str, *, form: str) -> None:
     tree = parse_native(run_async(read_native(endpoint))[0], None, profile)
     echo(f"{switch.name} of the {directory.kind} lab:", err=True)
     if form == "xml":
-        sys.stdout.write(etree.tostring(build_native(tree), pretty_print=True, encoding="unicode"))
+        sys.stdout.write(etree.tostring(build_xml(tree), pretty_print=True, encoding="unicode"))
         return
     imported = import_resolvable(tree, profile)
     if form == "data":

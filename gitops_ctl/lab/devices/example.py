@@ -2,8 +2,8 @@
 
 from typing import Any, Final
 
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.lab.devices.seed import render_seed
 from gitops_ctl.lab.devices.state import LabSwitch
 

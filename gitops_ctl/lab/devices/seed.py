@@ -7,8 +7,8 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 
 _PREFIXES_BY_TYPE: Final = {"5": "$1$lab$", "7": "00", "8": "$8$lab$", "9": "$9$lab$"}
@@ -20,7 +20,7 @@ def invent_secrets(configuration: JsonObject, keys: Mapping[str, str], profile: 
     values = {pointer: hashlib.sha256(key.encode()).hexdigest()[:16] for pointer, key in keys.items()}
     if not values:
         return {}
-    desired = render_configuration(configuration, secrets=values, release=profile.release, platform=profile.platform)
+    desired = render_configuration(configuration, profile, secrets=values)
     result = dict(values)
     for *_, parent, leaf in desired.secret_leaves:
         for kind in (node.value for node in parent.children.values() if node.write_only and leaf.pointer in values):
@@ -32,5 +32,5 @@ def invent_secrets(configuration: JsonObject, keys: Mapping[str, str], profile: 
 
 def render_seed(configuration: JsonObject, profile: Profile, secrets: Mapping[str, str] | None = None) -> str:
     """Return the XML of a device that has this configuration."""
-    tree = render_configuration(configuration, secrets=secrets, release=profile.release, platform=profile.platform)
-    return etree.tostring(build_native(tree, redact=False), encoding="unicode")
+    tree = render_configuration(configuration, profile, secrets=secrets)
+    return etree.tostring(build_xml(tree, redact=False), encoding="unicode")

@@ -12,7 +12,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.devices.access.lab_clients import LAB_USERNAME
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.lab.devices.state import LabDirectory, LabSwitch
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer

@@ -1,1 +1,1 @@
-"""Descriptions of device configuration changes for commands and pull requests."""
+"""Describes changes of device configuration for commands and pull requests. Start with `device_diff`."""

@@ -2,29 +2,22 @@
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 from functools import cache, lru_cache
-from typing import Any, Final, TypeAlias
+from typing import Any
 
 from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, build_data_tree
-from gitops_ctl.devices.yang.facts import YangNode, load_facts
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.plan.overlay import Trail
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tables.reverse import TableReader
-from gitops_ctl.devices.yang.tables.table import Group, Row, list_table_keys, load_table
-from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id
-
-Trail: TypeAlias = tuple[ConfigNode, ...]
-"""The nodes of a path, without their children."""
-
-_INTERFACES: Final = ("interface",)
-_OWNERS: Final = {("vlan", "configuration-entry"): "vlan-list", ("ntp", "trusted-key"): "authentication-key"}
-"""Lists that the data has in the entries of a sibling list with the same key."""
+from gitops_ctl.devices.yang.tables.table import Group, Row, TableSet
+from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id, set_node
 
 
 @lru_cache(maxsize=4096)
-def parse_trail(path: str, profile: Profile) -> Trail:
+def parse_trail(path: str, profile: DeviceProfile) -> Trail:
     """Return the nodes of a path such as `/vlan/vlan-list[id=10]/name`; none if the model lacks one of them."""
-    return _parse_below(path, load_facts(profile)) or ()
+    return _parse_below(path, profile.schema) or ()
 
 
 def _parse_below(path: str, parent: YangNode) -> Trail | None:
@@ -38,15 +31,6 @@ def _parse_below(path: str, parent: YangNode) -> Trail | None:
         if matched and (below := _parse_below(path[matched.end() :], schema)) is not None:
             return (ConfigNode(schema, build_node_id(name, schema, matched.groups()), matched.groups()), *below)
     return None
-
-
-def set_node(root: ConfigNode, trail: Trail, value: str) -> None:
-    """Create the nodes of a path, and give the last one a value."""
-    node = root
-    for step in trail:
-        node = node.children.setdefault(step.node_id, replace(step, children={}))
-        node.exists = True
-    node.value = value if node.schema.has_value else ""
 
 
 def remove_node(root: ConfigNode, trail: Trail) -> None:
@@ -72,45 +56,26 @@ def copy_tree(node: ConfigNode) -> ConfigNode:
     return ConfigNode(node.schema, node.node_id, node.keys, node.value, children, pointer=node.pointer)
 
 
-def read_data(root: ConfigNode, table_keys: Iterable[str]) -> dict[str, Any]:
+def read_data(tables: TableSet, root: ConfigNode, table_keys: Iterable[str]) -> dict[str, Any]:
     """Return the data of these top-level keys."""
-    reader, tables = TableReader(), map(load_table, table_keys)
-    values = {table.key: reader.read(table.variants, table.shape, (), (root,)) for table in tables}
+    reader = TableReader()
+    values = {
+        table.key: reader.read(table.variants, table.shape, (), (root,)) for table in map(tables.load, table_keys)
+    }
     return {key: value for key, value in values.items() if value is not None}
 
 
-def keep_interfaces(root: ConfigNode, trails: Iterable[Trail]) -> None:
-    """Drop the interfaces that no path leads through: reading all ports of a switch would take most of the time.
-
-    The port of a subinterface is added before it, because the data has a subinterface in the entry of its port.
-    """
-    paths = [trail for trail in trails if trail[0].node_id == _INTERFACES and trail[1:]]
-    present = root.children.pop(_INTERFACES, None)
-    for top, *below in paths:
-        port = next((node for node in below if node.keys), None)
-        if port is not None and "." in port.keys[0]:
-            name, keys = port.node_id[0], (port.keys[0].partition(".")[0],)
-            schema = top.schema.children[name]
-            set_node(root, (top, ConfigNode(schema, build_node_id(name, schema, keys), keys)), "")
-    for top, child, *_ in paths:
-        set_node(root, (top,), "")
-        if present is not None and child.node_id in present.children:
-            root.children[_INTERFACES].children[child.node_id] = present.children[child.node_id]
-
-
 @lru_cache(maxsize=4096)
-def list_path_keys(path: str, value: str, profile: Profile) -> tuple[DataKey, ...]:
+def list_path_keys(path: str, value: str, profile: DeviceProfile) -> tuple[DataKey, ...]:
     """Return the keys of the data that write a node: those that only select it, such as `action`, and then its own."""
     if not (trail := parse_trail(path, profile)):
         return ()
-    root = ConfigNode(load_facts(profile))
-    keep_interfaces(root, [trail])
-    if trail[1:] and (owner := _OWNERS.get((trail[0].node_id[0], trail[1].node_id[0]))):
-        schema = trail[0].schema.children[owner]
-        set_node(root, (trail[0], ConfigNode(schema, build_node_id(owner, schema, trail[1].keys), trail[1].keys)), "")
+    root, dialect, tables = ConfigNode(profile.schema), profile.dialect, profile.dialect.tables
+    dialect.narrow_tree(root, [trail])
+    dialect.add_owner(root, trail)
     set_node(root, trail, value)
     try:
-        tree = build_data_tree(read_data(root, find_table_keys(trail)))
+        tree = build_data_tree(tables, read_data(tables, root, find_table_keys(tables, trail)))
     except ValueError:
         return ()  # a set of VLANs that was truncated
     # A flag whose default is true reads as false from a tree that has nothing else.
@@ -123,22 +88,22 @@ def _list_last_entry(tree: DataNode) -> list[DataNode]:
     return [node for node in tree.walk() if node.kind == "entry"][-1:]
 
 
-def find_table_keys(trail: Trail) -> tuple[str, ...]:
+def find_table_keys(tables: TableSet, trail: Trail) -> tuple[str, ...]:
     """Return the top-level keys whose tables may write a path."""
-    return _index_tables().get(trail[0].node_id[0], ())
+    return _index_tables(tables).get(trail[0].node_id[0], ())
 
 
 @cache
-def _index_tables() -> dict[str, tuple[str, ...]]:
+def _index_tables(tables: TableSet) -> dict[str, tuple[str, ...]]:
     index: dict[str, tuple[str, ...]] = {}
-    for key in list_table_keys():
-        for name in set(_list_roots(load_table(key).variants, 0)):
+    for key in tables.keys:
+        for name in set(_list_roots(tables.load(key).variants, 0)):
             index[name] = (*index.get(name, ()), key)
     return index
 
 
 def _list_roots(variants: Iterable[Row | Group], depth: int) -> Iterator[str]:
-    """Yield the children of `native` that rows write to, if their base is `depth` nodes below it."""
+    """Yield the children of the root that rows write to, if their base is `depth` nodes below it."""
     for variant in variants:
         path = variant.path
         start = 0 if path.absolute else depth - path.up

@@ -2,14 +2,16 @@
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any, Final
+from typing import Final
 
 from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_spec
 from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff, chain_changes, diff_data
 from gitops_ctl.devices.yang.data.tree import build_data_tree
-from gitops_ctl.devices.yang.plan.diff import Change, diff_trees
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.plan.changes import diff_trees
+from gitops_ctl.devices.yang.plan.model import Change
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import DesiredConfig
 
@@ -115,8 +117,11 @@ def compare_specs(old: DeviceSpec | None, new: DeviceSpec | None) -> DeviceDiff:
 def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], undone: Sequence[Change]) -> DataDiff:
     """Compare the data of the top-level keys whose YANG nodes differ. `undone` has the pointers into the old data."""
     names = {change.key for change in (*changes, *undone)}
+    dialect = new.profile.dialect
     before, after = (
-        build_data_tree({name: value for name, value in spec.configuration.items() if name in names}, spec.secrets)
+        build_data_tree(
+            dialect.tables, {name: value for name, value in spec.configuration.items() if name in names}, spec.secrets
+        )
         for spec in (old, new)
     )
     lost, gained = ({change.pointer for change in side} for side in (undone, changes))
@@ -126,7 +131,7 @@ def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], 
         if (key := after.find_by_pointer(change.pointer).key) not in listed:
             found.append(DataChange("move", key, note="moves within its list"))
             listed.add(key)
-    return DataDiff(before, after, tuple(found))
+    return DataDiff(before, after, tuple(found), dialect)
 
 
 def _render_both(old: DeviceSpec, new: DeviceSpec) -> list[DesiredConfig] | None:
@@ -142,21 +147,17 @@ def _render_both(old: DeviceSpec, new: DeviceSpec) -> list[DesiredConfig] | None
     try:
         return _render_for(old, new, new.profile)
     except InvalidConfiguration:
-        _render(new, new.profile, secret_pointers=new.secrets)
+        render_configuration(new.configuration, new.profile, secret_pointers=new.secrets)
         # The change may be the one that removes what this release does not take.
-        return _render_for(old, new, Profile())
+        return _render_for(old, new, build_profile())
 
 
-def _render_for(old: DeviceSpec, new: DeviceSpec, profile: Profile) -> list[DesiredConfig]:
+def _render_for(old: DeviceSpec, new: DeviceSpec, profile: DeviceProfile) -> list[DesiredConfig]:
     try:
-        return [_render(spec, profile, secrets=spec.secrets) for spec in (old, new)]
+        return [render_configuration(spec.configuration, profile, secrets=spec.secrets) for spec in (old, new)]
     except InvalidConfiguration:
         # A key name is not a valid placeholder for every leaf, for example for an address.
-        return [_render(spec, profile, secret_pointers=spec.secrets) for spec in (old, new)]
-
-
-def _render(spec: DeviceSpec, profile: Profile, **secrets: Any) -> DesiredConfig:
-    return render_configuration(spec.configuration, release=profile.release, platform=profile.platform, **secrets)
+        return [render_configuration(spec.configuration, profile, secret_pointers=spec.secrets) for spec in (old, new)]
 
 
 def _describe_settings(old: DeviceSpec | None, new: DeviceSpec) -> Iterator[str]:

@@ -13,13 +13,14 @@ from gitops_ctl.api.names import (
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.config.driver import build_profile, read_profile
+from gitops_ctl.devices.config.model import CONFIG_KIND
 from gitops_ctl.devices.config.validation.discovery import DiscoveredProject
-from gitops_ctl.devices.yang.profile import Profile, read_profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
 from gitops_ctl.documents.nac.model import ResolvedDevice
 
-_KIND: Final = "IOSXEConfig"
 _SETTINGS: Final = ("driftPolicy", "driftDetectInterval", "confirmTimeoutSeconds", "writeStartup")
 _CONSENTS: Final = (ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL)
 
@@ -42,7 +43,7 @@ class DeviceSpec:
     secrets: Mapping[str, str] = field(default_factory=dict)
     cli: Mapping[str, str] = field(default_factory=dict, repr=False)
     settings: Mapping[str, str] = field(default_factory=dict)
-    profile: Profile = field(default_factory=Profile)
+    profile: DeviceProfile = field(default_factory=build_profile)
 
     @property
     def namespace(self) -> str:
@@ -69,7 +70,7 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
         values["acceptUnverified"] = ", ".join(map(str, accepted))
     values |= {name: get_str(annotations, name) for name in _CONSENTS if name in annotations}
     return DeviceSpec(
-        id=ObjectId(CONFIG_GROUP, _KIND, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")),
+        id=ObjectId(CONFIG_GROUP, CONFIG_KIND, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")),
         device=get_str(spec, "deviceRef", "name"),
         file=file,
         configuration=get_object(spec, "source", "inline"),
@@ -88,7 +89,7 @@ def read_device_specs(documents: DocumentSet) -> list[DeviceSpec]:
     return [
         read_device_spec(document.tree, file=document.file)
         for document in (*documents.documents, *documents.duplicates)
-        if (document.id.group, document.id.kind) == (CONFIG_GROUP, _KIND)
+        if (document.id.group, document.id.kind) == (CONFIG_GROUP, CONFIG_KIND)
     ]
 
 

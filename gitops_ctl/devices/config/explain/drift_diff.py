@@ -10,10 +10,11 @@ from functools import cached_property
 from typing import Final, cast
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_VALUE_LENGTH, RESEND_CAUSES
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
 from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain import device_data
-from gitops_ctl.devices.config.explain.device_data import Trail, list_path_keys, parse_trail
+from gitops_ctl.devices.config.explain.device_data import list_path_keys, parse_trail
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.yang.data.diff import (
     SECRET_NOTES,
@@ -24,9 +25,11 @@ from gitops_ctl.devices.yang.data.diff import (
     format_text,
 )
 from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, Step, build_data_tree, format_key
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.plan.overlay import Trail
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
-from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.tables.table import TableSet
+from gitops_ctl.devices.yang.tree import ConfigNode, set_node
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
 RESTORED_NOTE: Final = "restored: the device had this before"
@@ -43,17 +46,21 @@ class DriftReader:
 
     configuration: JsonObject
     secrets: Mapping[str, str]
-    profile: Profile
+    profile: DeviceProfile
 
     @classmethod
     def from_object(cls, obj: JsonObject) -> "DriftReader":
         spec, status = read_device_spec(obj), get_object(obj, "status")
-        profile = Profile(get_str(status, "deviceRelease"), get_str(status, "devicePlatform"))
+        profile = build_profile(get_str(status, "deviceRelease"), get_str(status, "devicePlatform"))
         return cls(spec.configuration, spec.secrets, profile)
+
+    @property
+    def _tables(self) -> TableSet:
+        return self.profile.dialect.tables
 
     @cached_property
     def _declared(self) -> DataNode:
-        return build_data_tree(self.configuration, self.secrets)
+        return build_data_tree(self._tables, self.configuration, self.secrets)
 
     def name_place(self, path: str, pointer: str = "", value: str = "") -> DataKey:
         """Return the key of a YANG node or a pointer; the path itself if the data has no key for it."""
@@ -106,7 +113,7 @@ class DriftReader:
                 others.append(self.describe_entry(entry))
             elif get_bool(entry, "restores"):
                 changes[found.steps] = replace(found, note=RESTORED_NOTE)
-        return DataDiff(before, after, (*changes.values(), *others))
+        return DataDiff(before, after, (*changes.values(), *others), self.profile.dialect)
 
     def _find_trail(self, entry: JsonObject) -> Trail:
         """Return the nodes of an entry; none if it is no difference, or if it does not tell its place and values."""
@@ -135,43 +142,41 @@ class DriftReader:
         return replace(change, operation="update", new="false") if is_off else change
 
     def _read_sides(self, entries: Sequence[tuple[JsonObject, Trail]]) -> tuple[DataNode, DataNode]:
-        names = sorted({key for _, trail in entries for key in device_data.find_table_keys(trail)})
+        names = sorted({key for _, trail in entries for key in device_data.find_table_keys(self._tables, trail)})
         after, labels = self._render(names, [trail for _, trail in entries])
         entries = [(entry, _find_secret_keys(after, trail, get_str(entry, "pointer"))) for entry, trail in entries]
-        device_data.keep_interfaces(after, [trail for _, trail in entries])
+        self.profile.dialect.narrow_tree(after, [trail for _, trail in entries])
         for entry, trail in entries:
             if kept := trail[: get_int(entry, "keptSteps")]:
-                device_data.set_node(after, kept, "")
+                set_node(after, kept, "")
         for entry, trail in entries:
             value = get_str(entry, "desired")
             if value and (value != REDACTED or get_bool(entry, "restores")):
-                device_data.set_node(after, trail, value)
+                set_node(after, trail, value)
         before = device_data.copy_tree(after)
         for entry, trail in entries:
             if get_str(entry, "operation") == "create":
                 device_data.remove_node(before, trail)
         for entry, trail in entries:
             if get_str(entry, "operation") != "create":
-                device_data.set_node(before, trail, get_str(entry, "observed"))
-        old, new = (build_data_tree(device_data.read_data(tree, names), labels) for tree in (before, after))
+                set_node(before, trail, get_str(entry, "observed"))
+        old, new = (
+            build_data_tree(self._tables, device_data.read_data(self._tables, tree, names), labels)
+            for tree in (before, after)
+        )
         return old, new
 
     def _render(self, names: Sequence[str], trails: Sequence[Trail]) -> tuple[ConfigNode, dict[str, str]]:
         """Return the tree of some top-level keys, and the source of each secret. No secret value gets into the tree."""
-        configuration = {name: self.configuration[name] for name in names if name in self.configuration}
-        if ports := get_objects(configuration, "interfaces", "ethernets"):
-            # Most of a switch is ports. None keeps the positions, which the pointers have.
-            wanted = {node.keys[0].partition(".")[0] for trail in trails for node in trail if node.keys}
-            kept = [port if str(port.get("id")).partition(".")[0] in wanted else None for port in ports]
-            configuration["interfaces"] = {**get_object(configuration, "interfaces"), "ethernets": kept}
+        declared = {name: self.configuration[name] for name in names if name in self.configuration}
+        configuration = self.profile.dialect.narrow_data(declared, trails)
         labels = {}
-        for node in (node for node in build_data_tree(configuration, self.secrets).walk() if node.hidden):
+        for node in (node for node in build_data_tree(self._tables, configuration, self.secrets).walk() if node.hidden):
             if node.kind == "value":
                 labels[node.pointer] = self.secrets.get(node.pointer, KEPT_SECRET * (node.items == (KEPT_SECRET,)))
             else:
                 labels |= {key: name for key, name in self.secrets.items() if key.startswith(f"{node.pointer}/")}
-        release, platform = self.profile.release, self.profile.platform
-        tree = render_configuration(configuration, secret_pointers=labels, release=release, platform=platform)
+        tree = render_configuration(configuration, self.profile, secret_pointers=labels)
         return device_data.copy_tree(tree), labels
 
 

@@ -8,17 +8,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_objects, get_str
+from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
 from gitops_ctl.devices.config.worker.blockers import find_write_blocker
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
-from gitops_ctl.devices.drivers.iosxe.config.management import (
-    find_management_path,
-    is_login_change,
-    is_management_change,
-    is_management_cli,
-)
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.yang.plan.model import MASS_REMOVAL_ENTRIES, MASS_REMOVAL_SHARE, Change
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
@@ -59,7 +53,7 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[Obstacle]:
     if old is None:
         return
     consent = "so it will probably wait for a signed consent; `gitops-ctl follow` then gives the command"
-    if any(change.operation != "create" and is_login_change(change) for change in changes):
+    if any(change.operation != "create" and load_driver().is_login_change(change) for change in changes):
         yield Obstacle("ManagementChange", f"this replaces or removes a login, {consent}")
     elif lacks_rollback and _risks_access(write, changes, blocks):
         yield Obstacle("ManagementChange", f"this changes management access without a rollback, {consent}")
@@ -72,20 +66,14 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[Obstacle]:
 
 def _risks_access(write: PlannedWrite, changes: tuple[Change, ...], blocks: list[str]) -> bool:
     tree = _render(write.old or write.new)
-    management = find_management_path(
-        None if tree is None else build_native(tree), get_str(write.device, "spec", "address")
-    )
-    return any(is_management_change(change.path, management) for change in changes) or any(
-        is_management_cli(text, management) for text in blocks
-    )
+    driver, address = load_driver(), get_str(write.device, "spec", "address")
+    management = driver.find_management_path(None if tree is None else driver.build_redacted(tree), address, "")
+    return any(map(management.is_cut_by, changes)) or any(map(management.is_cut_by_cli, blocks))
 
 
 def _render(spec: DeviceSpec) -> ConfigNode | None:
-    release, platform = spec.profile.release, spec.profile.platform
     try:
-        return render_configuration(
-            spec.configuration, release=release, platform=platform, secret_pointers=spec.secrets
-        )
+        return render_configuration(spec.configuration, spec.profile, secret_pointers=spec.secrets)
     except InvalidConfiguration:
         return None
 

@@ -15,12 +15,12 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 )
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
 from gitops_ctl.devices.config.plan.notes import list_plan_notes
 from gitops_ctl.devices.yang.data.tree import format_key
-from gitops_ctl.devices.yang.plan.diff import Change
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.plan.model import Change
 
 _CHECK_RECORD_PERIOD_S: Final = 3600
 """While nothing changes, a worker stores the time of its last check only this often."""
@@ -57,7 +57,7 @@ def read_observation(
     if not drift.entries:
         return replace(empty, notes=tuple(notes))
     secrets = {ref.pointer: f"{ref.name}/{ref.key}" for ref in config.spec.secret_refs}
-    profile = Profile(status.device_release or "", status.device_platform or "")
+    profile = build_profile(status.device_release or "", status.device_platform or "")
     reader = DriftReader(config.spec.source.inline, secrets, profile)  # type: ignore[arg-type]
     for entry in (entry for entry in drift.entries if entry.unverified):
         location = entry.pointer and locate(entry.pointer)

@@ -7,7 +7,7 @@ from typing import Any
 
 from gitops_ctl.core.unreadable_text import is_unreadable
 from gitops_ctl.devices.config.validation.resolved import find_unresolved_values, is_unresolved
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tables.importer import ImportResult, import_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
@@ -25,7 +25,7 @@ class _EnvTag:
         return f"!env {self.key}"
 
 
-def import_resolvable(observed: ConfigNode, profile: Profile, *, env_secrets: bool = False) -> ImportResult:
+def import_resolvable(observed: ConfigNode, profile: DeviceProfile, *, env_secrets: bool = False) -> ImportResult:
     """Import a tree. Nodes with text that is unreadable, or not for a resolved file, are removed and listed as unmapped.
 
     Secrets stay on the device, and so do the entries that a secret names. With `env_secrets`, both get placeholders.
@@ -55,15 +55,14 @@ def _keep_secrets(value: Any, pointer: str, secrets: frozenset[str]) -> Any:
     return KEPT_SECRET if pointer in secrets else value
 
 
-def _import_readable(observed: ConfigNode, profile: Profile) -> ImportResult:
-    target = asdict(profile)
-    imported = import_configuration(observed, **target)
+def _import_readable(observed: ConfigNode, profile: DeviceProfile) -> ImportResult:
+    imported = import_configuration(observed, profile)
     if not any(find_unresolved_values(imported.configuration)) and not is_unreadable(str(imported.configuration)):
         return imported
     # Only the desired tree knows which entries are replaced as a whole, and so must be left out as a whole.
-    configuration = import_configuration(observed, **target, keep_secrets=True).configuration
-    removed = tuple(_remove_unresolved(observed, render_configuration(configuration, **target), ""))
-    imported = import_configuration(observed, **target)
+    configuration = import_configuration(observed, profile, keep_secrets=True).configuration
+    removed = tuple(_remove_unresolved(observed, render_configuration(configuration, profile), ""))
+    imported = import_configuration(observed, profile)
     return replace(imported, unmapped=(*imported.unmapped, *removed))
 
 
@@ -92,12 +91,12 @@ def name_secret_keys(device: str, imported: ImportResult) -> dict[str, str]:
     }
 
 
-def format_raw_data(device: str, imported: ImportResult, profile: Profile) -> str:
+def format_raw_data(device: str, imported: ImportResult, profile: DeviceProfile) -> str:
     """Return a data file with one device, in which every placeholder of a secret is an `!env` reference."""
     configuration = _convert(imported.configuration, "", name_secret_keys(device, imported))
     declared = {key: value for key, value in asdict(profile).items() if value}
     item = {"name": device, **({"yang_profile": declared} if declared else {}), "configuration": configuration}
-    return format_yaml({"iosxe": {"devices": [item]}})
+    return format_yaml({profile.dialect.data_key: {"devices": [item]}})
 
 
 def _convert(value: Any, pointer: str, secret_keys: dict[str, str]) -> Any:

@@ -4,14 +4,32 @@ import json
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Literal, TypeAlias
+from typing import Final, Literal, TypeAlias
 
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.devices.drivers.iosxe.config.commands.commands import format_commands
-from gitops_ctl.devices.yang.data.diff import format_data_changes
-from gitops_ctl.devices.yang.plan.diff import Change
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
+from gitops_ctl.devices.yang.data.diff import DataDiff, diff_data, format_data_changes
+from gitops_ctl.devices.yang.data.tree import DataNode, build_data_tree
+from gitops_ctl.devices.yang.plan.model import Change
 
 DiffForm: TypeAlias = Literal["data", "yang", "cli"]
+
+
+RENDERING_NOTE: Final = "These commands are a rendering of the data, for reading. Devices are written through NETCONF."
+
+
+def format_commands(diff: DataDiff) -> list[str]:
+    """Return the commands that lead from one configuration to the other, and then a comment for each other change."""
+    lines, others = diff.dialect.render_commands(diff) if diff.dialect else ([], list(diff.changes))
+    return [*lines, *(f"! {line}" for line in format_data_changes(others))]
+
+
+def format_configuration(spec: DeviceSpec) -> list[str]:
+    """Return a whole configuration as commands. CLI blocks are only named, because they may hold secrets."""
+    dialect = spec.profile.dialect
+    before, after = DataNode("mapping"), build_data_tree(dialect.tables, spec.configuration, spec.secrets)
+    lines = format_commands(DataDiff(before, after, tuple(diff_data(before, after)), dialect))
+    return [*lines, *(f"! CLI block {name!r} is sent as text" for name in spec.cli)]
 
 
 def format_yang_change(change: Change) -> str:

@@ -1,1 +1,1 @@
-"""Pure planners: the changes for one device, and the order of devices in a fleet."""
+"""Pure planners of the manager: which devices may be written now. Start with `fleet`."""

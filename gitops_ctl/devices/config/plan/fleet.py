@@ -1,5 +1,11 @@
 """Decides which IOSXEConfigs may be written to their devices now.
 
+A worker holds the credentials of its devices, but sees neither Git nor the other namespaces. The manager sees both, and
+has no credentials. So the manager decides, and stores its decision in `status.grant` of each object. A grant names one
+generation, which `authorization` has found in the signed revision: whoever edits an object in the cluster makes a new
+generation, which has no grant. The worker stores its first step only if the object is unchanged since it read the grant,
+and the manager withdraws a grant only while no step is stored. So exactly one of the two wins.
+
 Objects whose spec was introduced by the same commit form a wave. One device of a wave goes first. Once it reports
 `Applied`, the others follow within the fleet policy's budgets, until one of them fails. An object that the Sync applies
 late simply joins its wave, so the planner never needs to know how many devices a commit changes. Repairs and retries
@@ -29,13 +35,13 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.model import (
     HALTED_CHANGE,
-    ROLLBACK_ADVICE,
     SETTLED_REASONS,
     SLOT_REASONS,
     ConfigState,
     Declaration,
     DeviceState,
     GrantReason,
+    get_rollback_advice,
 )
 from gitops_ctl.devices.config.plan.budgets import Budgets
 from gitops_ctl.devices.config.plan.claims import KeyClaims
@@ -456,7 +462,7 @@ def _describe_consent(consent: ConsentType, plan: PublishedPlan, config: ConfigS
     if consent == "MassRemoval":
         risk = f"removes {plan.removed_entries} of {plan.owned_entries} owned entries"
     elif config.lacks_timer:
-        risk = f"changes management access, and the device offers no confirmed commit ({ROLLBACK_ADVICE})"
+        risk = f"changes management access, and the device offers no confirmed commit ({get_rollback_advice()})"
     else:
         risk = "changes a login, or sends commands for management access, which no rollback covers"
     return f"the plan {risk}: {_format_consent(consent, plan.digest, config, declaration)}"

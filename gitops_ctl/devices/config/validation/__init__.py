@@ -1,1 +1,1 @@
-"""Validation of Network as Code data and IOSXEConfig documents."""
+"""Validates Network as Code data (`project`) and configuration objects (`spec`) with the dialect of their driver."""

@@ -5,16 +5,9 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.devices.config.validation.configuration import (
-    check_literal_secrets,
-    check_mapping,
-    check_references,
-    check_release,
-)
+from gitops_ctl.devices.config.driver import read_profile
+from gitops_ctl.devices.config.validation.configuration import check_literal_secrets, check_mapping, check_release
 from gitops_ctl.devices.config.validation.resolved import find_unresolved_values
-from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
-from gitops_ctl.devices.drivers.iosxe.config.validation.routed_ports import check_routed_ports
-from gitops_ctl.devices.yang.profile import read_profile
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.nac.model import Origin, ResolvedDevice, ResolvedProject, build_problem
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -60,12 +53,10 @@ def _validate_device(device: ResolvedDevice) -> Iterator[ObjectDiagnostic]:
     ]
     yield from diagnostics
     yield from check_release(profile, _RELEASE)
-    yield from check_literal_secrets(configuration, secret_pointers=secrets, hint=_SECRET_HINT)
+    yield from check_literal_secrets(configuration, profile, secret_pointers=secrets, hint=_SECRET_HINT)
     # A definition with an error would make each of its uses look dangling.
     if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
-        yield from check_addresses(configuration)
-        yield from check_references(configuration, secret_pointers=secrets)
-        yield from check_routed_ports(configuration, profile)
+        yield from profile.dialect.check_data(configuration, profile, secrets)
 
 
 def _find_origin(device: ResolvedDevice, pointer: str) -> Origin:

@@ -6,17 +6,10 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
-from gitops_ctl.devices.config.validation.configuration import (
-    check_literal_secrets,
-    check_mapping,
-    check_references,
-    check_release,
-)
+from gitops_ctl.devices.config.driver import read_profile
+from gitops_ctl.devices.config.validation.configuration import check_literal_secrets, check_mapping, check_release
 from gitops_ctl.devices.config.validation.resolved import find_unresolved
-from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
-from gitops_ctl.devices.drivers.iosxe.config.validation.routed_ports import check_routed_ports
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
-from gitops_ctl.devices.yang.profile import read_profile
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
@@ -43,11 +36,12 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     if errors or SOURCE_ANNOTATION in get_object(document.tree, "metadata", "annotations"):
         return errors[:MAX_PARSE_DIAGNOSTICS]
     diagnostics += check_release(profile, "/spec/yangProfile/release")
-    diagnostics += _prefix_pointers(check_literal_secrets(configuration, secret_pointers=secrets, hint=_SECRET_HINT))
+    diagnostics += _prefix_pointers(
+        check_literal_secrets(configuration, profile, secret_pointers=secrets, hint=_SECRET_HINT)
+    )
     # Not errors here: a Sync must still apply the commits that it has accepted.
-    diagnostics += _prefix_pointers(replace(item, severity="warning") for item in check_addresses(configuration))
-    diagnostics += _prefix_pointers(check_routed_ports(configuration, profile))
-    diagnostics += _prefix_pointers(check_references(configuration, secret_pointers=secrets))
+    found = profile.dialect.check_data(configuration, profile, secrets)
+    diagnostics += _prefix_pointers(replace(item, severity="warning") for item in found)
     return diagnostics[:MAX_PARSE_DIAGNOSTICS]
 
 

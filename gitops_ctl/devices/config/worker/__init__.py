@@ -1,1 +1,1 @@
-"""The part of device configuration that runs in the network worker and holds credentials."""
+"""The part of device configuration that runs in the network worker and holds credentials. Start with `reconciler`."""

@@ -6,11 +6,11 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
 from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING, PlanBlocker
 from gitops_ctl.core.conditions import truncate
-from gitops_ctl.devices.config.model import ROLLBACK_ADVICE
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode, TransactionReason
-from gitops_ctl.devices.drivers.iosxe.config.secret_types import find_mistyped_secrets
-from gitops_ctl.devices.yang.plan.model import EditNode, Plan
-from gitops_ctl.devices.yang.profile import RELEASES
+from gitops_ctl.devices.config.model import get_rollback_advice
+from gitops_ctl.devices.config.worker.transaction.model import TransactionReason
+from gitops_ctl.devices.drivers.model import TransactionMode
+from gitops_ctl.devices.yang.dialect import Dialect
+from gitops_ctl.devices.yang.plan.model import Plan
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
 INVALID_REASON: Final = "ConfigurationInvalid"
@@ -23,33 +23,16 @@ def build_blocker(reason: str, message: str) -> PlanBlocker:
     return PlanBlocker(reason=reason, message=truncate(message, limit=_MAX_MESSAGE_LENGTH))
 
 
-def list_secret_blockers(plan: Plan, refs: Sequence[ConfigSecretRef]) -> Iterator[PlanBlocker]:
+def list_secret_blockers(plan: Plan, dialect: Dialect, refs: Sequence[ConfigSecretRef]) -> Iterator[PlanBlocker]:
     """Yield the secrets to send that cannot be of their type, and those that are to stay on a device that lacks them."""
     paths = {change.pointer: change.path for change in plan.changes if change.is_secret}
     sources = {ref.pointer: f" (key {ref.key} of Secret {ref.name})" for ref in refs}
-    for found in (found for found in find_mistyped_secrets(plan.declared) if found.pointer in paths):
+    for found in (found for found in dialect.find_mistyped_secrets(plan.declared) if found.pointer in paths):
         where = paths[found.pointer] + sources.get(found.pointer, "")
         yield build_blocker("SecretInvalid", f"{where}: {found.message}; {found.hint}")
     for pointer in plan.missing_secrets:
         message = f"the data says {KEPT_SECRET}, and the device has no value there; give it one with !env KEY"
         yield build_blocker("SecretMissing", f"{paths.get(pointer, pointer)}: {message}, or remove it from the data")
-
-
-def list_older_node_blockers(
-    edit: EditNode, release: str, path: str = "", *, is_older: bool = False
-) -> Iterator[PlanBlocker]:
-    """Yield the edits of settings that the device keeps only in an older node. They could pass without any effect."""
-    for child in edit.children:
-        below = f"{path}/{child.node.format_step()}"
-        is_refused = is_older or child.node.older or child.node.explicit
-        if is_refused and not child.children:
-            pointer = child.desired.pointer if child.desired else ""
-            where = f"{below} ({pointer})" if pointer else below
-            message = f"IOS XE {release} keeps this setting in an older node, which is read but not written"
-            hint = f"make the change on the device, or upgrade it to {RELEASES[0]} or newer"
-            yield build_blocker(INVALID_REASON, f"{where}: {message}; {hint}")
-        elif is_refused or child.observed is not None or child.node.schema.kind == "container":
-            yield from list_older_node_blockers(child, release, below, is_older=is_refused)
 
 
 def find_write_blocker(mode: TransactionMode, *, allows_unconfirmed: bool) -> PlanBlocker | None:
@@ -62,5 +45,5 @@ def find_write_blocker(mode: TransactionMode, *, allows_unconfirmed: bool) -> Pl
     opt_in = "set spec.allowUnconfirmedWrites on the CiscoDevice"
     if mode.has_rollback_timer:
         return build_blocker(REASON_OPT_IN_MISSING, f"CLI blocks have no automatic rollback; {opt_in} to accept that")
-    message = f"the device offers no confirmed commit; {ROLLBACK_ADVICE}, or {opt_in} to write without that"
+    message = f"the device offers no confirmed commit; {get_rollback_advice()}, or {opt_in} to write without that"
     return build_blocker(REASON_OPT_IN_MISSING, message)

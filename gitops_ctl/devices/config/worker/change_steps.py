@@ -1,21 +1,18 @@
 """Connects the planner to a running transaction: stages, the review of each read, and the way back."""
 
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from functools import partial
-
-from lxml import etree
 
 from gitops_ctl.devices.config.worker.transaction.model import CliBlock, PreparedChange, Review
 from gitops_ctl.devices.config.worker.unverified import describe_unverified, is_accepted
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.drivers.iosxe.config.snmp_users import assume_users
-from gitops_ctl.devices.drivers.iosxe.config.stages import EditStages
-from gitops_ctl.devices.yang.encoding.edit import build_edit
+from gitops_ctl.devices.drivers.base import ConfigDriver
+from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.yang.plan.model import Change, Plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.plan.review import WriteReview
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 
@@ -28,18 +25,20 @@ class PlanSteps:
 
     def __init__(
         self,
+        driver: ConfigDriver,
         plan: Plan,
-        profile: Profile,
+        profile: DeviceProfile,
         *,
         accepted: Collection[str] = (),
         is_repair: bool = False,
     ) -> None:
+        self._driver = driver
         self._plan = plan
-        self._parse = partial(parse_native, mask=plan.desired.mask, profile=profile)
+        self._parse = partial(driver.parse, mask=plan.desired.mask, profile=profile)
         # The way back sends older nodes as the device showed them.
-        self._parse_as_shown = partial(self._parse, profile=Profile(profile.model_release, profile.platform))
+        self._parse_as_shown = partial(self._parse, profile=replace(profile, release=profile.model_release))
         self._is_repair = is_repair
-        self._stages = EditStages(plan.edit)
+        self._stages = driver.split_edit(plan.edit)
         self._review = WriteReview(plan, profile, lambda change: is_accepted(change, accepted), is_repair=is_repair)
         self._reviewed: ConfigNode | None = None
         self.failed_value: Change | None = None
@@ -50,44 +49,48 @@ class PlanSteps:
         return self._review.pending_ownership
 
     def prepare(self, cli: tuple[CliBlock, ...] = ()) -> PreparedChange:
-        edit = build_edit(self._stages.build()) if self._plan.changes else None
+        edit = self._build_stage() if self._plan.changes else None
         return PreparedChange(edit, self._is_applied, self._build_reverse, cli, self)
 
-    def take_stage(self) -> etree._Element | None:
+    def take_stage(self) -> Payload | None:
         if self._stages.is_last:
             return None
         self._stages.advance()
-        return build_edit(self._stages.build())
+        return self._build_stage()
 
-    def postpone(self, commands: Sequence[str]) -> etree._Element | None:
-        return build_edit(self._stages.build()) if self._stages.postpone(commands) else None
+    def postpone(self, commands: Sequence[str]) -> Payload | None:
+        return self._build_stage() if self._stages.postpone(commands) else None
 
-    def review(self, before: etree._Element | None, after: etree._Element | None, *, is_locked: bool) -> Review:
+    def review(self, before: Payload | None, after: Payload | None, *, is_locked: bool) -> Review:
         new = self._reviewed = self._parse(after)
         old = self._parse(before)
         has_effect = bool(plan_reverse(old, new, None).children)
         resend = self._review.review(old, new, is_locked=is_locked, may_resend=has_effect or not is_locked)
         if resend is not None:
-            self._stages = EditStages(resend)
-            return Review(resend=build_edit(self._stages.build()))
+            self._stages = self._driver.split_edit(resend)
+            return Review(resend=self._build_stage())
         if self._review.unverified and not has_effect and not self._is_repair:
             # A canary that took nothing of a change has proved nothing.
             self.failed_value = self._review.unverified[0]
             return Review(failure=f"nothing of the change took effect: {describe_unverified(self._review.unverified)}")
         return Review()
 
-    def settle(self, native: etree._Element | None) -> Ownership:
+    def settle(self, payload: Payload | None) -> Ownership:
         """Return the ownership after the write, given its last filtered read."""
         # A form of the device can lie outside of the filter.
         return self._review.settle(
-            self._reviewed if self._reviewed and self._review.has_learned else self._parse(native)
+            self._reviewed if self._reviewed and self._review.has_learned else self._parse(payload)
         )
 
-    def _is_applied(self, native: etree._Element | None) -> bool:
-        return self._review.is_applied(self._parse(native))
+    def _build_stage(self) -> Payload:
+        return self._driver.build_edit(self._stages.build())
 
-    def _build_reverse(self, before: etree._Element | None, now: etree._Element | None) -> etree._Element | None:
+    def _is_applied(self, payload: Payload | None) -> bool:
+        return self._review.is_applied(self._parse(payload))
+
+    def _build_reverse(self, before: Payload | None, now: Payload | None) -> Payload | None:
         plan = self._plan
-        old = assume_users(self._parse_as_shown(before), plan.previous_ownership, plan.desired)
-        edit = plan_reverse(old, assume_users(self._parse_as_shown(now), plan.ownership, plan.desired), plan.edit)
-        return build_edit(edit) if edit.children else None
+        assume = plan.desired.schema.rules.assume_written
+        old = assume(self._parse_as_shown(before), plan.previous_ownership, plan.desired)
+        edit = plan_reverse(old, assume(self._parse_as_shown(now), plan.ownership, plan.desired), plan.edit)
+        return self._driver.build_edit(edit) if edit.children else None

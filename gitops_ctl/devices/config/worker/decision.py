@@ -17,11 +17,11 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     PublishedPlan,
 )
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.config.model import ROLLBACK_ADVICE
+from gitops_ctl.devices.config.model import get_rollback_advice
 from gitops_ctl.devices.config.worker.blockers import INVALID_REASON, SECRET_REASONS
 from gitops_ctl.devices.config.worker.model import Readiness, Trigger
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
 from gitops_ctl.devices.config.worker.unverified import describe_unverified, list_names
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.yang.plan.model import Change
 
 UNVERIFIED_REASON: Final = "ValueUnverified"
@@ -199,7 +199,7 @@ def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision |
     if not _has_consents(grant, plan):
         message = f"plan {plan.digest} needs a signed consent ({', '.join(plan.consents_needed)})"
         if "ManagementChange" in plan.consents_needed and not inputs.mode.has_rollback_timer:
-            message += f". The device offers no confirmed commit; {ROLLBACK_ADVICE}"
+            message += f". The device offers no confirmed commit; {get_rollback_advice()}"
         return ConfigDecision(ConfigAction.AWAIT_GRANT, Readiness("Pending", "ConsentRequired", message))
     if trigger == "Drift" and not inputs.is_due and (backoff := _find_backoff(inputs)) is not None:
         return backoff

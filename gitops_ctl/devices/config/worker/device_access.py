@@ -1,25 +1,56 @@
 """Find the device of an IOSXEConfig, check that it may be contacted, and read from it."""
 
+import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from dataclasses import dataclass
-
-from lxml import etree
+from dataclasses import dataclass, field
+from typing import Final
 
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, SshEndpoint
-from gitops_ctl.devices.access.netconf.editor import is_busy_refusal
-from gitops_ctl.devices.config.worker.chassis_checks import ChassisCheck
+from gitops_ctl.devices.config.model import CONFIG_KIND
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig, TransactionReason
 from gitops_ctl.devices.config.worker.transaction.run import read_running
+from gitops_ctl.devices.drivers.base import CONFIG, ConfigDriver, ManagementPath
+from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.drivers.operations import STATE, require_capability
+from gitops_ctl.devices.drivers.registry import find_driver
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.worker.device_context import DeviceContext
+
+RECHECK_S: Final = 1800.0
+
+
+@dataclass(slots=True)
+class ChassisCheck:
+    """The last time at which the serial number of a device was right, so that an unchanged device costs one request.
+
+    Another chassis means another address, host key or configuration (the read includes the hostname), or a time
+    without an answer. Each of them ends the check, and so do its age, a new spec and a request.
+    """
+
+    _seen: tuple[SshEndpoint, str, str] | None = field(default=None, repr=False)
+    _expires_s: float = 0.0
+
+    def holds(self, endpoint: SshEndpoint, identity: str, digest: str, now_s: float) -> bool:
+        if self._seen == (endpoint, identity, ""):
+            self._seen = endpoint, identity, digest
+        return self._seen == (endpoint, identity, digest) and now_s < self._expires_s
+
+    def note_write(self) -> None:
+        """The next read differs because of our own write, before which the serial number was checked."""
+        self._seen = self._seen and (*self._seen[:2], "")
+
+    def record(self, endpoint: SshEndpoint, identity: str, digest: str, now_s: float) -> None:
+        self._seen, self._expires_s = (endpoint, identity, digest), now_s + RECHECK_S
+
+    def forget(self) -> None:
+        self._seen = None
 
 
 @dataclass(slots=True)
@@ -27,20 +58,27 @@ class DeviceAccess:
     """A CiscoDevice with usable credentials."""
 
     deps: ConfigWorkerDependencies
+    driver: ConfigDriver
     context: DeviceContext
     endpoint: SshEndpoint
     physical_identity: str
-    driver: str
+    driver_name: str
     _is_verified: bool = False
 
-    async def read(self, subtree: etree._Element) -> RunningConfig:
+    async def read(self, subtree: Payload) -> RunningConfig:
         """Read a part of the running configuration; raises ConfigBlocked."""
         async with self._report_errors():
-            return await read_running(self.deps.netconf, self.endpoint, subtree)
+            return await read_running(self.driver, self.deps.netconf, self.endpoint, subtree)
+
+    async def read_management_path(self) -> ManagementPath:
+        """Read the whole configuration, because a reference can lead anywhere; raises ConfigBlocked."""
+        running, endpoint = await self.read(self.driver.select_all()), self.endpoint
+        find = self.driver.find_management_path
+        return await asyncio.to_thread(find, running.payload, endpoint.address, endpoint.login.username)
 
     async def identify(self, observation: RunningConfig, check: ChassisCheck) -> None:
         """Raise ConfigBlocked if a read came from another chassis. A device without an identity is only read."""
-        text = b"" if observation.native is None else etree.tostring(observation.native)
+        text = b"" if observation.payload is None else self.driver.encode(observation.payload)
         seen = self.endpoint, self.physical_identity, digest_bytes(text), self.deps.worker.clock.boot_s()
         if self.physical_identity and not check.holds(*seen):
             await self.verify_chassis()
@@ -58,7 +96,7 @@ class DeviceAccess:
             raise ConfigBlocked("PhysicalIdentityInvalid", message, retry_s=CLUSTER_RETRY_S)
         async with self._report_errors():
             async with self.deps.netconf.session(self.endpoint) as session:
-                serial = await require_capability(self.driver, STATE).read_chassis_serial(
+                serial = await require_capability(self.driver_name, STATE).read_chassis_serial(
                     session, self.physical_identity
                 )
             if serial.value:
@@ -71,7 +109,7 @@ class DeviceAccess:
             yield
         except GitopsError as error:
             self.deps.worker.count_result("config", False)
-            if isinstance(error, NetconfRefused) and is_busy_refusal(error):
+            if isinstance(error, NetconfRefused) and self.driver.is_busy_refusal(error):
                 raise ConfigBlocked(TransactionReason.SYNCING.value, error.message) from None
             if isinstance(error, TransientError):
                 raise ConfigBlocked(TransactionReason.UNREACHABLE.value, error.message) from None
@@ -106,4 +144,9 @@ async def access_device(deps: ConfigWorkerDependencies, key: NamespacedName) -> 
                 raise ConfigBlocked("CredentialsUnusable", error.message, retry_s=CLUSTER_RETRY_S) from None
         if credentials.endpoint is None:
             raise ConfigBlocked("CredentialsUnusable", credentials.problem, retry_s=CLUSTER_RETRY_S)
-        yield DeviceAccess(deps, context, credentials.endpoint, device.physical_identity, device.driver)
+        if (driver := find_driver(device.driver)) is None or driver.config_kind != CONFIG_KIND:
+            message = f"an {CONFIG_KIND} cannot configure CiscoDevice {key}, whose driver is {device.driver or 'none'}"
+            raise ConfigBlocked("CredentialsUnusable", message, retry_s=CLUSTER_RETRY_S)
+        yield DeviceAccess(
+            deps, driver.load(CONFIG), context, credentials.endpoint, device.physical_identity, device.driver
+        )

@@ -1,34 +1,43 @@
 """Read a device with the facts of its release and platform, and follow it to another release."""
 
+from dataclasses import dataclass
 from typing import Final
 
-from lxml import etree
-
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
-from gitops_ctl.devices.config.worker.chassis_checks import ChassisCheck
-from gitops_ctl.devices.config.worker.device_access import DeviceAccess
+from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.config.worker.device_access import ChassisCheck, DeviceAccess
 from gitops_ctl.devices.config.worker.planner import ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.model import Payload
+from gitops_ctl.devices.yang.profile import DeviceProfile
 
 _MAX_RELEASE_LENGTH: Final = 32
 
 
-def get_profile(status: IOSXEConfigStatus) -> Profile:
+@dataclass(frozen=True, slots=True)
+class ObservedDevice:
+    """A read, the filter that it was made with, and the profile that the device announced in it."""
+
+    filter: Payload
+    profile: DeviceProfile
+    running: RunningConfig
+
+
+def get_profile(status: IOSXEConfigStatus) -> DeviceProfile:
     """Return what the device announced last. The stored ownership has the forms of this profile."""
-    return Profile(status.device_release or "", status.device_platform or "")
+    return build_profile(status.device_release or "", status.device_platform or "")
 
 
-def format_profile(profile: Profile) -> dict[str, str | None]:
+def format_profile(profile: DeviceProfile) -> dict[str, str | None]:
     """Return the status fields of a profile."""
     return {"device_release": profile.release or None, "device_platform": profile.platform or None}
 
 
 async def observe_device(
     store: ConfigStore, device: DeviceAccess, planner: ConfigPlanner, chassis: ChassisCheck
-) -> tuple[etree._Element, Profile, RunningConfig]:
-    """Render for the device and return the filter, its profile and its configuration.
+) -> ObservedDevice:
+    """Render for the device, and read it.
 
     The device is read once; a second time only if it announces another profile, which needs another filter.
     """
@@ -37,12 +46,11 @@ async def observe_device(
         subtree = await planner.render(known)
     except InvalidSpec:
         # The device may have been upgraded to a release that takes the key.
-        rendered = Profile()
+        rendered = build_profile()
         subtree = await planner.render(rendered)
     observation = await device.read(subtree)
     await device.identify(observation, chassis)
-    version = None if observation.native is None else observation.native.findtext("{*}version")
-    profile = Profile((version or known.release).strip()[:_MAX_RELEASE_LENGTH], observation.platform)
+    profile = build_profile((observation.release or known.release).strip()[:_MAX_RELEASE_LENGTH], observation.platform)
     if profile != known or profile != rendered:
         first, subtree = subtree, await planner.render(profile)
         if profile != known and store.status.ownership:
@@ -50,6 +58,6 @@ async def observe_device(
             update = {**format_profile(profile), "ownership": await planner.move_ownership(known)}
             await store.update(store.status.model_copy(update=update), exclusive=True)
             subtree = await planner.render(profile)
-        if etree.tostring(first) != etree.tostring(subtree):
+        if device.driver.encode(first) != device.driver.encode(subtree):
             observation = await device.read(subtree)
-    return subtree, profile, observation
+    return ObservedDevice(subtree, profile, observation)

@@ -7,8 +7,6 @@ from concurrent.futures import Executor
 from dataclasses import dataclass, field
 from typing import TypeVar
 
-from lxml import etree
-
 from gitops_ctl.api.cisco.iosxe_config_status import (
     MAX_BLOCKERS,
     MAX_OWNERSHIP_LENGTH,
@@ -21,27 +19,27 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
-from gitops_ctl.devices.config.worker.blockers import find_write_blocker, list_older_node_blockers, list_secret_blockers
+from gitops_ctl.devices.config.driver import build_profile, load_driver
+from gitops_ctl.devices.config.worker.blockers import (
+    INVALID_REASON,
+    build_blocker,
+    find_write_blocker,
+    list_secret_blockers,
+)
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps
 from gitops_ctl.devices.config.worker.cli_blocks import list_unsent_blocks
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.secret_refs import SecretValues
 from gitops_ctl.devices.config.worker.store import ConfigStore
-from gitops_ctl.devices.config.worker.transaction.model import CliBlock, PreparedChange, RunningConfig, TransactionMode
+from gitops_ctl.devices.config.worker.transaction.model import CliBlock, PreparedChange, RunningConfig
 from gitops_ctl.devices.config.worker.unverified import is_accepted
-from gitops_ctl.devices.drivers.iosxe.config.management import (
-    ManagementPath,
-    is_login_change,
-    is_management_change,
-    is_management_cli,
-)
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.yang.encoding.edit import build_filter
-from gitops_ctl.devices.yang.plan.diff import Change, Plan, compute_plan, settle_ownership
-from gitops_ctl.devices.yang.plan.ownership import Ownership, decode_ownership, encode_ownership, release_keys
+from gitops_ctl.devices.drivers.base import ManagementPath
+from gitops_ctl.devices.drivers.model import Payload, TransactionMode
+from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
+from gitops_ctl.devices.yang.plan.model import Change, Plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership, release_keys
 from gitops_ctl.devices.yang.plan.release_change import move_ownership
-from gitops_ctl.devices.yang.plan.resends import list_resends
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tree import DesiredConfig
@@ -79,10 +77,15 @@ class Comparison:
         """True if a part of the change would not be undone by the device's own timer."""
         return bool(self.cli) or (bool(self.changes) and not self.mode.has_rollback_timer)
 
-    @property
-    def may_risk_access(self) -> bool:
-        """True if the management path decides whether the change needs a consent."""
-        return self.lacks_rollback or any(map(is_login_change, self.changes))
+
+@dataclass(frozen=True, slots=True, repr=False)
+class PreparedWrite:
+    """A plan that was made under the device's lock. `pending_ownership` is to be recorded before `change` is sent."""
+
+    comparison: Comparison
+    steps: PlanSteps
+    change: PreparedChange
+    pending_ownership: str
 
 
 class ConfigPlanner:
@@ -101,7 +104,8 @@ class ConfigPlanner:
         self.unread_secrets = secrets.unread
         self._executor = executor
         self._desired: DesiredConfig
-        self._profile = Profile()
+        self._driver = load_driver()
+        self._profile = build_profile()
         self.mask_key = mask_key
         self.mask = SecretMask(mask_key)
         self.secrets_version = self.mask.fingerprint(canonical_json(secrets.values).decode())
@@ -109,34 +113,19 @@ class ConfigPlanner:
         for value in secrets.values.values():
             self.mask.remember(value)
 
-    async def render(self, profile: Profile) -> etree._Element:
+    async def render(self, profile: DeviceProfile) -> Payload:
         """Render the configuration for a release and platform, and return the filter that reads all that matters.
 
         Raises:
             InvalidSpec: the tables refuse the configuration, or the stored ownership is unreadable.
         """
 
-        def render() -> etree._Element:
-            inline = self._store.inline
+        def render() -> Payload:
             self._desired = render_configuration(
-                inline,
-                secrets=self._secrets,
-                secret_pointers=self.unread_secrets,
-                mask=self.mask,
-                release=profile.release,
-                platform=profile.platform,
+                self._store.inline, profile, secrets=self._secrets, secret_pointers=self.unread_secrets, mask=self.mask
             )
             self._profile = profile
-            subtree = build_filter(self._desired, decode_ownership(self._store.status.ownership or ""))
-            if profile.is_older:
-                # The older nodes lie beside those of the tables, and the device may lack either.
-                for section in subtree:
-                    section[:] = []
-            # The release chooses the facts, and the hostname tells two chassis with the same configuration apart.
-            for name in ("version", "hostname"):
-                if subtree.find(f"{{*}}{name}") is None:
-                    etree.SubElement(subtree, etree.QName(etree.QName(subtree).namespace, name).text)
-            return subtree
+            return self._driver.build_filter(self._desired, self._read_ownership(), profile)
 
         try:
             return await self._run(render)
@@ -144,12 +133,12 @@ class ConfigPlanner:
             text = f"{error.subject}: {error.message}; {error.hint}".removeprefix(": ")
             raise InvalidSpec(redact_text(text, known=tuple(self._secrets.values()))) from None
 
-    async def move_ownership(self, old: Profile) -> str:
+    async def move_ownership(self, old: DeviceProfile) -> str:
         """Return the stored ownership, which has the forms of `old`, in those of the profile that was rendered for."""
         for blocker in self.unread_secrets.values():
             # An entry that a Secret names is found in the record only by that name.
             raise ConfigBlocked(blocker.reason, blocker.message)
-        stored = decode_ownership(self._store.status.ownership or "")
+        stored = self._read_ownership()
         return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._desired)))
 
     async def compare(self, observation: RunningConfig) -> Comparison:
@@ -157,14 +146,17 @@ class ConfigPlanner:
         store = self._store
         # A key that another object has taken over is forgotten, not removed from the device.
         moved = store.sibling_keys - store.inline.keys()
-        ownership = store.status.ownership or ""
-        plan = await self._run(lambda: self._plan(observation.native, release_keys(decode_ownership(ownership), moved)))
+        plan = await self._run(lambda: self._plan(observation.payload, release_keys(self._read_ownership(), moved)))
         changes = tuple(change for change in plan.changes if not change.is_unchanged_type)
         cli = list_unsent_blocks(store.spec.cli, store.status.cli)
         blocks = [[block.id, block.content] for block in cli]
         unverified = tuple(item for item in plan.unverified if not is_accepted(item, store.spec.accept_unverified))
         plan_digest = digest([store.uid, store.generation, plan.digest, blocks])
         return Comparison(observation, plan, changes, cli, plan_digest, unverified)
+
+    def may_risk_access(self, comparison: Comparison) -> bool:
+        """Return True if the management path decides whether the change needs a consent."""
+        return comparison.lacks_rollback or any(map(self._driver.is_login_change, comparison.changes))
 
     async def publish(self, comparison: Comparison, management: ManagementPath | None) -> PublishedPlan:
         """Return the plan as status shows it. `management` is needed if the comparison `may_risk_access`.
@@ -195,31 +187,34 @@ class ConfigPlanner:
 
     async def list_resends(self, comparison: Comparison) -> list[tuple[ResendCause, Change]]:
         """Return what a write sends besides the changes."""
-        return await self._run(lambda: list_resends(comparison.plan)) if comparison.changes else []
+        return await self._run(lambda: self._driver.list_resends(comparison.plan)) if comparison.changes else []
 
     def _list_blockers(self, comparison: Comparison) -> tuple[PlanBlocker, ...]:
-        grant = self._store.status.grant
-        blockers = [*self.unread_secrets.values(), *list_secret_blockers(comparison.plan, self._store.spec.secret_refs)]
-        if self._profile.is_older:
-            blockers += list_older_node_blockers(comparison.plan.edit, self._profile.release)
+        grant, plan, profile = self._store.status.grant, comparison.plan, self._profile
+        blockers = [
+            *self.unread_secrets.values(),
+            *list_secret_blockers(plan, profile.dialect, self._store.spec.secret_refs),
+            *(build_blocker(INVALID_REASON, message) for message in self._driver.list_unwritable(plan.edit, profile)),
+        ]
         if comparison.lacks_rollback:
             is_allowed = grant is not None and grant.allow_unconfirmed_writes
             blockers += filter(None, [find_write_blocker(comparison.mode, allows_unconfirmed=is_allowed)])
         return tuple({blocker.message: blocker for blocker in blockers}.values())
 
-    async def prepare(self, comparison: Comparison, *, is_repair: bool) -> tuple[PlanSteps, PreparedChange, str]:
-        """Return the steps of the write, what to send, and the ownership to record before it is sent."""
+    async def prepare(self, comparison: Comparison, *, is_repair: bool) -> PreparedWrite:
         plan, accepted = comparison.plan, self._store.spec.accept_unverified
 
-        def prepare() -> tuple[PlanSteps, PreparedChange, str]:
-            steps = PlanSteps(plan, self._profile, accepted=accepted, is_repair=is_repair)
-            return steps, steps.prepare(comparison.cli), _encode_within_limit(steps.pending_ownership)
+        def prepare() -> PreparedWrite:
+            steps = PlanSteps(self._driver, plan, self._profile, accepted=accepted, is_repair=is_repair)
+            return PreparedWrite(
+                comparison, steps, steps.prepare(comparison.cli), _encode_within_limit(steps.pending_ownership)
+            )
 
         return await self._run(prepare)
 
-    async def settle(self, steps: PlanSteps, native: etree._Element | None) -> str:
+    async def settle(self, steps: PlanSteps, payload: Payload | None) -> str:
         """Return the ownership after a write."""
-        return await self._run(lambda: _encode_within_limit(steps.settle(native)))
+        return await self._run(lambda: _encode_within_limit(steps.settle(payload)))
 
     async def adopt(self, plan: Plan) -> str:
         """Return the ownership of a device that already has the plan's configuration."""
@@ -230,13 +225,15 @@ class ConfigPlanner:
         blocks = [block.to_dict() for block in self._store.spec.cli]
         return await self._run(lambda: digest([self._store.inline, blocks]))
 
-    def has_desired_state(self, native: etree._Element | None) -> bool:
+    def has_desired_state(self, payload: Payload | None) -> bool:
         """Return True if the device has the configuration, secrets aside. A recovery has no plan to check against."""
-        ownership = decode_ownership(self._store.status.ownership or "")
-        return all(map(_is_incomparable, self._plan(native, ownership).changes))
+        return all(map(_is_incomparable, self._plan(payload, self._read_ownership()).changes))
 
-    def _plan(self, native: etree._Element | None, ownership: Ownership) -> Plan:
-        return compute_plan(self._desired, parse_native(native, self.mask, self._profile), ownership)
+    def _read_ownership(self) -> Ownership:
+        return self._profile.dialect.read_ownership(self._store.status.ownership or "")
+
+    def _plan(self, payload: Payload | None, ownership: Ownership) -> Plan:
+        return compute_plan(self._desired, self._driver.parse(payload, self.mask, self._profile), ownership)
 
     async def _run(self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._executor, work)
@@ -258,10 +255,10 @@ def _is_incomparable(change: Change) -> bool:
 
 
 def _risks_access(comparison: Comparison, management: ManagementPath) -> bool:
-    if any(is_management_cli(block.content, management) for block in comparison.cli):
+    if any(management.is_cut_by_cli(block.content) for block in comparison.cli):
         return True
-    if any(is_login_change(change, management) for change in comparison.changes):
+    if any(map(management.has_login, comparison.changes)):
         return True
     if comparison.mode.has_rollback_timer:
         return False
-    return any(is_management_change(change.path, management) for change in comparison.changes)
+    return any(map(management.is_cut_by, comparison.changes))

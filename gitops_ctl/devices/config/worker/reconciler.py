@@ -1,6 +1,7 @@
 """Reconcile one IOSXEConfig with its device: observe, plan, act, record.
 
-See docs/explanation/device-configuration.md.
+The worker publishes its plan in status, and writes it only under a grant of the manager (`config.plan.fleet`). It plans
+once more under the device's lock, and gives up if that plan differs: a consent is for one plan only.
 """
 
 import asyncio
@@ -8,8 +9,6 @@ from concurrent.futures import Executor
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final
-
-from lxml import etree
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, PublishedPlan
 from gitops_ctl.core.backoff import compute_backoff_s
@@ -19,7 +18,6 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.worker import status as statuses
 from gitops_ctl.devices.config.worker.blockers import INVALID_REASON, SECRET_REASONS
-from gitops_ctl.devices.config.worker.chassis_checks import ChassisCheck
 from gitops_ctl.devices.config.worker.cli_blocks import list_block_states
 from gitops_ctl.devices.config.worker.decision import (
     PAUSED,
@@ -33,7 +31,7 @@ from gitops_ctl.devices.config.worker.decision import (
     read_opt_in,
 )
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
-from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
+from gitops_ctl.devices.config.worker.device_access import ChassisCheck, DeviceAccess, access_device
 from gitops_ctl.devices.config.worker.device_profile import format_profile, get_profile, observe_device
 from gitops_ctl.devices.config.worker.model import (
     CLUSTER_RETRY_S,
@@ -49,8 +47,7 @@ from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import decode_attempt
 from gitops_ctl.devices.config.worker.writer import DeviceWriter, PlanOutdated, encode_filter
-from gitops_ctl.devices.drivers.iosxe.config.management import build_management_filter, find_management_path
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 
 JITTER: Final = 0.1
@@ -77,6 +74,17 @@ class _Schedule:
     opt_in: bool | None = None
     unusable_secrets: tuple[object, float] = (None, 0.0)
     chassis: ChassisCheck = field(default_factory=ChassisCheck)
+
+
+@dataclass(frozen=True, slots=True)
+class _CheckResult:
+    """One comparison with the device, and what follows from it."""
+
+    comparison: Comparison
+    plan: PublishedPlan
+    decision: ConfigDecision
+    record: WriteRecord
+    profile: DeviceProfile
 
 
 class ConfigReconciler:
@@ -201,13 +209,10 @@ class _Reconcile:
 
     async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         store = self._store
-        subtree, profile, comparison = await self._observe(device, planner)
-        management = None
-        if comparison.may_risk_access:
-            native, endpoint = (await device.read(build_management_filter())).native, device.endpoint
-            management = await asyncio.to_thread(
-                find_management_path, native, endpoint.address, endpoint.login.username
-            )
+        observed = await observe_device(store, device, planner, self._schedule.chassis)
+        self._worker.count_result("config", True)
+        comparison = await planner.compare(observed.running)
+        management = await device.read_management_path() if planner.may_risk_access(comparison) else None
         self._schedule.lacks_rollback = comparison.lacks_rollback
         self._schedule.opt_in = read_opt_in(store.status.grant, store.generation)
         plan = await planner.publish(comparison, management)
@@ -226,8 +231,10 @@ class _Reconcile:
                 rewritten=comparison.plan.rewritten,
             )
         )
-        record = await self._build_record(planner, plan, decision.trigger, subtree)
-        await self._record_check(planner, comparison, (plan, decision, record), profile)
+        record = await self._build_record(
+            planner, plan, decision.trigger, encode_filter(device.driver, observed.filter)
+        )
+        await self._record_check(planner, _CheckResult(comparison, plan, decision, record, observed.profile))
         if decision.action is ConfigAction.WRITE:
             # Drift is announced before it is gone.
             await self._deps.events.flush()
@@ -247,27 +254,14 @@ class _Reconcile:
             schedule.failures = 0
         return interval_s
 
-    async def _observe(
-        self, device: DeviceAccess, planner: ConfigPlanner
-    ) -> tuple[etree._Element, Profile, Comparison]:
-        subtree, profile, observation = await observe_device(self._store, device, planner, self._schedule.chassis)
-        self._worker.count_result("config", True)
-        return subtree, profile, await planner.compare(observation)
-
-    async def _record_check(
-        self,
-        planner: ConfigPlanner,
-        comparison: Comparison,
-        decided: tuple[PublishedPlan, ConfigDecision, WriteRecord],
-        profile: Profile,
-    ) -> None:
+    async def _record_check(self, planner: ConfigPlanner, check: _CheckResult) -> None:
         store, now = self._store, self._worker.clock.wall()
-        plan, decision, record = decided
+        comparison, decision = check.comparison, check.decision
         retained = comparison.plan.retained[:MAX_RETAINED_ENTRIES]
         observed = {
-            "plan": plan,
+            "plan": check.plan,
             "last_device_check": to_rfc3339(now),
-            **format_profile(profile),
+            **format_profile(check.profile),
             "transaction_mode": comparison.mode.value,
             "retained": tuple(truncate(path, limit=statuses.MAX_PATH_LENGTH) for path in retained),
             "cli": list_block_states(store.spec.cli, store.status.cli),
@@ -285,7 +279,7 @@ class _Reconcile:
             status = statuses.set_unsent_outcome(status, "Blocked", decision.readiness, store.generation, now)
         elif decision.action is ConfigAction.ADOPT:
             ownership = await planner.adopt(comparison.plan)
-            status = statuses.record_adoption(status, record, ownership, now)
+            status = statuses.record_adoption(status, check.record, ownership, now)
         else:
             status = statuses.clear_unsent_outcome(status, store.generation)
         await store.report(status, decision.readiness, exclusive=status.ownership != store.status.ownership)
@@ -316,7 +310,7 @@ class _Reconcile:
             raise ConfigBlocked("VolumeUnusable", f"the worker cannot keep its key on its volume: {error}") from None
 
     async def _build_record(
-        self, planner: ConfigPlanner, plan: PublishedPlan, trigger: Trigger, subtree: etree._Element
+        self, planner: ConfigPlanner, plan: PublishedPlan, trigger: Trigger, stored_filter: str
     ) -> WriteRecord:
         store, grant = self._store, self._store.status.grant
         return WriteRecord(
@@ -329,7 +323,7 @@ class _Reconcile:
             secrets_version=planner.secrets_version,
             confirm_timeout_s=store.spec.confirm_timeout_seconds,
             write_startup=store.spec.write_startup,
-            filter=encode_filter(subtree),
+            filter=stored_filter,
         )
 
     def _draw_interval(self) -> float:

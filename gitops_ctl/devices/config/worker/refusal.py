@@ -4,17 +4,17 @@ import re
 from collections.abc import Iterable, Sequence
 from itertools import takewhile
 
-from gitops_ctl.devices.yang.plan.diff import Change
+from gitops_ctl.devices.yang.plan.model import Change
 from gitops_ctl.devices.yang.plan.paths import PathStep, split_path
 
 
-def locate_refusal(changes: Sequence[Change], error_paths: Iterable[str], message: str) -> str:
+def locate_refusal(changes: Sequence[Change], error_paths: Iterable[str], message: str, root: str) -> str:
     """Return the JSON pointer of the rejected value, or an empty string if the error is ambiguous.
 
     A device names either a YANG path or, if its CLI layer rejects the edit, the command that it derived from it.
     """
-    located = [(split_path(change.path), change) for change in changes if change.pointer]
-    for steps in filter(None, map(split_path, error_paths)):
+    located = [(split_path(change.path, root), change) for change in changes if change.pointer]
+    for steps in filter(None, (split_path(path, root) for path in error_paths)):
         if pointer := _find_common_pointer(change for path, change in located if _overlaps(path, steps)):
             return pointer
     words = set(re.findall(r"[\w./-]+", message))

@@ -27,13 +27,13 @@ from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.worker.cli_blocks import build_cli_condition, mark_blocks
 from gitops_ctl.devices.config.worker.decision import find_failure, is_settled
 from gitops_ctl.devices.config.worker.model import Readiness, WriteRecord
 from gitops_ctl.devices.config.worker.transaction import model
 from gitops_ctl.devices.config.worker.transaction.model import TransactionReason, TransactionResult
-from gitops_ctl.devices.yang.plan.diff import Change
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.plan.model import Change
 
 UnsentResult = Literal["Blocked", "Failed"]
 
@@ -78,7 +78,7 @@ class FinishedWrite:
 
 def set_readiness(status: IOSXEConfigStatus, readiness: Readiness, generation: int, now: datetime) -> IOSXEConfigStatus:
     """Set the phase and all conditions."""
-    note = Profile(status.device_release or "").release_note
+    note = build_profile(status.device_release).release_note if status.device_release else ""
     reason, message = readiness.reason, f"{readiness.message} ({note})" if note else readiness.message
     desired = [Condition("Ready", "True" if readiness.state == "Ready" else "False", reason, message)]
     if readiness.state != "Ready":

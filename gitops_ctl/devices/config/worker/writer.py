@@ -6,26 +6,22 @@ import math
 import zlib
 from collections.abc import Awaitable, Iterable
 from contextlib import suppress
-from dataclasses import dataclass
 from typing import Final
 
 import msgspec
-from lxml import etree
 
 from gitops_ctl.api.cisco.iosxe_config_status import PublishedPlan
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.config.worker.change_steps import PlanSteps
 from gitops_ctl.devices.config.worker.cli_blocks import mark_blocks
 from gitops_ctl.devices.config.worker.decision import describe_failure, find_failure, permits_plan
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked, Readiness, WriteRecord, encode_record
-from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec
+from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec, PreparedWrite
 from gitops_ctl.devices.config.worker.refusal import locate_refusal
 from gitops_ctl.devices.config.worker.status import FinishedWrite, record_write
 from gitops_ctl.devices.config.worker.store import ConfigStore
-from gitops_ctl.devices.config.worker.transaction.context import TransactionContext
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
@@ -39,6 +35,9 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     encode_attempt,
 )
 from gitops_ctl.devices.config.worker.transaction.run import recover_transaction, run_transaction
+from gitops_ctl.devices.config.worker.transaction.state import TransactionContext
+from gitops_ctl.devices.drivers.base import ConfigDriver
+from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.worker.network.maintenance import LeaseUnavailable, hold_for_write, release_after_write
 
 LEASE_MARGIN_S: Final = 600
@@ -49,16 +48,6 @@ _VERIFYING: Final = Readiness("Verifying", "Verifying", "reading the device agai
 
 class PlanOutdated(Exception):
     """The spec, the grant or the device changed between planning and writing. Nothing was written."""
-
-
-@dataclass(slots=True)
-class _LockedPlan:
-    """The plan that was made under the device's lock."""
-
-    published: PublishedPlan
-    comparison: Comparison
-    steps: PlanSteps
-    pending_ownership: str
 
 
 class DeviceWriter:
@@ -75,13 +64,15 @@ class DeviceWriter:
         self._device = device
         self._record = record
         self._worker = device.deps.worker
-        self._locked: _LockedPlan | None = None
+        self._locked: PreparedWrite | None = None
+        self._published: PublishedPlan | None = None
         self._renew_at_s = -math.inf
         self._lease_lock = asyncio.Lock()
         self._context = TransactionContext(
+            driver=device.driver,
             client=device.deps.netconf,
             endpoint=device.endpoint,
-            filter=etree.fromstring(zlib.decompress(base64.b64decode(record.filter))),
+            filter=device.driver.decode(zlib.decompress(base64.b64decode(record.filter))),
             record=self._record_step,
             clock=self._worker.clock,
             digest_key=mask_key,
@@ -107,23 +98,23 @@ class DeviceWriter:
             comparison = await planner.compare(observation)
             if (comparison.digest, comparison.mode) != (planned.digest, planned.mode):
                 raise PlanOutdated
-            steps, change, pending_ownership = await planner.prepare(
-                comparison, is_repair=self._record.trigger != "Change"
-            )
-            self._locked = _LockedPlan(published, comparison, steps, pending_ownership)
-            return change
+            self._locked = await planner.prepare(comparison, is_repair=self._record.trigger != "Change")
+            return self._locked.change
 
+        self._published = published
         await self._device.verify_chassis()
         await self._hold_lease()
         outcome = await self._run(run_transaction(self._context, prepare))
         ownership, pointer = None, ""
         if self._locked is not None and outcome.result is TransactionResult.APPLIED:
             comparison = self._locked.comparison
-            after = outcome.running if comparison.changes else comparison.observation.native
+            after = outcome.running if comparison.changes else comparison.observation.payload
             with suppress(InvalidSpec):  # the outcome must be recorded; the next check reports the limit
                 ownership = await planner.settle(self._locked.steps, after)
         if outcome.result is TransactionResult.REJECTED:
-            pointer = locate_refusal(planned.changes, outcome.error_paths, outcome.message)
+            pointer = locate_refusal(
+                planned.changes, outcome.error_paths, outcome.message, planned.plan.desired.schema.name
+            )
         elif self._locked is not None and self._locked.steps.failed_value is not None:
             pointer = self._locked.steps.failed_value.pointer
         return await self._finish(
@@ -188,8 +179,9 @@ class DeviceWriter:
         update: dict[str, object] = {}
         if is_first:
             assert locked is not None
+            assert self._published is not None
             is_current = await store.refresh()
-            if not is_current or not permits_plan(store.status.grant, locked.published, locked.comparison.mode):
+            if not is_current or not permits_plan(store.status.grant, self._published, locked.comparison.mode):
                 raise PlanOutdated
             update["ownership"] = locked.pending_ownership or None
         phase: Final = (
@@ -235,6 +227,6 @@ class DeviceWriter:
         return 0.0
 
 
-def encode_filter(subtree: etree._Element) -> str:
+def encode_filter(driver: ConfigDriver, subtree: Payload) -> str:
     """Return a subtree filter in the form that a WriteRecord holds."""
-    return base64.b64encode(zlib.compress(etree.tostring(subtree))).decode()
+    return base64.b64encode(zlib.compress(driver.encode(subtree))).decode()

@@ -12,5 +12,8 @@ DRIVER: Final = Driver(
         "releases": f"{__name__}.releases",
         "apps": f"{__name__}.apps.hosting",
         "pods": f"{__name__}.apps.translate",
+        "config": f"{__name__}.config.driver:CONFIG_DRIVER",
     },
+    config_kind="IOSXEConfig",
+    rollback_advice="configure `netconf-yang feature candidate-datastore` on it so that it can roll back",
 )

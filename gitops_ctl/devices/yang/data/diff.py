@@ -7,6 +7,7 @@ from typing import Any, Final, Literal
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, Step, format_key, quote_text
+from gitops_ctl.devices.yang.dialect import Dialect
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
 Operation = Literal["create", "update", "remove", "move"]
@@ -47,6 +48,8 @@ class DataDiff:
     before: DataNode = field(default_factory=lambda: DataNode("mapping"))
     after: DataNode = field(default_factory=lambda: DataNode("mapping"))
     changes: tuple[DataChange, ...] = ()
+    dialect: Dialect | None = None
+    """Of the two trees, if they are not empty."""
 
 
 def diff_data(

@@ -9,9 +9,8 @@ from typing import Any, Final, Literal, NamedTuple, TypeAlias
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.drivers.iosxe.config.converters import format_vlans
 from gitops_ctl.devices.yang.tables.syntax import Placeholder
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, list_table_keys, load_table
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, Table, TableSet
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 
 _PLAIN_NAME: Final = re.compile(r'[^\s\[\],"]+')
@@ -75,12 +74,12 @@ def format_key(key: DataKey) -> str:
     return ".".join(step.text for step in key)
 
 
-def build_data_tree(configuration: JsonObject, secrets: Mapping[str, str] | None = None) -> DataNode:
+def build_data_tree(tables: TableSet, configuration: JsonObject, secrets: Mapping[str, str] | None = None) -> DataNode:
     """Read a configuration, which need not be valid. `secrets` has `secret/key` by pointer."""
     root, builder = DataNode("mapping"), _TreeBuilder(secrets or {})
     for name, value in configuration.items():
-        if name in list_table_keys():
-            builder.add(root, name, value, load_table(name).shape, _find_list_keys(name))
+        if name in tables.keys:
+            builder.add(root, name, value, tables.load(name).shape, _find_list_keys(tables.load(name)))
     return root
 
 
@@ -127,7 +126,7 @@ class _TreeBuilder:
 
     def _read_value(self, node: DataNode, value: Any, shape: Shape) -> DataNode:
         if shape.converter:
-            node.items = (_format_vlan_set({"ranges": value} if shape.converter == "vlan_ranges" else value),)
+            node.items = (shape.converter.describe(value),)
         elif isinstance(value, list | tuple):
             node.kind = "values"
             items = ((f"{node.pointer}/{index}", item) for index, item in enumerate(value) if item is not None)
@@ -166,13 +165,6 @@ def _format_scalar(value: object) -> str:
     return str(int(value) if isinstance(value, float) and value.is_integer() else value).removeprefix("$string ")
 
 
-def _format_vlan_set(value: Any) -> str:
-    try:
-        return format_vlans(value) or "none"
-    except ValueError:
-        return "(not valid)"
-
-
 def _format_name(node: DataNode) -> str:
     text = ",".join(node.items)
     is_plain = text.isprintable() and (node.hidden or _PLAIN_NAME.fullmatch(text))
@@ -185,9 +177,8 @@ def quote_text(text: str) -> str:
 
 
 @cache
-def _find_list_keys(table_key: str) -> Mapping[Shape, tuple[str, ...]]:
+def _find_list_keys(table: Table) -> Mapping[Shape, tuple[str, ...]]:
     """Return the keys that name the entries of each list: those that select its YANG nodes."""
-    table = load_table(table_key)
     found: dict[Shape, dict[str, None]] = {}
 
     def visit(variants: Iterable[Row | Group], shape: Shape) -> None:

@@ -8,9 +8,9 @@ from operator import attrgetter
 from lxml import etree
 
 
-def compute_digest(tree: etree._Element | None, key: bytes) -> str:
-    """Return a keyed digest of `tree`. Only the order among entries of one list counts, not that of other siblings."""
-    text = "" if tree is None or not len(tree) else _serialize(tree)
+def compute_digest(payload: etree._Element | None, key: bytes) -> str:
+    """Return a keyed digest. Only the order among entries of one list counts, not that of other siblings."""
+    text = "" if payload is None or not len(payload) else _serialize(payload)
     return hmac.new(key, text.encode(), hashlib.sha256).hexdigest()[:32]
 
 

@@ -4,31 +4,24 @@ from typing import Final
 
 from lxml import etree
 
-from gitops_ctl.devices.drivers.iosxe.config.device_forms import select_moved_nodes, write_moved_nodes
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import append_children, create_element
-from gitops_ctl.devices.drivers.iosxe.config.stored_forms import address_edit
-from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans
-from gitops_ctl.devices.yang.facts import YangNode
-from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.encoding.tree import append_children, create_element
+from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.overlay import UnmappedNode
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership
+from gitops_ctl.devices.yang.schema import NETCONF, YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode
 
-_NETCONF: Final = "urn:ietf:params:xml:ns:netconf:base:1.0"
-_OPERATION: Final = f"{{{_NETCONF}}}operation"
+_OPERATION: Final = f"{{{NETCONF}}}operation"
 _FILTER_DEPTH: Final = 3
 
 
-def build_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
-    """Return a subtree filter for everything that is declared or owned. Lists are selected whole."""
-    native = create_element(None, desired.schema)
+def build_subtree_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
+    """Return a filter for everything that is declared or owned. Lists are selected whole; an empty root selects all."""
+    root = create_element(None, desired.schema)
     paths = [original.path for original in ownership.originals]
     paths += (path for form in ownership.forms for path in (*form.sent, *form.shown))
-    _select(native, desired.schema, desired, ownership, paths, _FILTER_DEPTH)
-    if not len(native):
-        # An empty element would select the whole configuration.
-        etree.SubElement(native, f"{{{desired.schema.namespace}}}hostname")
-    return select_moved_nodes(native)
+    _select(root, desired.schema, desired, ownership, paths, _FILTER_DEPTH)
+    return root
 
 
 def _select(
@@ -55,12 +48,12 @@ def _select(
         etree.SubElement(element, tag)
 
 
-def build_edit(plan: Plan | EditNode) -> etree._Element:
-    """Return the `native` element for an edit-config with the default operation merge. It holds secrets."""
-    edit = plan.edit if isinstance(plan, Plan) else plan
-    native = _create_root(edit.node.schema)
-    _append_edits(native, address_edit(edit))
-    return write_moved_nodes(native)
+def build_edit_xml(edit: EditNode) -> etree._Element:
+    """Return the content of an edit-config with the default operation merge. It holds secrets."""
+    schema = edit.node.schema
+    root = etree.Element(schema.tag, nsmap={None: schema.namespace, "nc": NETCONF})  # type: ignore[dict-item]
+    _append_edits(root, edit)
+    return root
 
 
 def _append_edits(parent: etree._Element, edit: EditNode) -> None:
@@ -78,7 +71,7 @@ def _append_edits(parent: etree._Element, edit: EditNode) -> None:
             element.set(_OPERATION, child.operation)
         if child.desired is None or child.operation == "remove":
             _append_edits(element, child)
-        elif child.operation == "replace" or child.desired.schema.kind == "leaf" or is_trunk_vlans(child.node.schema):
+        elif child.operation == "replace" or child.desired.schema.kind == "leaf" or child.node.schema.rules.is_command:
             append_children(element, child.desired, redact=False)
         else:
             _append_edits(element, child)
@@ -107,7 +100,3 @@ def _append_last(parent: etree._Element, entry: ConfigNode) -> None:
     """Move an entry to the end of its list by removing and adding it. netconfd does not move entries on `insert`."""
     create_element(parent, entry.schema, entry.keys).set(_OPERATION, "remove")
     append_children(create_element(parent, entry.schema, entry.keys), entry, redact=False)
-
-
-def _create_root(schema: YangNode) -> etree._Element:
-    return etree.Element(schema.tag, nsmap={None: schema.namespace, "nc": _NETCONF})  # type: ignore[dict-item]

@@ -7,18 +7,10 @@ from typing import Final
 from msgspec.structs import replace
 
 from gitops_ctl.core.system.gc_pause import pause_gc
-from gitops_ctl.devices.drivers.iosxe.config.snmp_users import assume_users
-from gitops_ctl.devices.drivers.iosxe.config.trunk_changes import build_vlan_list, plan_toggled_vlans
-from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import (
-    ALL_VLANS,
-    allows_same_vlans,
-    is_complete_list,
-    is_trunk_vlans,
-)
-from gitops_ctl.devices.yang.plan.changes import diff_trees, format_owned_path, list_edit_changes
+from gitops_ctl.devices.yang.plan.changes import format_owned_path, list_edit_changes
 from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
 from gitops_ctl.devices.yang.plan.kept_secrets import fill_kept_secrets
-from gitops_ctl.devices.yang.plan.model import Change, EditNode, Plan
+from gitops_ctl.devices.yang.plan.model import EditNode, Plan
 from gitops_ctl.devices.yang.plan.ordering import order_entries
 from gitops_ctl.devices.yang.plan.originals import (
     collect_originals,
@@ -39,22 +31,11 @@ from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 from gitops_ctl.devices.yang.values import normalize_value
 
-__all__ = [
-    "Change",
-    "Plan",
-    "compute_plan",
-    "diff_trees",
-    "is_applied",
-    "plan_remainder",
-    "record_write",
-    "settle_ownership",
-]
-
 _NOTHING: Final = Ownership()
 
 
 @dataclass(slots=True)
-class _NodePlan:
+class NodePlan:
     """The edit of one node, and its ownership after and during the write."""
 
     edit: EditNode | None = None
@@ -63,8 +44,12 @@ class _NodePlan:
 
 
 @dataclass(slots=True)
-class _Planner:
-    """`verifying` skips what cannot be checked right after a write: secrets, and what the device adds to an entry."""
+class TreePlanner:
+    """Walks the desired tree, the observed one and the ownership record together.
+
+    Attributes:
+        verifying: skip what cannot be checked right after a write: secrets, and what the device adds to an entry.
+    """
 
     mask: SecretMask
     verifying: bool = False
@@ -77,7 +62,7 @@ class _Planner:
     ) -> tuple[list[EditNode], dict[str, Ownership], dict[str, Ownership]]:
         declared = desired.children if desired else {}
         present = observed.children if observed else {}
-        plans: dict[str, _NodePlan] = {}
+        plans: dict[str, NodePlan] = {}
         for node_id, child in declared.items():
             owned_id = find_owned_id(child, owned, self.mask)
             record = owned.children.get(owned_id)
@@ -92,10 +77,10 @@ class _Planner:
             if record := confirm_record(owned.children.get(owned_id), child):
                 plans[owned_id] = self._plan_node(None, child, record, observed, trail)
             elif is_atomic and _has_settings(child):
-                plans[owned_id] = _NodePlan(EditNode("remove", None, child))
+                plans[owned_id] = NodePlan(EditNode("remove", None, child))
         for tag in observed.unmapped or () if observed else ():
             if record := owned.children.get(tag):
-                plans[tag] = _NodePlan(owned=record, pending=record)
+                plans[tag] = NodePlan(owned=record, pending=record)
         edits = [plan.edit for plan in plans.values() if plan.edit]
         if observed is not None and desired is not None:
             _add_write_only_siblings(edits, desired, observed)
@@ -115,79 +100,32 @@ class _Planner:
         owned: Ownership | None,
         observed_parent: ConfigNode | None,
         trail: Trail,
-    ) -> _NodePlan:
+    ) -> NodePlan:
         owned = confirm_record(owned, observed)
         if desired is not None and desired.exists:
             if desired.schema.kind == "leaf":
                 return self._plan_leaf(desired, observed, owned, observed_parent)
-            if is_trunk_vlans(desired.schema):
-                return self._plan_trunk_vlans(desired, observed, owned, trail)
-            return self._plan_interior(desired, observed, owned, trail, atomic=desired.atomic)
+            return desired.schema.rules.plan_declared(self, desired, observed, owned, trail)
         if observed is None:
-            return _NodePlan()
+            return NodePlan()
         if desired is not None and desired.absent:
-            return _NodePlan(EditNode("remove", desired, observed), pending=owned)
+            return NodePlan(EditNode("remove", desired, observed), pending=owned)
         is_leaf = observed.schema.kind == "leaf"
         plan = (
             _plan_undeclared_leaf(observed, owned)
             if is_leaf
             else self._plan_undeclared(desired, observed, owned, trail)
         )
-        return self._undo_toggled(plan, None, observed, owned, trail) if owned and any(owned.toggled) else plan
-
-    def _undo_toggled(
-        self,
-        plan: _NodePlan,
-        desired: ConfigNode | None,
-        observed: ConfigNode | None,
-        owned: Ownership | None,
-        trail: Trail,
-    ) -> _NodePlan:
-        """Record the VLANs that the data adds to a trunk or removes from it, and undo those that have left the data."""
-        after, pending, vlans = plan_toggled_vlans(desired, observed, owned)
-        plan.owned = plan.owned and replace(plan.owned, toggled=after)
-        plan.pending = plan.pending and replace(plan.pending, toggled=pending)
-        if vlans is None or observed is None:
-            return plan
-        if vlans == ALL_VLANS:
-            plan.edit = EditNode("remove", None, observed)
-        else:
-            whole = build_vlan_list(observed, vlans, desired, owned.key if owned else "")
-            plan.edit = self._plan_trunk_vlans(whole, observed, None, trail).edit
-        return plan
-
-    def _plan_trunk_vlans(
-        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail
-    ) -> _NodePlan:
-        """Compare the allowed VLANs as one set, and replace all of its nodes if it differs."""
-        plan = self._plan_interior(desired, observed, owned, trail, atomic=is_complete_list(desired))
-        # When our list has left the data, what remains there applies to all VLANs.
-        is_complete = is_complete_list(desired) or bool(owned and owned.atomic)
-        is_same = allows_same_vlans(desired, observed, replacing=is_complete)
-        if is_same and (observed is not None or (plan.edit and _is_change(plan.edit))):
-            plan.edit = None
-        elif observed is not None:
-            edits = plan.edit.children if plan.edit else []
-            stale = (child for node_id, child in observed.children.items() if node_id not in desired.children)
-            edits += [
-                EditNode("remove", None, child)
-                for child in stale
-                if is_complete and all(edit.observed is not child for edit in edits)
-            ]
-            plan.edit = EditNode("replace" if is_complete else "merge", desired, observed, edits)
-        if is_complete_list(desired):
-            return plan
-        # Without our own list, the changes start from all VLANs.
-        return self._undo_toggled(plan, desired, None if is_complete else observed, owned, trail)
+        return observed.schema.rules.amend_undeclared(self, plan, observed, owned, trail) if owned else plan
 
     def _plan_leaf(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, parent: ConfigNode | None
-    ) -> _NodePlan:
+    ) -> NodePlan:
         if desired.kept:
             after = Ownership(key=desired.key, keep=True, implicit=True)
             # Only an entry that the device lost during the write is sent with the value that it had.
             is_lost = observed is None and not self.verifying
-            return _NodePlan(EditNode("merge", desired, None) if is_lost else None, after, owned or after)
+            return NodePlan(EditNode("merge", desired, None) if is_lost else None, after, owned or after)
         after = Ownership(key=desired.key, keep=desired.keep)
         if desired.secret or desired.write_only:
             after.fingerprint, after.readable = self.mask.fingerprint(desired.value), observed is not None
@@ -207,31 +145,31 @@ class _Planner:
         # A default is not a change, but it is sent with a new parent like every other declared value.
         is_sent = differs or (parent is None and desired.is_default)
         pending = owned or claim
-        return _NodePlan(EditNode("merge", desired, observed) if is_sent else None, after, pending)
+        return NodePlan(EditNode("merge", desired, observed) if is_sent else None, after, pending)
 
-    def _plan_interior(
+    def plan_interior(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail, *, atomic: bool
-    ) -> _NodePlan:
+    ) -> NodePlan:
         is_container = desired.schema.kind == "container"
         if self.verifying and observed is None and not is_container:
             # An entry that is sent again needs its secrets too.
-            return _Planner(self.mask)._plan_interior(desired, None, owned, trail, atomic=atomic)
+            return TreePlanner(self.mask).plan_interior(desired, None, owned, trail, atomic=atomic)
         edits, children, pending_children = self.plan_children(desired, observed, owned or _NOTHING, (*trail, desired))
         preexisting = not is_container and observed is not None and (owned is None or owned.preexisting)
         keep = desired.keep or (preexisting and (desired.permanent or not desired.declared))
         after = Ownership(children, desired.key, keep=keep, atomic=atomic, preexisting=preexisting)
         self.owned_entries += bool(owned and desired.keys)
         edit = None
-        if (observed is None and not is_container) or any(_is_change(child) for child in edits):
+        if (observed is None and not is_container) or any(is_change(child) for child in edits):
             edit = EditNode("replace" if desired.atomic and observed else "merge", desired, observed, edits)
         elif observed is None and edits:
             edit = EditNode("merge", desired, None, edits) if trail and not self.verifying else None
         before = owned or _claim_interior(desired, after, is_changed=edit is not None)
-        return _NodePlan(edit, after, replace(before, children=pending_children))
+        return NodePlan(edit, after, replace(before, children=pending_children))
 
     def _plan_undeclared(
         self, absences: ConfigNode | None, observed: ConfigNode, owned: Ownership | None, trail: Trail
-    ) -> _NodePlan:
+    ) -> NodePlan:
         """Plan an interior node that is on the device but that the data does not create."""
         is_ours = owned is not None and not owned.implicit
         is_removable = (
@@ -242,7 +180,7 @@ class _Planner:
                 removed = self._count_entries(observed, owned)
                 self.owned_entries += removed
                 self.removed_entries += removed
-                return _NodePlan(EditNode("remove", None, observed), pending=owned)
+                return NodePlan(EditNode("remove", None, observed), pending=owned)
             self.retained.append((*trail, observed))
         edits, children, pending_children = self.plan_children(
             absences, observed, owned or _NOTHING, (*trail, observed)
@@ -250,7 +188,7 @@ class _Planner:
         if is_ours and observed.keys:
             self.owned_entries += 1
             self.removed_entries += bool(edits)
-        return _NodePlan(
+        return NodePlan(
             EditNode("merge", None, observed, edits) if edits else None,
             replace(owned, children=children) if owned and (children or is_removable or owned.implicit) else None,
             replace(owned, children=pending_children) if owned else None,
@@ -287,24 +225,24 @@ def _claim_interior(desired: ConfigNode, after: Ownership, *, is_changed: bool) 
     return after
 
 
-def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> _NodePlan:
+def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> NodePlan:
     if owned is None or owned.implicit:
-        return _NodePlan(owned=owned, pending=owned)
+        return NodePlan(owned=owned, pending=owned)
     if owned.keep or observed.is_default:
-        return _NodePlan()
-    return _NodePlan(EditNode("remove", None, observed), pending=owned)
+        return NodePlan()
+    return NodePlan(EditNode("remove", None, observed), pending=owned)
 
 
 @pause_gc()
 def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> Plan:
     """Return the changes that bring the declared nodes to the device and remove those that are no longer declared."""
-    mask, planner = desired.mask, _Planner(desired.mask)
-    observed = assume_users(observed, ownership, desired)
+    mask, planner = desired.mask, TreePlanner(desired.mask)
+    observed = observed.schema.rules.assume_written(observed, ownership, desired)
     declared, waiting, released = restore_originals(desired, observed, ownership)
     declared, missing_secrets = fill_kept_secrets(declared, observed)
     desired, observed, forms = apply_forms(declared, observed, ownership.forms)
     edits, children, pending = planner.plan_children(desired, observed, ownership, ())
-    edit = EditNode("merge", desired, observed, [edit for edit in edits if _is_change(edit)])
+    edit = EditNode("merge", desired, observed, [edit for edit in edits if is_change(edit)])
     # An original that was written back and did not come back stays due.
     unverified = [form.sent[0] for form in forms if not form.is_verified]
     waiting += (item for item in ownership.originals if any(path[: len(item.path)] == item.path for path in unverified))
@@ -331,10 +269,10 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
 
 def plan_remainder(plan: Plan, observed: ConfigNode) -> EditNode:
     """Return the part of a plan's result that the device does not show. Secrets are not compared."""
-    planner = _Planner(plan.desired.mask, verifying=True)
-    observed = assume_users(observed, plan.ownership, plan.desired)
+    planner = TreePlanner(plan.desired.mask, verifying=True)
+    observed = observed.schema.rules.assume_written(observed, plan.ownership, plan.desired)
     edits, _, _ = planner.plan_children(plan.desired, observed, plan.pending_ownership, ())
-    return EditNode("merge", plan.desired, observed, [edit for edit in edits if _is_change(edit)])
+    return EditNode("merge", plan.desired, observed, [edit for edit in edits if is_change(edit)])
 
 
 def is_applied(plan: Plan, observed: ConfigNode) -> bool:
@@ -393,12 +331,12 @@ def _has_settings(node: ConfigNode) -> bool:
     return not node.is_default
 
 
-def _is_change(edit: EditNode) -> bool:
+def is_change(edit: EditNode) -> bool:
     """Return False for an edit that only sets absent leaves to their defaults."""
     if edit.displaced or edit.observed is not None or edit.desired is None:
         return True
     if edit.desired.schema.kind == "container":
-        return any(_is_change(child) for child in edit.children)
+        return any(is_change(child) for child in edit.children)
     return not edit.desired.is_default or edit.desired.secret
 
 

@@ -2,9 +2,8 @@
 
 from dataclasses import replace
 
-from gitops_ctl.devices.drivers.iosxe.config.snmp_users import AssumedNode
 from gitops_ctl.devices.yang.plan.overlay import TreeOverlay, find_node, find_trail
-from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
+from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig
 
 
 def fill_kept_secrets(desired: DesiredConfig, observed: ConfigNode) -> tuple[DesiredConfig, tuple[str, ...]]:

@@ -16,8 +16,6 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_complete_list, is_trunk_vlans
-from gitops_ctl.devices.yang.facts import YangNode, load_facts
 from gitops_ctl.devices.yang.plan.forms import hash_sent, hash_shown
 from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.overlay import (
@@ -31,7 +29,8 @@ from gitops_ctl.devices.yang.plan.overlay import (
     list_unmapped,
 )
 from gitops_ctl.devices.yang.plan.ownership import DeviceForm, NodePath, Ownership
-from gitops_ctl.devices.yang.profile import PLATFORMS, Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, NodeId
 
 _RANGE: Final = re.compile(r"([0-9]{1,4})-([0-9]{1,4})")
@@ -119,7 +118,7 @@ def list_differences(edit: EditNode, trail: Trail = ()) -> Iterator[Place]:
     """Yield the uppermost leaves and entries that an edit creates, changes, removes or moves."""
     for child in edit.children:
         node = child.desired or child.node
-        is_whole = child.operation == "remove" or node.schema.kind == "leaf" or is_trunk_vlans(node.schema)
+        is_whole = child.operation == "remove" or node.schema.kind == "leaf" or node.schema.rules.is_command
         if is_whole or (child.observed is None and node.schema.kind != "container"):
             if child.observed is not None or child.displaced or not node.is_default:
                 yield Place((*trail, node), child)
@@ -142,7 +141,7 @@ class WriteResult:
     before: ConfigNode
     after: ConfigNode
     owned: Ownership
-    profile: Profile
+    profile: DeviceProfile
     is_repair: bool
 
     def explain(self, places: Sequence[Place], *, is_trusted: bool) -> list[tuple[DeviceForm, list[Place]]]:
@@ -192,8 +191,7 @@ class WriteResult:
         if place.edit.move_last and not place.edit.children:
             path = (*build_path(place.trail[:-1], self.desired.mask), place.node.node_id[:1])
             return self._seal(DeviceForm((path,), (), place.node.key, is_order=True))
-        # To own a list of VLANs to which the data only adds would be to open the trunk when it leaves Git.
-        is_partial = is_trunk_vlans(place.node.schema) and not is_complete_list(place.node)
+        is_partial = place.node.schema.rules.is_partial(place.node)
         return self.build_form([place], [place] if place.edit.observed and not is_partial else [], is_verified=False)
 
     def build_form(self, sent: Sequence[Place], shown: Sequence[Place], *, is_verified: bool) -> DeviceForm:
@@ -210,8 +208,8 @@ class WriteResult:
         """A device of an unknown platform omits what is its default. It is known only by not coming back."""
         if place.node.schema.kind != "leaf" or place.node.schema.default is not None or self.profile.platform:
             return False
-        for platform in PLATFORMS:
-            schema: YangNode | None = load_facts(Profile(self.profile.release, platform))
+        for platform in self.profile.platform_names:
+            schema: YangNode | None = dataclasses.replace(self.profile, platform=platform).schema
             for name, *_ in place.ids:
                 schema = schema.children.get(name) if schema else None
             if schema and ConfigNode(schema, value=place.node.value).is_default:

@@ -1,6 +1,7 @@
 """The plan for one device."""
 
 import hashlib
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Final, Literal
@@ -97,6 +98,28 @@ class EditNode:
                 if result.schema.kind == "container" and not (result.children or result.unmapped):
                     del children[child.node.node_id]
         return replace(self.node, children=children)
+
+
+class EditStages:
+    """An edit as the requests that a device needs for it. This is one; a driver may split it into several."""
+
+    def __init__(self, edit: EditNode) -> None:
+        self._edit = edit
+
+    @property
+    def is_last(self) -> bool:
+        return True
+
+    def build(self) -> EditNode:
+        """Return the edit of the current stage."""
+        return self._edit
+
+    def advance(self) -> None:
+        """Go on to the next stage."""
+
+    def postpone(self, commands: Iterable[str]) -> bool:
+        """Move the commands that the device refused to a later stage. Return False if that cannot help."""
+        return False
 
 
 @dataclass(frozen=True, eq=False, repr=False)

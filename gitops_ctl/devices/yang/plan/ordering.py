@@ -1,21 +1,15 @@
 """Positions the entries of lists that YANG orders by user."""
 
 from itertools import pairwise
-from typing import Final
 
-from gitops_ctl.devices.yang.facts import YangNode
 from gitops_ctl.devices.yang.plan.model import EditNode
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode, NodeId
-
-# YANG orders these by user, but their order has no effect and a device prints them in its own: line transports, communities.
-_SETS: Final = frozenset(
-    {"input", "output", "community-list", "extcommunity-list", "permit-list", "deny-list", "asn-nn"}
-)
 
 
 def is_order_significant(schema: YangNode) -> bool:
     """Return True for a list in user order, unless its key is a sequence number, by which the device sorts."""
-    if not schema.user_ordered or schema.name in _SETS:
+    if not schema.user_ordered or schema.rules.is_unordered:
         return False
     return schema.kind == "leaf-list" or schema.key_nodes[0].type[0].base != "integer"
 

@@ -9,7 +9,6 @@ from dataclasses import dataclass, field, replace
 import msgspec
 
 from gitops_ctl.core.unreadable_text import is_unreadable
-from gitops_ctl.devices.drivers.iosxe.config.snmp_users import AssumedNode
 from gitops_ctl.devices.yang.plan.model import EditNode, Plan
 from gitops_ctl.devices.yang.plan.overlay import (
     Trail,
@@ -30,7 +29,7 @@ from gitops_ctl.devices.yang.plan.ownership import (
     find_record,
 )
 from gitops_ctl.devices.yang.secret_mask import SecretMask
-from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, build_node_id
+from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig, build_node_id
 
 
 class SavedNode(msgspec.Struct, array_like=True, omit_defaults=True):

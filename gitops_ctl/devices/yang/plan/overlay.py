@@ -4,13 +4,13 @@ from collections.abc import Iterator, Sequence
 from copy import copy
 from typing import Final, Generic, TypeAlias, TypeVar
 
-from gitops_ctl.devices.yang.facts import YangNode
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, find_record
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode, NodeId
 
 Trail: TypeAlias = tuple[ConfigNode, ...]
-"""The nodes from below `native` down to a node."""
+"""The nodes from below the root down to a node."""
 
 _HIDDEN: Final = "\t"
 Root = TypeVar("Root", bound=ConfigNode)

@@ -1,4 +1,4 @@
-"""The record of the YANG nodes that one IOSXEConfig owns on its device."""
+"""The record of the YANG nodes that one configuration object owns on its device."""
 
 import hashlib
 from collections.abc import Collection, Iterator
@@ -8,19 +8,17 @@ import msgspec
 from msgspec.structs import replace
 
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.devices.drivers.iosxe.config.device_forms import resolve_synonym
-from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import parse_entry_id
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode, NodeId
 from gitops_ctl.devices.yang.values import normalize_value
 from gitops_ctl.kube.packed_field import pack_record, unpack_record
 
 UNKNOWN: Final = "?"
-NO_VLANS: Final = ("", "")
+NOT_TOGGLED: Final = ("", "")
 _HIDDEN: Final = "\t\t"
 
 NodePath: TypeAlias = tuple[NodeId, ...]
-"""The ids of the nodes from below `native` down to a node. A secret key is replaced by its fingerprint."""
+"""The ids of the nodes from below the root down to a node. A secret key is replaced by its fingerprint."""
 
 
 class Original(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
@@ -61,7 +59,7 @@ class DeviceForm(msgspec.Struct, frozen=True, array_like=True, omit_defaults=Tru
 
 
 class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
-    """An owned node and the owned nodes below it. The root stands for `native`.
+    """An owned node and the owned nodes below it.
 
     Attributes:
         children: by node id. An id that holds a secret is replaced by its fingerprint.
@@ -75,7 +73,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
         readable: the device shows this secret or write-only leaf, so its absence is drift.
         expected: the node is implicit, or its write is not confirmed. It is ours only if the device has the content with
             this hash. "?" for an entry of which only what is below can be ours.
-        toggled: the VLANs that the data has added to the list of a trunk, and those that it has removed.
+        toggled: what the data has added to a set that the device keeps, such as the VLANs of a trunk, and what it has removed.
         originals, forms: in the root only.
     """
 
@@ -88,7 +86,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
     fingerprint: str = msgspec.field(default="", name="f")
     readable: bool = msgspec.field(default=False, name="r")
     expected: str = msgspec.field(default="", name="x")
-    toggled: tuple[str, str] = msgspec.field(default=NO_VLANS, name="t")
+    toggled: tuple[str, str] = msgspec.field(default=NOT_TOGGLED, name="t")
     originals: tuple[Original, ...] = msgspec.field(default=(), name="o")
     forms: tuple[DeviceForm, ...] = msgspec.field(default=(), name="d")
 
@@ -99,7 +97,7 @@ def encode_ownership(ownership: Ownership) -> str:
 
 
 def decode_ownership(text: str) -> Ownership:
-    """Read what `encode_ownership` wrote.
+    """Read what `encode_ownership` wrote. `Dialect.read_ownership` also converts the records of earlier versions.
 
     Raises:
         Refused: the text is damaged or from a newer version.
@@ -110,22 +108,7 @@ def decode_ownership(text: str) -> Ownership:
             "status.ownership is damaged or was written by a newer version",
             hint="run the newer worker, or delete the IOSXEConfig so that the Sync creates it again",
         )
-    for name in ownership.children.keys() & {"aaa", "router", "spanning-tree"}:
-        _rename_records(ownership.children[name], has_vlan_sets=name == "spanning-tree")
     return ownership
-
-
-def _rename_records(parent: Ownership, *, has_vlan_sets: bool = False) -> None:
-    """Earlier versions recorded a node under the form that they sent, and a range of VLANs as one entry."""
-    children = {}
-    for owned_id, record in parent.children.items():
-        _rename_records(record)
-        node_id = tuple(owned_id.split("\t"))
-        vlans = parse_entry_id(node_id) if has_vlan_sets else ()
-        for renamed in [f"vlan\t{vlan}" for vlan in vlans] or ["\t".join(resolve_synonym(node_id))]:
-            if renamed not in children or not record.implicit:
-                children[renamed] = record
-    parent.children = children
 
 
 def find_owned_id(node: ConfigNode, parent: Ownership, mask: SecretMask) -> str:

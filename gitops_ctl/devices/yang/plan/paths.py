@@ -16,8 +16,10 @@ class PathStep:
     keys: tuple[str, ...] = ()
 
 
-def split_path(path: str) -> tuple[PathStep, ...]:
-    """Return the steps below `native` of `/vlan/vlan-list[id=10]` or `/ios:native/ios:vlan/v:vlan-list[v:id='10']`."""
+def split_path(path: str, root: str) -> tuple[PathStep, ...]:
+    """Return the steps below the schema's root of `/vlan/list[id=10]` or `/rpc/edit-config/config/x:ROOT/x:vlan/x:list[x:id='10']`."""
     steps = tuple(PathStep(name, tuple(_KEY_VALUE.findall(keys))) for name, keys in _STEP.findall(path))
     start = next((index for index, step in enumerate(steps) if step.name not in ("rpc", "edit-config", "config")), 0)
-    return steps[start + 1 :] if steps and steps[start].name == "native" else steps
+    if root == "config":  # the schema has several roots
+        return steps[start:]
+    return steps[start + 1 :] if steps and steps[start].name == root else steps

@@ -1,50 +1,57 @@
 """Carries a record of ownership to another release: what is owned, and what is restored when it leaves Git."""
 
-from collections.abc import Iterator
-from typing import Final, TypeAlias
+from collections.abc import Iterator, Sequence
+from typing import Final, NamedTuple, TypeAlias
 
 import msgspec
 from msgspec.structs import replace
 
-from gitops_ctl.devices.yang.plan.moved_nodes import move_records
 from gitops_ctl.devices.yang.plan.originals import SavedNode
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Original, Ownership
-from gitops_ctl.devices.yang.profile import Profile
-from gitops_ctl.devices.yang.tree import DesiredConfig, NodeId
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.tables.forms import choose_form
+from gitops_ctl.devices.yang.tables.syntax import PathStep, PathTemplate, Template, Vocabulary, parse_template
+from gitops_ctl.devices.yang.tables.table import Group, Row
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, NodeId
 
 _TOP: Final = "0"
 _SavedNodes: TypeAlias = dict[str, tuple[NodeId, SavedNode]]
+_ENTRY: Final = parse_template("{.}", Vocabulary())
+"""The value of a leaf-list entry, which is its key."""
 
 
-def move_ownership(ownership: Ownership, old: Profile, desired: DesiredConfig) -> Ownership:
+def move_ownership(ownership: Ownership, old: DeviceProfile, desired: DesiredConfig) -> Ownership:
     """Return the record in the forms of the release for which `desired` was rendered."""
     originals = tuple(moved for original in ownership.originals for moved in _move_original(original, old, desired))
-    return replace(move_records(ownership, old, desired), originals=originals)
+    return replace(_move_records(ownership, old, desired), originals=originals)
 
 
-def _move_original(original: Original, old: Profile, desired: DesiredConfig) -> Iterator[Original]:
+def _move_original(original: Original, old: DeviceProfile, desired: DesiredConfig) -> Iterator[Original]:
     """Left at its old path, which the data no longer declares, an original would be restored at once."""
     mask = desired.mask
     if not (text := mask.unseal(original.content) if original.is_sealed else original.content):
         yield original
         return
     causes = tuple(
-        path for cause in original.causes for path, _ in _move(cause, SavedNode(""), original.key, old, desired)
+        path for cause in original.causes for path, _ in _move_saved(cause, SavedNode(""), original.key, old, desired)
     )
-    for path, saved in _move(original.path, msgspec.json.decode(text, type=SavedNode), original.key, old, desired):
+    for path, saved in _move_saved(
+        original.path, msgspec.json.decode(text, type=SavedNode), original.key, old, desired
+    ):
         text = msgspec.json.encode(saved).decode()
         yield replace(original, path=path, content=mask.seal(text) if original.is_sealed else text, causes=causes)
 
 
-def _move(
-    path: NodePath, top: SavedNode, key: str, old: Profile, desired: DesiredConfig
+def _move_saved(
+    path: NodePath, top: SavedNode, key: str, old: DeviceProfile, desired: DesiredConfig
 ) -> Iterator[tuple[NodePath, SavedNode]]:
     """Move a saved tree as if it were owned. The fingerprint of each record is the number of its saved node."""
     nodes: _SavedNodes = {}
     root = _build_record(path[-1], top, nodes)
     for node_id in reversed(path):
         root = Ownership({"\t".join(node_id): root})
-    return _find_tops(move_records(root, old, desired, key=key), (), nodes)
+    return _find_tops(_move_records(root, old, desired, key=key), (), nodes)
 
 
 def _build_record(node_id: NodeId, saved: SavedNode, nodes: _SavedNodes) -> Ownership:
@@ -80,3 +87,147 @@ def _split(owned_id: str) -> NodeId:
     """Undo the join of a step of a path. A secret key is a tab and its fingerprint."""
     name, is_hidden, fingerprint = owned_id.partition("\t\t\t")
     return (name, "\t", fingerprint) if is_hidden else tuple(owned_id.split("\t"))
+
+
+class _Step(NamedTuple):
+    """A record under its id, its node in the old and in the new release, and what the data declares there now."""
+
+    owned_id: str
+    record: Ownership
+    old: ConfigNode
+    new: ConfigNode
+    desired: ConfigNode | None
+
+
+_Trail: TypeAlias = tuple[_Step, ...]
+_Texts: TypeAlias = dict[str, str]
+"""What each template of a path stands for."""
+
+
+def _move_records(ownership: Ownership, old: DeviceProfile, desired: ConfigNode, *, key: str = "") -> Ownership:
+    """Return the record with each node where the release for which `desired` was rendered has it.
+
+    A device often still shows the old form. Were that still ours, the next plan would remove it, and with it the
+    setting that both forms stand for. It becomes implicit, like anything else that a device adds.
+
+    Args:
+        key: the records stand for values that this table wrote, so they move only to a form with the same values.
+    """
+    moved = _copy(ownership)
+    root = _Step("", moved, ConfigNode(old.schema), desired, desired)
+    for name in old.dialect.tables.keys:
+        if key in ("", name):
+            _move_variants(old.dialect.tables.load(name).variants, (root,), has_values=bool(key))
+    return moved
+
+
+def _move_variants(variants: Sequence[Row | Group], base: _Trail, *, has_values: bool) -> None:
+    for variant in variants:
+        if variant.forms and choose_form(variant.forms, [step.old for step in base]) is not variant.path:
+            continue
+        path = choose_form(variant.forms, [step.new for step in base]) if variant.forms else variant.path
+        if isinstance(variant, Row) and path is variant.path:
+            continue
+        for trail, texts in list(_match(variant.path.steps, _find_start(variant.path, base), {})):
+            ids, node = _fill_path(path, _find_start(path, base), texts)
+            last = trail[-1]
+            is_moved = path is not variant.path and not last.record.implicit
+            for children in (*variant.children.values(), variant.also) if isinstance(variant, Group) else ():
+                _move_variants(
+                    children, (*trail[:-1], last._replace(new=node)) if is_moved else trail, has_values=has_values
+                )
+            if is_moved and last.desired and last.desired.exists:
+                # A key such as `trunk_allowed_vlans_legacy` goes on writing the old form, and the device adds the new.
+                parent = trail[0].record
+                for owned_id in ids:
+                    parent = parent.children.setdefault(owned_id, Ownership(key=last.record.key, implicit=True))
+            elif is_moved:
+                _move(trail, ids if not has_values or _has_same_values(variant, path, variants) else [])
+
+
+def _has_same_values(variant: Row | Group, path: PathTemplate, variants: Sequence[Row | Group]) -> bool:
+    other = next(other for other in variants if other.path is path and other.forms is variant.forms)
+    if isinstance(variant, Row) and isinstance(other, Row):
+        return (variant.value, variant.converter) == (other.value, other.converter)
+    return True
+
+
+def _find_start(path: PathTemplate, base: _Trail) -> _Trail:
+    return base[:1] if path.absolute else base[: len(base) - path.up]
+
+
+def _find_node(parent: ConfigNode, name: str) -> ConfigNode | None:
+    schema: YangNode | None = parent.schema.children.get(name) or parent.schema.missing.get(name)
+    return ConfigNode(schema) if schema else None
+
+
+def _match(steps: tuple[PathStep, ...], trail: _Trail, texts: _Texts) -> Iterator[tuple[_Trail, _Texts]]:
+    """Yield the records that a path can name."""
+    if not steps:
+        yield trail, texts
+        return
+    step, parent = steps[0], trail[-1]
+    for owned_id, record in parent.record.children.items():
+        name, *keys = owned_id.split("\t")
+        if step.name.match(name) is None:
+            continue
+        old, new = _find_node(parent.old, name), _find_node(parent.new, name)
+        if old and step.keys.keys() == set(old.schema.keys):
+            templates = [step.keys[key] for key in old.schema.keys] or [_ENTRY] * len(keys)
+            # The id of an entry with a secret key is a fingerprint, which says nothing of the keys.
+            known = dict(zip(templates, keys, strict=True)) if len(keys) == len(templates) and all(keys) else {}
+            if all(template.placeholders or template.text == key for template, key in known.items()):
+                found = {step.name.text: name} | {template.text: key for template, key in known.items()}
+                desired = parent.desired.children.get((name, *keys)) if parent.desired else None
+                yield from _match(steps[1:], (*trail, _Step(owned_id, record, old, new or old, desired)), texts | found)
+
+
+def _fill_path(path: PathTemplate, start: _Trail, texts: _Texts) -> tuple[list[str], ConfigNode]:
+    """Return the ids from the root to the end of a path, and its node. No ids if the old form does not tell its keys."""
+    ids, node = [step.owned_id for step in start[1:]], start[-1].new
+    for step in path.steps:
+        name = _fill(step.name, texts)
+        if name is None or (child := _find_node(node, name)) is None:
+            return [], node
+        node = child
+        templates = [_ENTRY] if node.schema.kind == "leaf-list" else [step.keys[key] for key in node.schema.keys]
+        keys = [key for template in templates if (key := _fill(template, texts)) is not None]
+        if len(keys) < len(templates):
+            return [], node
+        ids.append("\t".join((name, *keys)))
+    return ids, node
+
+
+def _fill(template: Template, texts: _Texts) -> str | None:
+    return texts.get(template.text) if template.placeholders else template.text
+
+
+def _move(trail: _Trail, ids: list[str]) -> None:
+    """Copy the last record of a trail to `ids`, and make it implicit. Without ids, the next check adopts the node."""
+    pairs = list(zip(trail[1:], ids, strict=False))
+    shared = next((index for index, (step, owned_id) in enumerate(pairs) if step.owned_id != owned_id), len(pairs))
+    old = trail[shared + 1 :] if ids else trail[-1:]
+    parent = trail[shared].record
+    for index, owned_id in enumerate(ids[shared:]):
+        existing = parent.children.get(owned_id)
+        if shared + index == len(ids) - 1:
+            record = _copy(trail[-1].record)
+        else:
+            # The uppermost nodes of both forms have one role, such as holding the VLANs of a trunk as one set.
+            model = old[0].record if index == 0 and len(old) > 1 else Ownership(key=trail[-1].record.key)
+            record = replace(model, children=existing.children if existing else {})
+        if existing is None or existing.implicit:
+            parent.children[owned_id] = record
+        parent = parent.children[owned_id]
+    for step in old[:-1]:
+        step.record.atomic, step.record.keep = False, True
+    trail[-2].record.children[trail[-1].owned_id] = _make_implicit(trail[-1].record)
+
+
+def _copy(record: Ownership) -> Ownership:
+    return msgspec.msgpack.decode(msgspec.msgpack.encode(record), type=Ownership)
+
+
+def _make_implicit(record: Ownership) -> Ownership:
+    children = {owned_id: _make_implicit(child) for owned_id, child in record.children.items()}
+    return Ownership(children, record.key, implicit=True)

@@ -1,11 +1,9 @@
 """The edit that takes a device from what it has back to what it had. No I/O."""
 
-from gitops_ctl.devices.drivers.iosxe.config.snmp_users import AssumedNode
-from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans
 from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.ordering import order_entries
 from gitops_ctl.devices.yang.plan.overlay import UnmappedNode, list_unmapped
-from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode
 
 
 def plan_reverse(before: ConfigNode, now: ConfigNode, sent: EditNode | None) -> EditNode:
@@ -31,7 +29,7 @@ def plan_reverse(before: ConfigNode, now: ConfigNode, sent: EditNode | None) -> 
 
 
 def _remove(node: ConfigNode) -> EditNode:
-    if node.schema.kind == "container" and not is_trunk_vlans(node.schema):
+    if node.schema.kind == "container" and not node.schema.rules.is_command:
         # The read may have covered only a part of it.
         return EditNode("merge", None, node, list(map(_remove, (*node.children.values(), *list_unmapped(node)))))
     return EditNode("remove", None, node)
@@ -47,5 +45,5 @@ def _restore(old: ConfigNode, new: ConfigNode | None, sent: EditNode | None) -> 
     edit = plan_reverse(old, new or ConfigNode(old.schema), sent)
     if not edit.children and (new is not None or old.schema.kind == "container"):
         return None
-    is_command = is_trunk_vlans(old.schema) or (sent is not None and sent.operation == "replace")
+    is_command = old.schema.rules.is_command or (sent is not None and sent.operation == "replace")
     return EditNode("replace" if is_command and new else "merge", old, new, edit.children)

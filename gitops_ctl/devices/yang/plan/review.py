@@ -6,7 +6,6 @@ from typing import Final
 
 import msgspec
 
-from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
 from gitops_ctl.devices.yang.plan.diff import compute_plan, plan_remainder, record_write, settle_ownership
 from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
 from gitops_ctl.devices.yang.plan.learning import Place, WriteResult, list_differences
@@ -14,7 +13,7 @@ from gitops_ctl.devices.yang.plan.model import Change, EditNode, Plan
 from gitops_ctl.devices.yang.plan.originals import release_restored, save_originals
 from gitops_ctl.devices.yang.plan.overlay import TreeOverlay, find_node, find_trail, find_trail_record
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, find_owned_id
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 _MAX_RESENDS: Final = 3
@@ -23,16 +22,18 @@ _MAX_RESENDS: Final = 3
 class WriteReview:
     """Judges the reads that follow a write. `is_accepted` tells the differences that Git accepts as unverified."""
 
-    def __init__(self, plan: Plan, profile: Profile, is_accepted: Callable[[Change], bool], *, is_repair: bool) -> None:
-        addresses, overlay = list_unmanaged_addresses(plan), TreeOverlay(plan.declared)
-        for trail in addresses:
-            overlay.put(trail, pointer="/interfaces", restored=True)
+    def __init__(
+        self, plan: Plan, profile: DeviceProfile, is_accepted: Callable[[Change], bool], *, is_repair: bool
+    ) -> None:
+        dropped, overlay = profile.dialect.list_dropped(plan), TreeOverlay(plan.declared)
+        for trail, key in dropped:
+            overlay.put(trail, pointer=f"/{key}", restored=True)
         self._plan = replace(plan, declared=overlay.root)
         self._before = plan.observed
         self.pending_ownership = save_originals(
-            plan.pending_ownership, [(trail, "interfaces", ()) for trail in addresses], plan.declared.mask
+            plan.pending_ownership, [(trail, key, ()) for trail, key in dropped], plan.declared.mask
         )
-        """The record to store before the write. If that is interrupted, the next plan sets those addresses again."""
+        """The record to store before the write. If that is interrupted, the next plan sets what it dropped again."""
         self._profile = profile
         self._is_repair = is_repair
         self._is_accepted = is_accepted

@@ -3,10 +3,7 @@
 from collections.abc import Iterator
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue
-from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
-from gitops_ctl.devices.yang.tables.table import Shape, list_table_keys, load_table
-
-__all__ = ["build_json_schema", "list_leaves", "list_secret_leaves", "list_table_keys", "list_unsupported"]
+from gitops_ctl.devices.yang.tables.table import Shape, TableSet
 
 
 def _walk(shape: Shape, path: str) -> Iterator[tuple[str, Shape]]:
@@ -16,29 +13,29 @@ def _walk(shape: Shape, path: str) -> Iterator[tuple[str, Shape]]:
         yield from _walk(child, f"{path}.{key}")
 
 
-def list_leaves(key: str) -> list[str]:
+def list_leaves(tables: TableSet, key: str) -> list[str]:
     """Return the dotted paths, without list levels, that the table of a top-level key accepts."""
     leaves = []
-    for path, shape in _walk(load_table(key).shape, key):
+    for path, shape in _walk(tables.load(key).shape, key):
         if not shape.unsupported:
             leaves.append(path)
-            leaves.extend(f"{path}.{leaf}" for leaf in (CONVERTERS[shape.converter].leaves if shape.converter else ()))
+            leaves.extend(f"{path}.{leaf}" for leaf in (shape.converter.leaves if shape.converter else ()))
     return sorted(leaves)
 
 
-def list_secret_leaves(key: str) -> list[str]:
+def list_secret_leaves(tables: TableSet, key: str) -> list[str]:
     """Return the dotted paths whose values are secrets."""
-    return sorted(path for path, shape in _walk(load_table(key).shape, key) if shape.secret)
+    return sorted(path for path, shape in _walk(tables.load(key).shape, key) if shape.secret)
 
 
-def list_unsupported(key: str) -> dict[str, str]:
+def list_unsupported(tables: TableSet, key: str) -> dict[str, str]:
     """Return the reason for each dotted path that is known but unsupported."""
-    return {path: shape.unsupported for path, shape in _walk(load_table(key).shape, key) if shape.unsupported}
+    return {path: shape.unsupported for path, shape in _walk(tables.load(key).shape, key) if shape.unsupported}
 
 
-def build_json_schema() -> JsonObject:
+def build_json_schema(tables: TableSet) -> JsonObject:
     """Return the schema of a `configuration` mapping. It checks keys and structure; `check` also checks values."""
-    properties = {key: _build_schema(load_table(key).shape) for key in list_table_keys()}
+    properties = {key: _build_schema(tables.load(key).shape) for key in tables.keys}
     return {"type": "object", "additionalProperties": False, "properties": properties}
 
 
@@ -57,7 +54,7 @@ def _build_schema(shape: Shape) -> JsonValue:
         "values": {"type": ["array", "null"], "items": value},
         "mapping": mapping,
         "mappings": {"type": ["array", "null"], "items": mapping},
-        "converted": CONVERTERS[shape.converter].schema if shape.converter else {},
+        "converted": shape.converter.schema if shape.converter else {},
     }
     alternatives = [schemas[kind] for kind in sorted(shape.kinds)] or [value]
     return alternatives[0] if len(alternatives) == 1 else {"anyOf": alternatives}

@@ -8,6 +8,7 @@ from typing import Final, Literal, TypeAlias
 
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.yang.dialect import Dialect
 from gitops_ctl.devices.yang.tables.hints import suggest_choice, suggest_structure
 from gitops_ctl.devices.yang.tables.table import DataKind, Shape
 from gitops_ctl.devices.yang.values import format_choices
@@ -102,8 +103,11 @@ def report_unknown_key(pointer: str, key: str, known: Iterable[str]) -> MappingD
 class DataReader:
     """Converts JSON to `Data`, leaving out and reporting what does not fit the shape."""
 
-    def __init__(self, secrets: Mapping[str, str | None], diagnostics: list[MappingDiagnostic]) -> None:
+    def __init__(
+        self, dialect: Dialect, secrets: Mapping[str, str | None], diagnostics: list[MappingDiagnostic]
+    ) -> None:
         """`secrets` has the value for each pointer that comes from a Secret, or None if it was not read."""
+        self._dialect = dialect
         self._secrets = secrets
         self._diagnostics = diagnostics
         self.used_secrets: set[str] = set()
@@ -184,7 +188,9 @@ class DataReader:
 
     def _reject(self, source: JsonValue, shape: Shape, pointer: str, *, is_item: bool = False) -> Data | None:
         expected = " or ".join(sorted(_KIND_NAMES[kind] for kind in shape.kinds)) or _KIND_NAMES["value"]
-        return self._reject_value(pointer, f"must be {expected}", suggest_structure(source, shape, is_item=is_item))
+        return self._reject_value(
+            pointer, f"must be {expected}", suggest_structure(source, shape, self._dialect, is_item=is_item)
+        )
 
 
 def _format_scalar(value: str | float | bool) -> str:

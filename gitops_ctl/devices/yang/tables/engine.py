@@ -10,11 +10,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.system.gc_pause import pause_gc
-from gitops_ctl.devices.drivers.iosxe.config.older_nodes import require_flags
-from gitops_ctl.devices.drivers.iosxe.config.secret_types import find_mistyped_secrets
-from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import split_vlan_entries
-from gitops_ctl.devices.yang.facts import load_facts
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.data import (
     DataReader,
@@ -24,10 +20,7 @@ from gitops_ctl.devices.yang.tables.data import (
     report_unknown_key,
 )
 from gitops_ctl.devices.yang.tables.render import TableRenderer
-from gitops_ctl.devices.yang.tables.table import list_table_keys, load_table
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
-
-__all__ = ["InvalidConfiguration", "MappingDiagnostic", "render_configuration", "validate_configuration"]
 
 
 class InvalidConfiguration(Refused):
@@ -44,10 +37,9 @@ class InvalidConfiguration(Refused):
 
 def validate_configuration(
     configuration: JsonObject,
+    profile: DeviceProfile,
     *,
     secret_pointers: Iterable[str] = (),
-    release: str = "",
-    platform: str = "",
     mistyped: Literal["error", "warning"] | None = None,
 ) -> list[MappingDiagnostic]:
     """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked.
@@ -55,20 +47,19 @@ def validate_configuration(
     `mistyped` is the severity of a secret that cannot be of its type; without it, none is reported.
     """
     mask = SecretMask(_get_process_key())
-    root, diagnostics = _render(configuration, dict.fromkeys(secret_pointers), mask, Profile(release, platform))
+    root, diagnostics = _render(configuration, dict.fromkeys(secret_pointers), mask, profile)
     if mistyped:
-        diagnostics += (replace(found, severity=mistyped) for found in find_mistyped_secrets(root))
+        diagnostics += (replace(found, severity=mistyped) for found in profile.dialect.find_mistyped_secrets(root))
     return diagnostics
 
 
 def render_configuration(
     configuration: JsonObject,
+    profile: DeviceProfile,
     *,
     secrets: Mapping[str, str] | None = None,
     secret_pointers: Iterable[str] = (),
     mask: SecretMask | None = None,
-    release: str = "",
-    platform: str = "",
 ) -> DesiredConfig:
     """Return the YANG tree that the configuration declares.
 
@@ -76,21 +67,21 @@ def render_configuration(
         secrets: values from Secrets, by pointer.
         secret_pointers: places whose Secrets were not read. Such a tree is for display, not for a device.
         mask: needed if fingerprints are stored; the default is valid in this process only.
-        release, platform: of the device. If empty, what any of them takes is accepted, in its newest form.
+        profile: of the device. Where it is empty, what any release or platform takes is accepted, in its newest form.
 
     Raises:
         InvalidConfiguration: the configuration has errors.
     """
     values = {**dict.fromkeys(secret_pointers), **(secrets or {})}
-    root, diagnostics = _render(
-        configuration, values, mask or SecretMask(_get_process_key()), Profile(release, platform)
-    )
+    root, diagnostics = _render(configuration, values, mask or SecretMask(_get_process_key()), profile)
     if errors := [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]:
         raise InvalidConfiguration(errors)
     return root
 
 
-def validate_and_render(configuration: JsonObject, profile: Profile) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
+def validate_and_render(
+    configuration: JsonObject, profile: DeviceProfile
+) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
     """Do both in one pass, for data without secret references. After an error, the tree is incomplete."""
     return _render(configuration, {}, SecretMask(_get_process_key()), profile)
 
@@ -102,24 +93,22 @@ def _get_process_key() -> bytes:
 
 @pause_gc()
 def _render(
-    configuration: JsonObject, secrets: Mapping[str, str | None], mask: SecretMask, profile: Profile
+    configuration: JsonObject, secrets: Mapping[str, str | None], mask: SecretMask, profile: DeviceProfile
 ) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
-    root = DesiredConfig(load_facts(profile), mask=mask)
+    dialect, root = profile.dialect, DesiredConfig(profile.schema, mask=mask)
     diagnostics: list[MappingDiagnostic] = []
-    reader = DataReader(secrets, diagnostics)
+    reader = DataReader(dialect, secrets, diagnostics)
     renderer = TableRenderer(root, profile, diagnostics)
     for key in sorted(configuration, key=str):
-        if key not in list_table_keys():
-            diagnostics.append(report_unknown_key("", str(key), list_table_keys()))
+        if key not in dialect.tables.keys:
+            diagnostics.append(report_unknown_key("", str(key), dialect.tables.keys))
             continue
-        table = load_table(key)
+        table = dialect.tables.load(key)
         if (data := reader.read(configuration[key], table.shape, f"/{key}")) is not None:
             renderer.render(table.variants, data, (), (root,))
             diagnostics.extend(find_unused(data))
     diagnostics.extend(_finish_tree(root, profile))
-    split_vlan_entries(root)
-    if profile.is_older:
-        require_flags(root)
+    dialect.finish_rendering(root, profile)
     for *_, parent, secret in root.secret_leaves:
         for leaf in parent.children.values():
             leaf.kept |= secret.kept and leaf.write_only
@@ -135,7 +124,7 @@ def _render(
     return root, list({(item.pointer, item.severity): item for item in reversed(diagnostics)}.values())[::-1]
 
 
-def _finish_tree(node: ConfigNode, profile: Profile) -> Iterator[MappingDiagnostic]:
+def _finish_tree(node: ConfigNode, profile: DeviceProfile) -> Iterator[MappingDiagnostic]:
     """Drop the branches that no row wrote to; report nodes that the device lacks, and two cases of one choice."""
     in_choices: dict[tuple[tuple[str, str], ...], ConfigNode] = {}
     for node_id, child in list(node.children.items()):

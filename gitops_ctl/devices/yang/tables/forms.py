@@ -3,14 +3,14 @@
 from collections.abc import Sequence
 from functools import lru_cache
 
-from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tables.syntax import PathStep, PathTemplate
 from gitops_ctl.devices.yang.tables.table import Group, Row
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 
 def is_chosen(variant: Row | Group, base: Sequence[ConfigNode]) -> bool:
-    """Return False for a form that does not apply below `base`, the nodes from `native` on."""
+    """Return False for a form that does not apply below `base`, the nodes from the root on."""
     return not variant.forms or choose_form(variant.forms, base) is variant.path
 
 

@@ -6,30 +6,25 @@ from collections.abc import Iterable
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonValue
-from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.dialect import Dialect
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tables.table import Shape
 from gitops_ctl.devices.yang.values import format_choices
 
-_PORT_RANGE: Final = re.compile(r"((?:[0-9]+/)*)([0-9]+) ?- ?(?:\1)?([0-9]+)")
-_SEVERAL: Final = re.compile(r"[0-9/.]+(?: ?[-,;] ?[0-9/.]+)+")
+SEVERAL_VALUES: Final = re.compile(r"[0-9/.]+(?: ?[-,;] ?[0-9/.]+)+")
 _WITH_MASK: Final = re.compile(r"([0-9]+(?:\.[0-9]+){3})(?: ?/ ?([0-9]{1,2})| +([0-9]+(?:\.[0-9]+){3}))")
 _LENGTH: Final = re.compile(r"/?([0-9]|[12][0-9]|3[0-2])")
 
 
-def is_interface_id(path: str) -> bool:
-    """Return True for dotted keys that hold the number of an interface."""
-    return re.fullmatch(r"interfaces\.(?:ethernets|port_channels)(?:\.subinterfaces)?\.id", path) is not None
-
-
-def suggest_value(path: str, text: str, leaf: YangNode) -> str:
+def suggest_value(path: str, text: str, leaf: YangNode, dialect: Dialect) -> str:
     """Return a hint for a text that a leaf does not accept, or nothing. Do not call it with a secret."""
     if odd := next((character for character in text if not character.isascii()), None):
         return f"it has the character U+{ord(odd):04X}, which a word processor may have put there; type it again"
-    if is_interface_id(path) and (hint := _suggest_interface_id(path.split(".")[1], text)):
+    if hint := dialect.suggest_value(path, text):
         return hint
     if any(member.format == "ipv4" for member in leaf.type) and (hint := _suggest_address(path, text, leaf)):
         return hint
-    if _SEVERAL.fullmatch(text) and re.search(r"[,;]|^[0-9]+ ?- ?[0-9]+$", text):
+    if SEVERAL_VALUES.fullmatch(text) and re.search(r"[,;]|^[0-9]+ ?- ?[0-9]+$", text):
         return "this key takes one value; write one item for each"
     return suggest_choice(text, (name for member in leaf.type for name in member.names))
 
@@ -38,16 +33,6 @@ def suggest_choice(text: str, choices: Iterable[str]) -> str:
     """Return a hint if the text is one of the choices in another case, or abbreviates one."""
     matching = list(dict.fromkeys(choice for choice in choices if text and choice.lower().startswith(text.lower())))
     return f"did you mean {min(matching, key=len)}?" if matching else ""
-
-
-def _suggest_interface_id(kind: str, text: str) -> str:
-    if ports := _PORT_RANGE.fullmatch(text):
-        bounds = f"from: {ports[1]}{ports[2]} and to: {ports[1]}{ports[3]}"
-        return f"move the item to interfaces.ranges.{kind}, with {bounds} in place of id"
-    if _SEVERAL.fullmatch(text):
-        return f"write one item for each interface, or use interfaces.ranges.{kind} with from and to"
-    named = re.fullmatch(r"[A-Za-z-]+ ?([0-9][0-9/.]*)", text)
-    return f"write only the number, {named[1]}" if named else ""
 
 
 def _suggest_address(path: str, text: str, leaf: YangNode) -> str:
@@ -67,12 +52,11 @@ def _format_mask(length: int, *, is_wildcard: bool) -> str:
     return str(network.hostmask if is_wildcard else network.netmask)
 
 
-def suggest_structure(source: JsonValue, shape: Shape, *, is_item: bool = False) -> str:
+def suggest_structure(source: JsonValue, shape: Shape, dialect: Dialect, *, is_item: bool = False) -> str:
     """Return a hint for data that is a value, a list or a mapping where another of these is required."""
     if "mapping" in shape.kinds or (is_item and "mappings" in shape.kinds):
-        if "vlans" in shape.children and shape.children["vlans"].converter:
-            return 'write {vlans: "10,20"}, {all: true} or {none: true}'
-        return f"write each value after its key, {format_choices(tuple(sorted(shape.children)))}"
+        keys = format_choices(tuple(sorted(shape.children)))
+        return dialect.suggest_mapping(shape) or f"write each value after its key, {keys}"
     if shape.kinds & {"values", "mappings"} and not is_item:
         return "write a list, also for one item: start each item with a hyphen, or put them in [ ]"
     return f"if this is text that starts with {'[' if isinstance(source, list) else '{'}, put it in quotes"

@@ -5,14 +5,13 @@ from dataclasses import dataclass
 from typing import Any
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.drivers.iosxe.config.deprecated_leaves import add_deprecated_settings, is_declared
-from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities
+from gitops_ctl.devices.yang.dialect import Dialect
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import validate_and_render
 from gitops_ctl.devices.yang.tables.reverse import TableReader
-from gitops_ctl.devices.yang.tables.table import Shape, list_table_keys, load_table
+from gitops_ctl.devices.yang.tables.table import Shape
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 
@@ -28,21 +27,18 @@ class ImportResult:
     """The secrets that the data leaves as the device has them."""
 
 
-def import_configuration(
-    observed: ConfigNode, *, release: str = "", platform: str = "", keep_secrets: bool = False
-) -> ImportResult:
+def import_configuration(observed: ConfigNode, profile: DeviceProfile, *, keep_secrets: bool = False) -> ImportResult:
     """Return data that is valid and would change nothing on the device. What cannot be expressed so is unmapped."""
-    reader = TableReader()
+    dialect, reader = profile.dialect, TableReader()
     configuration: dict[str, Any] = {}
-    for key in list_table_keys():
-        table = load_table(key)
+    for key in dialect.tables.keys:
+        table = dialect.tables.load(key)
         if (value := reader.read(table.variants, table.shape, (), (observed,))) is not None:
             configuration[key] = value
-    group_priorities(configuration)
-    add_deprecated_settings(configuration, observed)
+    dialect.finish_import(configuration, observed)
     while True:
         # Warnings count too: a value that has no effect would only seem to be managed.
-        desired, diagnostics = validate_and_render(configuration, Profile(release, platform))
+        desired, diagnostics = validate_and_render(configuration, profile)
         wrong = {item.pointer for item in diagnostics if item.severity == "error"} or {
             item.pointer for item in diagnostics
         }
@@ -57,9 +53,10 @@ def import_configuration(
     secrets: list[str] = []
     if not keep_secrets:
         configuration = {
-            key: _hide_secrets(value, load_table(key).shape, f"/{key}", secrets) for key, value in configuration.items()
+            key: _hide_secrets(value, dialect.tables.load(key).shape, f"/{key}", secrets)
+            for key, value in configuration.items()
         }
-    return ImportResult(configuration, tuple(secrets), tuple(_list_unmapped(observed, desired, "")))
+    return ImportResult(configuration, tuple(secrets), tuple(_list_unmapped(observed, desired, "", dialect)))
 
 
 def _drop(value: Any, pointer: str, wrong: set[str]) -> Any:
@@ -92,13 +89,13 @@ def _hide_secrets(value: Any, shape: Shape, pointer: str, pointers: list[str]) -
     return value
 
 
-def _list_unmapped(observed: ConfigNode, desired: ConfigNode | None, path: str) -> Iterator[str]:
+def _list_unmapped(observed: ConfigNode, desired: ConfigNode | None, path: str, dialect: Dialect) -> Iterator[str]:
     for node_id, child in observed.children.items():
         covered = desired.children.get(node_id) if desired else None
         if (covered is not None and covered.exists) or child.schema.kind == "container":
-            yield from _list_unmapped(child, covered, f"{path}/{child.format_step()}")
+            yield from _list_unmapped(child, covered, f"{path}/{child.format_step()}", dialect)
         else:
             yield f"{path}/{child.format_step()}"
     for tag in observed.unmapped or ():
-        if not is_declared(name := tag.rpartition("}")[2], desired):
+        if not dialect.is_imported(name := tag.rpartition("}")[2], desired):
             yield f"{path}/{name}"

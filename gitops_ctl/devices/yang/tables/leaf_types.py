@@ -6,10 +6,10 @@ from collections.abc import Collection, Iterable
 from functools import cache
 from typing import Any, Final
 
-from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
-from gitops_ctl.devices.yang.facts import YangNode, YangType, load_facts
+from gitops_ctl.devices.yang.dialect import Dialect
+from gitops_ctl.devices.yang.schema import YangNode, YangType
 from gitops_ctl.devices.yang.tables.syntax import PathTemplate, Template
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, find_shape, list_table_keys, load_table
+from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, find_shape
 from gitops_ctl.devices.yang.values import accepts_text
 from gitops_ctl.documents.nac.scalars import ANY_INTERFACE, DataModel
 
@@ -23,23 +23,26 @@ _WHOLE_NUMBER: Final = re.compile(r"[^.]*(?:\.00?)?")
 
 
 class TableModel(DataModel):
-    """The IOS-XE data model, as the mapping tables define it."""
+    """The data model that the mapping tables of a driver define."""
+
+    def __init__(self, dialect: Dialect) -> None:
+        self._dialect = dialect
 
     def list_keys(self, path: tuple[str, ...]) -> Collection[str] | None:
         if not path:
-            return list_table_keys()
-        shapes = _find_shapes(path)
+            return self._dialect.tables.keys
+        shapes = _find_shapes(self._dialect, path)
         if not shapes or any(shape.ignored or shape.unsupported for shape in shapes):
             return None
-        converted = (leaf for shape in shapes if shape.converter for leaf in CONVERTERS[shape.converter].leaves)
+        converted = (leaf for shape in shapes if shape.converter for leaf in shape.converter.leaves)
         return {key for shape in shapes for key in shape.children}.union(*(leaf.split(".") for leaf in converted))
 
     def is_secret(self, path: tuple[str, ...]) -> bool:
-        shapes = _find_shapes(path)  # an unknown key may be a misspelled `password`
+        shapes = _find_shapes(self._dialect, path)  # an unknown key may be a misspelled `password`
         return not shapes or any(shape.secret for shape in shapes)
 
     def read_scalar(self, path: tuple[str, ...], text: str, value: Any) -> Any:
-        members = find_types(path)
+        members = find_types(self._dialect, path)
         bases = {member.base for member in members}
         is_text = any(member.base in ("string", "enumeration") and accepts_text(member, text) for member in members)
         if value is None:
@@ -61,14 +64,16 @@ class TableModel(DataModel):
 
 
 @cache
-def find_types(path: tuple[str, ...]) -> frozenset[YangType]:
+def find_types(dialect: Dialect, path: tuple[str, ...]) -> frozenset[YangType]:
     """Return what any release takes at these keys below `configuration`; nothing for an unknown key."""
-    return frozenset(member for shape in _find_shapes(path) for member in _collect_types(path[0]).get(shape, ()))
+    return frozenset(
+        member for shape in _find_shapes(dialect, path) for member in _collect_types(dialect, path[0]).get(shape, ())
+    )
 
 
 @cache
-def _find_shapes(path: tuple[str, ...]) -> tuple[Shape, ...]:
-    shapes = [load_table(path[0]).shape] if path and path[0] in list_table_keys() else []
+def _find_shapes(dialect: Dialect, path: tuple[str, ...]) -> tuple[Shape, ...]:
+    shapes = [dialect.tables.load(path[0]).shape] if path and path[0] in dialect.tables.keys else []
     for key in path[1:]:
         if key == ANY_INTERFACE:
             shapes = [child for shape in shapes for child in shape.children.values()]
@@ -78,14 +83,14 @@ def _find_shapes(path: tuple[str, ...]) -> tuple[Shape, ...]:
 
 
 @cache
-def _collect_types(key: str) -> dict[Shape, set[YangType]]:
-    table, collector = load_table(key), _TypeCollector()
-    collector.add_variants(table.variants, table.shape, (), [(load_facts(),)])
+def _collect_types(dialect: Dialect, key: str) -> dict[Shape, set[YangType]]:
+    table, collector = dialect.tables.load(key), _TypeCollector()
+    collector.add_variants(table.variants, table.shape, (), [(dialect.facts.load(),)])
     return collector.types
 
 
 class _TypeCollector:
-    """Follows the paths of a table through the YANG facts. A cursor holds the nodes from `native` on."""
+    """Follows the paths of a table through the YANG facts. A cursor holds the nodes from the root on."""
 
     def __init__(self) -> None:
         self.types: dict[Shape, set[YangType]] = defaultdict(set)
@@ -113,8 +118,8 @@ class _TypeCollector:
                 self._add_template(row.value, members, own, scopes)
             elif node.has_value or not row.selects_node:
                 self.types[own].update(members)
-        if row.converter and CONVERTERS[row.converter].schema is not None:
-            self.types[own] = {_INTEGER}  # VLAN ids, whatever they are written to
+        if row.converter and row.converter.schema is not None:
+            self.types[own] = {_INTEGER}  # a set of ids, whatever they are written to
 
     def _follow(
         self, path: PathTemplate, own: Shape, scopes: tuple[Shape, ...], bases: list[tuple[YangNode, ...]]

@@ -4,12 +4,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
-from gitops_ctl.devices.yang.facts import YangNode
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import Converter, YangNode
 from gitops_ctl.devices.yang.tables.data import Data, DataMapping, DataValue, MappingDiagnostic, describe_pointer
 from gitops_ctl.devices.yang.tables.forms import has_path, is_chosen
-from gitops_ctl.devices.yang.tables.hints import is_interface_id, suggest_value
+from gitops_ctl.devices.yang.tables.hints import suggest_value
 from gitops_ctl.devices.yang.tables.syntax import (
     OWN_VALUE,
     POSITION,
@@ -29,7 +28,7 @@ from gitops_ctl.devices.yang.values import (
 )
 
 Cursor: TypeAlias = tuple[ConfigNode, ...]
-"""The nodes from `native` to a node."""
+"""The nodes from the root to a node."""
 
 
 class _NotApplicable(Exception):
@@ -110,9 +109,10 @@ class _Context:
 class TableRenderer:
     """Writes data into one desired tree and collects the diagnostics."""
 
-    def __init__(self, root: DesiredConfig, profile: Profile, diagnostics: list[MappingDiagnostic]) -> None:
+    def __init__(self, root: DesiredConfig, profile: DeviceProfile, diagnostics: list[MappingDiagnostic]) -> None:
         self._root = root
         self._profile = profile
+        self._dialect = profile.dialect
         self._diagnostics = diagnostics
 
     def render(
@@ -196,7 +196,7 @@ class TableRenderer:
                 is_missing = not failed.negated and context.lookup(failed.variable) is None
                 own.needs = str(failed.variable) if is_missing else own.needs
                 return
-            for context.own in self._convert(row, own) if row.converter else (own,):
+            for context.own in self._convert(row.converter, own) if row.converter else (own,):
                 self._write_row(row, context, base)
         except _NotApplicable as error:
             own.needs = error.needs or own.needs
@@ -205,11 +205,11 @@ class TableRenderer:
             pass
         context.mark_used()
 
-    def _convert(self, row: Row, own: DataValue) -> list[DataValue]:
+    def _convert(self, converter: Converter, own: DataValue) -> list[DataValue]:
         if own.unknown:
             return [own]
         try:
-            result = CONVERTERS[row.converter].to_yang(own.text if own.structured is None else own.structured)
+            result = converter.to_yang(own.text if own.structured is None else own.structured)
         except ValueError as error:
             self._report(own.pointer, f"invalid {own.label}: {error}")
             raise _InvalidValue from None
@@ -299,16 +299,21 @@ class TableRenderer:
         if not multiline and ("\n" in text or "\r" in text):
             # The device turns values into CLI lines, where a line break would start another command.
             problem = "a single line"
-        elif leaf.compare == "trunk_vlans" or is_valid_value(leaf, text):
+        elif (leaf.compare is not None and leaf.compare.is_split) or is_valid_value(leaf, text):
             return text
         elif name := find_enumeration_name(leaf, text):
             return name
-        elif is_interface_id(describe_pointer(culprit.pointer)) and any(member.patterns for member in leaf.type):
-            problem = "the number of one interface, such as 1/0/1 or 2.100"
         else:
-            problem = describe_type(leaf) + (f" in {self._profile}" if self._profile != Profile() else "")
+            where = f" in {self._profile}" if self._profile.release or self._profile.platform else ""
+            problem = (
+                self._dialect.describe_type(describe_pointer(culprit.pointer), leaf) or describe_type(leaf) + where
+            )
         culprit.used = True
-        hint = "" if culprit.secret else suggest_value(describe_pointer(culprit.pointer), culprit.text, leaf)
+        hint = (
+            ""
+            if culprit.secret
+            else suggest_value(describe_pointer(culprit.pointer), culprit.text, leaf, self._dialect)
+        )
         self._report(culprit.pointer, f"invalid {culprit.label}: expected {problem}", hint)
         raise _InvalidValue
 

@@ -2,12 +2,11 @@
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import cache
 from typing import Any, TypeAlias
 
-from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
-from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tables.forms import is_chosen
-from gitops_ctl.devices.yang.tables.reverse_index import index_keys
 from gitops_ctl.devices.yang.tables.syntax import (
     OWN_VALUE,
     POSITION,
@@ -60,7 +59,7 @@ class TableReader:
             self._claimed.add(node)
             _store(bindings, scopes)
             value = bindings.get(OWN_VALUE, True)
-            return CONVERTERS[row.converter].from_yang(_format(value)) if row.converter else value
+            return row.converter.from_yang(_format(value)) if row.converter else value
         if (
             known is None
             and row.default == "true"
@@ -81,8 +80,7 @@ class TableReader:
                     _store(bindings, scopes)
                     items[int(bindings.get(POSITION, 0)), _format(bindings[OWN_VALUE])] = bindings[OWN_VALUE]
         values = [items[key] for key in sorted(items, key=lambda key: key[0])]
-        if values and rows[0].converter:
-            converter = CONVERTERS[rows[0].converter]
+        if values and (converter := rows[0].converter):
             texts = [_format(value) for value in values]
             return (
                 converter.from_yang(",".join(texts))
@@ -335,3 +333,52 @@ def _format(value: Any) -> str:
 
 def _copy(item: Mutable) -> Mutable:
     return {key: _copy(value) if isinstance(value, dict) else value for key, value in item.items()}
+
+
+@cache
+def index_keys(group: Group) -> tuple[tuple[str, tuple[Row | Group, ...], frozenset[str] | None], ...]:
+    """Return each key with its variants, and the children of which it needs one. None means that it is always read.
+
+    An import skips the others: a port has a handful of settings, and its table has a hundred keys.
+    """
+    return tuple(
+        # A leaf that is true by default reads as false where it is absent.
+        (key, variants, None if any(map(_is_true_by_default, variants)) else _list_needed_children(variants))
+        for key, variants in group.children.items()
+    )
+
+
+def _is_true_by_default(variant: Row | Group) -> bool:
+    return isinstance(variant, Row) and variant.default == "true"
+
+
+def _list_needed_children(variants: Iterable[Row | Group]) -> frozenset[str] | None:
+    names: set[str] = set()
+    for variant in variants:
+        path = variant.path
+        if path.absolute or path.up:
+            return None
+        if path.steps and not path.steps[0].name.placeholders and not _leaves_subtree(variant, 0):
+            names.add(path.steps[0].name.text)
+        elif not path.steps and isinstance(variant, Group):
+            if (below := _list_needed_children(_list_members(variant))) is None:
+                return None
+            names |= below
+        else:
+            return None
+    return frozenset(names)
+
+
+def _leaves_subtree(variant: Row | Group, depth: int) -> bool:
+    """Return True if a member of `variant`, whose base is `depth` levels down, can match outside of the first level."""
+    if isinstance(variant, Row):
+        return False
+    depth += len(variant.path.steps) - variant.path.up
+    return any(
+        member.path.absolute or member.path.up >= depth or _leaves_subtree(member, depth)
+        for member in _list_members(variant)
+    )
+
+
+def _list_members(group: Group) -> list[Row | Group]:
+    return [*group.also, *(variant for variants in group.children.values() for variant in variants)]

@@ -2,24 +2,12 @@
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache, cached_property
 from typing import Final
 
-ETHERNET_TYPES: Final = (
-    *("FastEthernet", "GigabitEthernet", "TwoGigabitEthernet", "FiveGigabitEthernet", "TenGigabitEthernet"),
-    *("TwentyFiveGigE", "FortyGigabitEthernet", "FiftyGigabitEthernet", "HundredGigE", "TwoHundredGigE"),
-    *("FourHundredGigE", "AppGigabitEthernet"),
-)
-_VALUE_SETS: Final = {
-    "@ethernet": ETHERNET_TYPES,
-    "@interface": (*ETHERNET_TYPES, "Loopback", "Vlan", "Port-channel", "Tunnel", "BDI"),
-}
-_ALIASES: Final = {
-    "PortChannel": "Port-channel",
-    "TwentyFiveGigabitEthernet": "TwentyFiveGigE",
-    "HundredGigabitEthernet": "HundredGigE",
-}
+from gitops_ctl.devices.yang.schema import Converter
+
 _PLACEHOLDER: Final = re.compile(r"\{([^{}]*)\}")
 _STEP: Final = re.compile(r"((?:\{[^{}]*\}|[^/\[{])+)((?:\[(?:\{[^{}]*\}|[^\]{])*\])*)(?:/|$)")
 _KEY: Final = re.compile(r"\[([\w-]+)=((?:\{[^{}]*\}|[^\]{])*)\]")
@@ -28,6 +16,14 @@ _CONDITION: Final = re.compile(r"(!?)(\^*[\w.#]+)(?:(!=|!~|[=~])(.*))?")
 
 class TableError(ValueError):
     """A mapping table is malformed."""
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Vocabulary:
+    """The names that the tables of one driver may use: converters, and `@sets` of values with their spellings in YANG."""
+
+    converters: Mapping[str, Converter] = field(default_factory=dict)
+    value_sets: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +100,7 @@ class PathStep:
 
 @dataclass(frozen=True, slots=True, eq=False)
 class PathTemplate:
-    """A YANG path, from `native` or from the node `up` levels above the base."""
+    """A YANG path, from the root or from the node `up` levels above the base."""
 
     text: str
     absolute: bool
@@ -139,32 +135,33 @@ def parse_variable(text: str) -> Variable:
 
 
 @cache
-def parse_template(text: str) -> Template:
+def parse_template(text: str, words: Vocabulary) -> Template:
     """Parse text with `{...}` placeholders."""
     parts: list[str | Placeholder] = []
     for index, piece in enumerate(_PLACEHOLDER.split(text)):
         if index % 2:
             name, has_options, options = piece.partition(":")
-            parts.append(Placeholder(parse_variable(name), dict(_parse_options(options)) if has_options else None))
+            parts.append(
+                Placeholder(parse_variable(name), dict(_parse_options(options, words)) if has_options else None)
+            )
         elif piece:
             parts.append(piece)
     return Template(text, tuple(parts), tuple(part for part in parts if isinstance(part, Placeholder)))
 
 
-def _parse_options(text: str) -> Iterator[tuple[str, str]]:
+def _parse_options(text: str, words: Vocabulary) -> Iterator[tuple[str, str]]:
     for option in text.split("|"):
         if option.startswith("@"):
-            if option not in _VALUE_SETS:
+            if option not in words.value_sets:
                 raise TableError(f"unknown set of values {option}")
-            yield from ((value, value) for value in _VALUE_SETS[option])
-            yield from (alias for alias in _ALIASES.items() if alias[1] in _VALUE_SETS[option])
+            yield from words.value_sets[option].items()
         else:
             value, is_mapped, spelling = option.partition("=")
             yield value, spelling if is_mapped else value
 
 
 @cache
-def parse_path(text: str) -> PathTemplate:
+def parse_path(text: str, words: Vocabulary) -> PathTemplate:
     """Parse a path such as `../neighbor[id={ip}]/remote-as`."""
     steps: list[PathStep] = []
     up, position = 0, int(text.startswith("/"))
@@ -178,15 +175,15 @@ def parse_path(text: str) -> PathTemplate:
         elif matched[1] == "..":
             up += 1
         elif matched[1] != ".":
-            keys = {key: parse_template(value) for key, value in _KEY.findall(matched[2])}
-            steps.append(PathStep(parse_template(matched[1]), keys))
+            keys = {key: parse_template(value, words) for key, value in _KEY.findall(matched[2])}
+            steps.append(PathStep(parse_template(matched[1], words), keys))
     templates = [template for step in steps for template in (step.name, *step.keys.values())]
     placeholders = tuple(placeholder for template in templates for placeholder in template.placeholders)
     return PathTemplate(text, text.startswith("/"), up, tuple(steps), placeholders)
 
 
 @cache
-def parse_conditions(text: str) -> tuple[Condition, ...]:
+def parse_conditions(text: str, words: Vocabulary) -> tuple[Condition, ...]:
     """Parse conditions joined by ` && `."""
     conditions = []
     for term in text.split(" && ") if text else ():
@@ -195,7 +192,7 @@ def parse_conditions(text: str) -> tuple[Condition, ...]:
             raise TableError(f"cannot read the condition {term!r}")
         written, operand = matched[3] or "", matched[4] or ""
         operator = written.removeprefix("!")
-        operands = tuple(dict(_parse_options(operand))) if operator == "=" else (operand,)
+        operands = tuple(dict(_parse_options(operand, words))) if operator == "=" else (operand,)
         conditions.append(
             Condition(parse_variable(matched[2]), bool(matched[1]) or operator != written, operator, operands)
         )

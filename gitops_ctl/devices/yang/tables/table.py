@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from functools import cache
+from functools import cache, cached_property
 from pathlib import Path
 from typing import Any, Final, Literal, TypeAlias
 
 import yaml
 
-from gitops_ctl.devices.drivers.iosxe.config.converters import CONVERTERS
+from gitops_ctl.devices.yang.schema import Converter
 from gitops_ctl.devices.yang.tables.syntax import (
     OWN_VALUE,
     Condition,
@@ -17,12 +17,12 @@ from gitops_ctl.devices.yang.tables.syntax import (
     TableError,
     Template,
     Variable,
+    Vocabulary,
     parse_conditions,
     parse_path,
     parse_template,
 )
 
-TABLES_DIRECTORY: Final = Path(__file__).parent / "tables"
 _ROW_OPTIONS: Final = {
     "$to",
     "$items",
@@ -53,7 +53,7 @@ class Row:
     value: Template | None
     default: str | None
     each: bool
-    converter: str
+    converter: Converter | None
     write_only: bool
     multiline: bool
     keep: bool
@@ -97,7 +97,7 @@ class Shape:
     is_open: bool = False
     default: str | None = None
     secret: bool = False
-    converter: str = ""
+    converter: Converter | None = None
     ignored: str = ""
     unsupported: str = ""
 
@@ -118,115 +118,119 @@ class Table:
     shape: Shape
 
 
-@cache
-def list_table_keys() -> tuple[str, ...]:
-    """Return the top-level keys that have a table."""
-    return tuple(sorted(path.stem for path in TABLES_DIRECTORY.glob("*.yaml")))
+class TableSet:
+    """The tables in one directory: a file for each top-level key, read on first use."""
 
+    def __init__(self, directory: Path, words: Vocabulary) -> None:
+        self._directory, self._words = directory, words
+        self.load = cache(self._read)
 
-@cache
-def load_table(key: str) -> Table:
-    """Load the table of a top-level key."""
-    # Our own data files, which need YAML's merge keys and no positions.
-    source = yaml.load((TABLES_DIRECTORY / f"{key}.yaml").read_bytes(), Loader=yaml.CSafeLoader)  # noqa: TID251
-    return parse_table(key, source)
+    @cached_property
+    def keys(self) -> tuple[str, ...]:
+        return tuple(sorted(path.stem for path in self._directory.glob("*.yaml")))
 
+    def _read(self, key: str) -> Table:
+        # Our own data files, which need YAML's merge keys and no positions.
+        source = yaml.load((self._directory / f"{key}.yaml").read_bytes(), Loader=yaml.CSafeLoader)  # noqa: TID251
+        return self.parse(key, source)
 
-def parse_table(key: str, source: object) -> Table:
-    """Build a table from the content of its file."""
-    shape = Shape()
-    return Table(key, tuple(_parse_variants(source, shape, (), key)), shape)
+    def parse(self, key: str, source: object) -> Table:
+        """Build a table from the content of its file."""
+        shape = Shape()
+        return Table(key, tuple(self._parse_variants(source, shape, (), key)), shape)
 
+    def _parse_variants(
+        self, source: object, shape: Shape, scopes: tuple[Shape, ...], where: str
+    ) -> Iterator[Row | Group]:
+        if isinstance(source, list):
+            for variant in source:
+                yield from self._parse_variants(variant, shape, scopes, where)
+            return
+        options = {"$to": source} if isinstance(source, str) else source
+        if not isinstance(options, dict) or not all(isinstance(key, str) for key in options):
+            raise TableError(
+                f"{where}: expected a path, a list, or a mapping with string keys (quote on, off, no, null)"
+            )
+        if "$first" in options:
+            yield from self._parse_forms(options, shape, scopes, where)
+        elif "$to" in options or "$items" in options:
+            _check_options(options, _ROW_OPTIONS, where)
+            yield self._parse_row(options, shape, scopes)
+        elif options.keys() <= _DECLARATION_OPTIONS:
+            shape.default = _format_constant(options.get("$default", shape.default))
+            shape.secret |= options.get("$secret", False)
+            shape.ignored = options.get("$ignore", "")
+            shape.unsupported = options.get("$unsupported", "")
+        else:
+            _check_options({key: None for key in options if key.startswith("$")}, _GROUP_OPTIONS, where)
+            yield self._parse_group(options, shape, (*scopes, shape), where)
 
-def _parse_variants(source: object, shape: Shape, scopes: tuple[Shape, ...], where: str) -> Iterator[Row | Group]:
-    if isinstance(source, list):
-        for variant in source:
-            yield from _parse_variants(variant, shape, scopes, where)
-        return
-    options = {"$to": source} if isinstance(source, str) else source
-    if not isinstance(options, dict) or not all(isinstance(key, str) for key in options):
-        raise TableError(f"{where}: expected a path, a list, or a mapping with string keys (quote on, off, no, null)")
-    if "$first" in options:
-        yield from _parse_forms(options, shape, scopes, where)
-    elif "$to" in options or "$items" in options:
-        _check_options(options, _ROW_OPTIONS, where)
-        yield _parse_row(options, shape, scopes)
-    elif options.keys() <= _DECLARATION_OPTIONS:
-        shape.default = _format_constant(options.get("$default", shape.default))
+    def _parse_forms(
+        self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str
+    ) -> Iterator[Row | Group]:
+        shared = {key: value for key, value in options.items() if key != "$first"}
+        sources = [shared | ({"$to": form} if isinstance(form, str) else form) for form in options["$first"]]
+        variants = list(self._parse_variants(sources, shape, scopes, where))
+        forms = tuple(variant.path for variant in variants)
+        return (replace(variant, forms=forms) for variant in variants)
+
+    def _parse_row(self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...]) -> Row:
+        words, value, converter = self._words, _format_constant(options.get("$value")), options.get("$convert", "")
+        if converter and converter not in words.converters:
+            raise TableError(f"unknown converter {converter}")
+        row = Row(
+            path=parse_path(options.get("$to") or options["$items"], words),
+            when=parse_conditions(options.get("$when", ""), words),
+            value=None if value is None else parse_template(value, words),
+            default=_format_constant(options.get("$default")),
+            each="$items" in options,
+            converter=words.converters.get(converter),
+            write_only=options.get("$writeonly", False),
+            multiline=options.get("$multiline", False),
+            keep=options.get("$permanent") == "always",
+        )
+        is_structured = row.converter is not None and row.converter.schema is not None
+        shape.kinds.add("converted" if is_structured else "values" if row.each else "value")
+        shape.converter = row.converter if is_structured else shape.converter
         shape.secret |= options.get("$secret", False)
-        shape.ignored = options.get("$ignore", "")
-        shape.unsupported = options.get("$unsupported", "")
-    else:
-        _check_options({key: None for key in options if key.startswith("$")}, _GROUP_OPTIONS, where)
-        yield _parse_group(options, shape, (*scopes, shape), where)
+        if row.default is not None and not row.when:
+            shape.default = row.default
+        placeholders = (*row.path.placeholders, *(row.value.placeholders if row.value else ()))
+        restricted = any(c.variable == OWN_VALUE and c.operator == "=" and not c.negated for c in row.when)
+        if not restricted and all(placeholder.variable != OWN_VALUE for placeholder in placeholders):
+            shape.is_open = True
+        _declare_variables(placeholders, row.when, shape, scopes)
+        return row
 
-
-def _parse_forms(
-    options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str
-) -> Iterator[Row | Group]:
-    shared = {key: value for key, value in options.items() if key != "$first"}
-    sources = [shared | ({"$to": form} if isinstance(form, str) else form) for form in options["$first"]]
-    variants = list(_parse_variants(sources, shape, scopes, where))
-    forms = tuple(variant.path for variant in variants)
-    return (replace(variant, forms=forms) for variant in variants)
+    def _parse_group(self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str) -> Group:
+        words, permanent = self._words, options.get("$permanent")
+        also = self._parse_variants(options.get("$also", []), Shape(), scopes, f"{where}.$also")
+        group = Group(
+            path=parse_path(options.get("$list") or options.get("$at", "."), words),
+            when=parse_conditions(options.get("$when", ""), words),
+            each="$list" in options,
+            children={
+                key: tuple(self._parse_variants(child, shape.declare(key), scopes, f"{where}.{key}"))
+                for key, child in options.items()
+                if not key.startswith("$")
+            },
+            also=tuple(row for row in also if isinstance(row, Row)),
+            atomic=options.get("$atomic", False),
+            permanent=parse_conditions("" if permanent in (True, "always") else permanent, words)
+            if permanent
+            else None,
+            keep=permanent == "always",
+            shared=options.get("$shared", False),
+            prefix=parse_template(options["$prefix"], words) if "$prefix" in options else None,
+        )
+        shape.kinds.add("mappings" if group.each else "mapping")
+        _declare_variables(group.path.placeholders, (*group.when, *(group.permanent or ())), Shape(), scopes)
+        return group
 
 
 def _check_options(options: Mapping[str, object], known: set[str], where: str) -> None:
     if unknown := options.keys() - known:
         raise TableError(f"{where}: {', '.join(sorted(unknown))} is not valid here")
-
-
-def _parse_row(options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...]) -> Row:
-    value = _format_constant(options.get("$value"))
-    row = Row(
-        path=parse_path(options.get("$to") or options["$items"]),
-        when=parse_conditions(options.get("$when", "")),
-        value=None if value is None else parse_template(value),
-        default=_format_constant(options.get("$default")),
-        each="$items" in options,
-        converter=options.get("$convert", ""),
-        write_only=options.get("$writeonly", False),
-        multiline=options.get("$multiline", False),
-        keep=options.get("$permanent") == "always",
-    )
-    if row.converter and row.converter not in CONVERTERS:
-        raise TableError(f"unknown converter {row.converter}")
-    is_structured = bool(row.converter) and CONVERTERS[row.converter].schema is not None
-    shape.kinds.add("converted" if is_structured else "values" if row.each else "value")
-    shape.converter = row.converter if is_structured else shape.converter
-    shape.secret |= options.get("$secret", False)
-    if row.default is not None and not row.when:
-        shape.default = row.default
-    placeholders = (*row.path.placeholders, *(row.value.placeholders if row.value else ()))
-    restricted = any(c.variable == OWN_VALUE and c.operator == "=" and not c.negated for c in row.when)
-    if not restricted and all(placeholder.variable != OWN_VALUE for placeholder in placeholders):
-        shape.is_open = True
-    _declare_variables(placeholders, row.when, shape, scopes)
-    return row
-
-
-def _parse_group(options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str) -> Group:
-    permanent = options.get("$permanent")
-    also = _parse_variants(options.get("$also", []), Shape(), scopes, f"{where}.$also")
-    group = Group(
-        path=parse_path(options.get("$list") or options.get("$at", ".")),
-        when=parse_conditions(options.get("$when", "")),
-        each="$list" in options,
-        children={
-            key: tuple(_parse_variants(child, shape.declare(key), scopes, f"{where}.{key}"))
-            for key, child in options.items()
-            if not key.startswith("$")
-        },
-        also=tuple(row for row in also if isinstance(row, Row)),
-        atomic=options.get("$atomic", False),
-        permanent=parse_conditions("" if permanent in (True, "always") else permanent) if permanent else None,
-        keep=permanent == "always",
-        shared=options.get("$shared", False),
-        prefix=parse_template(options["$prefix"]) if "$prefix" in options else None,
-    )
-    shape.kinds.add("mappings" if group.each else "mapping")
-    _declare_variables(group.path.placeholders, (*group.when, *(group.permanent or ())), Shape(), scopes)
-    return group
 
 
 def _declare_variables(

@@ -12,8 +12,9 @@ from xml.sax.saxutils import escape
 
 from lxml import etree
 
-from gitops_ctl.devices.yang.facts import YangNode, YangType, load_facts
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.schema import YangNode, YangType
 from gitops_ctl.devices.yang.values import is_valid_value
 from gitops_ctl.lab.simulators.iosxe.errors import RpcFailure
 

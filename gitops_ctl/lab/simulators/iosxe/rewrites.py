@@ -10,7 +10,7 @@ from ipaddress import IPv4Address
 from itertools import groupby
 from typing import Any, Final
 
-from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.lab.simulators.iosxe.datastore import Keys, Tree, get_node, load_schema
 
 _PORT_NAMES: Final = {"80": "www", "179": "bgp"}

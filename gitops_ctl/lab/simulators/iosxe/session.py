@@ -7,9 +7,9 @@ from xml.sax.saxutils import quoteattr
 
 from lxml import etree
 
-from gitops_ctl.devices.access.netconf.editor import CISCO_IA, CLI_RPC
 from gitops_ctl.devices.access.netconf.reply import BASE, parse_xml
-from gitops_ctl.devices.yang.profile import PLATFORM_MODULES
+from gitops_ctl.devices.drivers.iosxe.config.profile import PLATFORM_MODULES
+from gitops_ctl.devices.drivers.iosxe.session import CISCO_IA, CLI_RPC
 from gitops_ctl.lab.simulators.iosxe import models
 from gitops_ctl.lab.simulators.iosxe.datastore import NETCONF, apply_edit, render_xml
 from gitops_ctl.lab.simulators.iosxe.errors import RpcFailure, build_refusal

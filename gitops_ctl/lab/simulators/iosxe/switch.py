@@ -16,7 +16,7 @@ from typing import Final, Literal
 from lxml import etree
 
 from gitops_ctl.core.clock import Clock, SystemClock
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.lab.simulators.iosxe.datastore import Tree, apply_edit, get_node, load_schema, render_xml
 from gitops_ctl.lab.simulators.iosxe.errors import REFUSED, RpcFailure
 from gitops_ctl.lab.simulators.iosxe.ios import IosState, check_commands, estimate_seconds, starts_sync

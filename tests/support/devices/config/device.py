@@ -12,16 +12,17 @@ from lxml import etree
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfLimits, NetconfRefused
-from gitops_ctl.devices.access.netconf.editor import NetconfEditor
-from gitops_ctl.devices.config.worker.transaction.context import TransactionContext
 from gitops_ctl.devices.config.worker.transaction.model import (
     PreparedChange,
-    TransactionMode,
     TransactionOptions,
     decode_attempt,
     encode_attempt,
 )
 from gitops_ctl.devices.config.worker.transaction.run import recover_transaction, run_transaction
+from gitops_ctl.devices.config.worker.transaction.state import TransactionContext
+from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
+from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.lab.simulators.iosxe import switch as simulator
 from tests.support.kube.clocks import JumpingClock
 
@@ -95,7 +96,7 @@ class DeviceUnderTest:
     @asynccontextmanager
     async def connect(self):
         async with NetconfClient(limits=LIMITS).session(self.endpoint) as session:
-            yield NetconfEditor(session)
+            yield IosXeSession(session)
 
     def list_vlans(self):
         return list_vlans(self.server.read(vlans()))
@@ -112,6 +113,7 @@ class DeviceUnderTest:
 
     def build_context(self, **fields):
         context = TransactionContext(
+            driver=CONFIG_DRIVER,
             client=self.client,
             endpoint=self.endpoint,
             filter=vlans(),

@@ -3,14 +3,14 @@
 import pytest
 from lxml import etree
 
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
-from gitops_ctl.devices.yang.encoding.edit import build_edit, build_filter
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, build_filter, parse_native
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied, settle_ownership
 from gitops_ctl.devices.yang.plan.ordering import is_order_significant
-from gitops_ctl.devices.yang.plan.ownership import decode_ownership, encode_ownership, release_keys
+from gitops_ctl.devices.yang.plan.ownership import encode_ownership, release_keys
 from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.secret_mask import SecretMask
-from gitops_ctl.devices.yang.tables.engine import render_configuration
+from tests.support.devices.config.engine import decode_ownership, render_configuration
 
 
 class ManagedDevice:
@@ -50,7 +50,7 @@ class ManagedDevice:
             self.datastore.edit(build_edit(plan))
 
     def edit_by_hand(self, configuration):
-        self.datastore.edit(build_native(render_configuration(configuration), redact=False))
+        self.datastore.edit(build_xml(render_configuration(configuration), redact=False))
 
     def snapshot(self):
         return describe(parse_native(self.datastore.read()))

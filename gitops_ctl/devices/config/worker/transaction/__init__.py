@@ -1,1 +1,1 @@
-"""The NETCONF transaction that applies a configuration change and recovers from interruptions."""
+"""The transaction that applies a change through a driver's session, and recovers from interruptions. Start with `run`."""

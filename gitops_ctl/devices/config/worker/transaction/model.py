@@ -7,27 +7,8 @@ from enum import StrEnum
 from typing import Protocol
 
 import msgspec
-from lxml import etree
 
-
-class TransactionMode(StrEnum):
-    """How a device takes a change, as its hello announces it."""
-
-    CONFIRMED_COMMIT = "ConfirmedCommit"
-    SESSION_BOUND_COMMIT = "SessionBoundCommit"
-    """Confirmed commit 1.0: the device also rolls back when the session ends."""
-    CANDIDATE_WITHOUT_TIMER = "CandidateWithoutTimer"
-    WRITABLE_RUNNING = "WritableRunning"
-    READ_ONLY = "ReadOnly"
-
-    @property
-    def has_rollback_timer(self) -> bool:
-        """True if the device undoes an unconfirmed change automatically."""
-        return self in (TransactionMode.CONFIRMED_COMMIT, TransactionMode.SESSION_BOUND_COMMIT)
-
-    @property
-    def has_candidate(self) -> bool:
-        return self.has_rollback_timer or self is TransactionMode.CANDIDATE_WITHOUT_TIMER
+from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
 
 class TransactionStep(StrEnum):
@@ -136,10 +117,10 @@ class RunningConfig:
     """One filtered read of the running configuration."""
 
     mode: TransactionMode
-    native: etree._Element | None = field(repr=False)
+    payload: Payload | None = field(repr=False)
     """None if the filter selects nothing. The text is verbatim and may hold secrets."""
     platform: str = ""
-    """As the hello shows it; empty if unknown."""
+    release: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,8 +132,8 @@ class CliBlock:
     content: str = field(repr=False)
 
 
-AppliedCheck = Callable[[etree._Element | None], bool]
-"""Returns True if a filtered `<native>` tree has the change. It is called in a thread."""
+AppliedCheck = Callable[[Payload | None], bool]
+"""Returns True if a filtered read has the change. It is called in a thread."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -164,20 +145,20 @@ class Review:
         failure: why the change must be rolled back.
     """
 
-    resend: etree._Element | None = field(default=None, repr=False)
+    resend: Payload | None = field(default=None, repr=False)
     failure: str = ""
 
 
 class ChangeSteps(Protocol):
     """Guides a change past what a device does besides storing it. The methods are called in a thread."""
 
-    def take_stage(self) -> etree._Element | None:
+    def take_stage(self) -> Payload | None:
         """Return the next edit that had to wait for the last one; None if all are sent."""
 
-    def postpone(self, commands: Sequence[str]) -> etree._Element | None:
+    def postpone(self, commands: Sequence[str]) -> Payload | None:
         """Return the last edit without the commands that the device refused; None if another order cannot help."""
 
-    def review(self, before: etree._Element | None, after: etree._Element | None, *, is_locked: bool) -> Review:
+    def review(self, before: Payload | None, after: Payload | None, *, is_locked: bool) -> Review:
         """Judge the whole configuration after the change. `is_locked`: nobody else could have changed it."""
 
 
@@ -185,9 +166,9 @@ class ChangeSteps(Protocol):
 class PreparedChange:
     """The change to write. With neither an edit nor CLI blocks, the transaction only saves."""
 
-    edit: etree._Element | None = field(repr=False)
+    edit: Payload | None = field(repr=False)
     is_applied: AppliedCheck
-    build_reverse: Callable[[etree._Element | None, etree._Element | None], etree._Element | None] | None = None
+    build_reverse: Callable[[Payload | None, Payload | None], Payload | None] | None = None
     """Returns the edit from the second configuration back to the first, if they differ. It is called in a thread."""
     cli: tuple[CliBlock, ...] = ()
     """Sent in order after the edit is confirmed and before the save."""
@@ -226,7 +207,7 @@ class TransactionOutcome:
     """Replaces the stored record. If it is not None, call `recover_transaction` before any new transaction."""
     check_at: datetime | None = None
     """When to recover, or when a blocked transaction is worth another try."""
-    running: etree._Element | None = field(default=None, repr=False)
+    running: Payload | None = field(default=None, repr=False)
     """With `Applied`: the filtered running configuration after the change."""
     saved: bool = False
     running_locked: bool = True

@@ -7,10 +7,7 @@ from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
-from gitops_ctl.devices.access.netconf.editor import NetconfEditor
-from gitops_ctl.devices.config.worker.transaction.context import select_mode
 from gitops_ctl.devices.config.worker.transaction.model import (
-    TransactionMode,
     TransactionOutcome,
     TransactionReason,
     TransactionResult,
@@ -27,6 +24,8 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     report_restored,
     save_and_report,
 )
+from gitops_ctl.devices.drivers.base import ConfigSession
+from gitops_ctl.devices.drivers.model import TransactionMode
 
 _GIVE_UP_S: Final = 120.0
 """How long after the deadline and its margin a device may stay unreadable before the attempt has failed."""
@@ -36,43 +35,43 @@ async def recover_attempt(state: TransactionState) -> TransactionOutcome:
     """Bring the recorded attempt to an end, or say when to call again."""
     is_connected = False
     try:
-        async with state.connect() as editor:
+        async with state.connect() as session:
             is_connected = True
             if state.attempt.step in (TransactionStep.SENDING_CLI, TransactionStep.SAVING):
-                return await _resume_save(state, editor)
-            settled = await _settle(state, editor)
-            await editor.unlock()
+                return await _resume_save(state, session)
+            settled = await _settle(state, session)
+            await session.unlock()
         if isinstance(settled, TransactionOutcome):
             return settled
         state.update(cause=None, detail="")
-        async with state.connect() as editor:
-            return await save_and_report(state, editor, settled)
+        async with state.connect() as session:
+            return await save_and_report(state, session, settled)
     except GitopsError as error:
         return _report_unreadable(state, error, is_connected=is_connected)
 
 
-async def _resume_save(state: TransactionState, editor: NetconfEditor) -> TransactionOutcome:
+async def _resume_save(state: TransactionState, session: ConfigSession) -> TransactionOutcome:
     if state.attempt.cli_current and state.attempt.cause is None:
         detail = f"CLI block {state.attempt.cli_current} got no reply and may be in effect; it is not sent again"
         state.update(cause=TransactionReason.CLI_UNKNOWN, detail=detail)
-    running = await state.read(editor)
+    running = await state.read(session)
     if state.is_old(running) and not await state.is_new(running):
         if state.attempt.cause is None:
             state.update(cause=TransactionReason.INTERRUPTED, detail="the change was lost before it was saved")
         return report_restored(state)
-    return await save_and_report(state, editor, running)
+    return await save_and_report(state, session, running)
 
 
-async def _settle(state: TransactionState, editor: NetconfEditor) -> TransactionOutcome | Snapshot:
+async def _settle(state: TransactionState, session: ConfigSession) -> TransactionOutcome | Snapshot:
     """Return the running configuration if it has the change permanently, and otherwise the outcome."""
-    has_candidate = select_mode(editor.session.capabilities).has_candidate
+    has_candidate = session.mode.has_candidate
     holder = 0
     try:
-        await editor.lock("candidate" if has_candidate else "running")
+        await session.lock("candidate" if has_candidate else "running")
     except NetconfRefused as refusal:
         holder = find_lock_holder(refusal)
     # Read after the lock: once our earlier session is gone, none of its requests can still take effect.
-    running = await state.read(editor)
+    running = await state.read(session)
     is_timer_over = state.compute_overdue_s() >= state.options.margin_s
     if holder and holder == state.attempt.session_id and not (is_timer_over and state.is_old(running)):
         return _wait(state, TransactionReason.LOCK_HELD, f"the interrupted session {holder} still holds its lock")
@@ -83,47 +82,47 @@ async def _settle(state: TransactionState, editor: NetconfEditor) -> Transaction
             "the transaction was interrupted before it changed running",
         )
     elif state.attempt.mode.has_rollback_timer:
-        settled = await _settle_commit(state, editor, running, is_locked_by_other=bool(holder))
+        settled = await _settle_commit(state, session, running, is_locked_by_other=bool(holder))
     else:
         settled = await _settle_without_timer(state, running)
     if has_candidate and not holder and isinstance(settled, TransactionOutcome) and settled.attempt is None:
-        await discard_own_changes(state, editor, await state.read(editor))
+        await discard_own_changes(state, session, await state.read(session))
     return settled
 
 
 async def _settle_commit(
-    state: TransactionState, editor: NetconfEditor, running: Snapshot, *, is_locked_by_other: bool
+    state: TransactionState, session: ConfigSession, running: Snapshot, *, is_locked_by_other: bool
 ) -> TransactionOutcome | Snapshot:
     if state.attempt.step is TransactionStep.CONFIRMING:
         return await _await_confirmation(state, running)
     if state.attempt.step is TransactionStep.COMMITTING:
-        if not is_locked_by_other and await _may_confirm(state, editor, running):
-            changes = {"deadline": state.compute_deadline(), "session_id": editor.session.id}
+        if not is_locked_by_other and await _may_confirm(state, session, running):
+            changes = {"deadline": state.compute_deadline(), "session_id": session.id}
             await state.record(
                 TransactionStep.CONFIRMING, after_digest=running.digest if state.is_comparable else "", **changes
             )
-            if await confirm_commit(state, editor):
-                return await state.read(editor)
+            if await confirm_commit(state, session):
+                return await state.read(session)
         else:
             cause, detail = await _explain_unconfirmed(state, running)
             await state.record(
                 TransactionStep.ROLLING_BACK, cause=cause, detail=detail, deadline=state.compute_deadline()
             )
-    await cancel_commit(state, editor)
-    if state.is_old(await state.read(editor)):
+    await cancel_commit(state, session)
+    if state.is_old(await state.read(session)):
         return report_restored(state)
     if state.compute_overdue_s() < state.options.margin_s:
         return _wait_for_timer(state, state.attempt.cause or TransactionReason.NOT_CONFIRMED, state.attempt.detail)
     return await _report_not_restored(state, running)
 
 
-async def _may_confirm(state: TransactionState, editor: NetconfEditor, running: Snapshot) -> bool:
+async def _may_confirm(state: TransactionState, session: ConfigSession, running: Snapshot) -> bool:
     """This session is the proof of the management path. A confirm also commits the candidate, so it must be clean."""
     return (
         state.attempt.mode is TransactionMode.CONFIRMED_COMMIT
         and not state.is_old(running)
         and await state.is_new(running)
-        and not await list_uncommitted(state, editor, await state.read_all(editor))
+        and not await list_uncommitted(state, session, await state.read_all(session))
         and state.compute_overdue_s() < -state.options.margin_s
     )
 

@@ -1,7 +1,20 @@
 """One configuration transaction on one device: lock, write, prove, confirm and save.
 
-Trouble with the device is returned as an `TransactionOutcome`. Errors of the caller's callbacks propagate, and leave the device
-as a killed process would. See docs/explanation/device-transactions.md.
+Three things can go wrong with a write: it cuts off the access to the device, a reply is lost, or the worker dies between
+two requests. The order of the steps makes each of them end in the old or the new configuration:
+
+1. Lock, read, and let the caller plan from that read. A plan from an earlier read could overwrite someone's change.
+2. Write with a confirmed commit, which the device undoes by itself when its timer ends. A device without a timer is
+   written only with an opt-in, and the session that is still open takes the change back.
+3. Log in again and read the change back. The first session proves nothing: it survives a change of passwords or ACLs.
+4. Confirm, send the CLI blocks, and save. The save is last, so that a reload is a way back until then.
+
+An `Attempt` is stored before each request that changes the device. After an interruption it tells which request may have
+been sent, and its digests tell the old configuration from the new one. `recovery` then reads the device and decides,
+because to send the request again could apply it twice, or confirm a change that nobody has proved.
+
+Trouble with the device is returned as a `TransactionOutcome`. Errors of the caller's callbacks propagate, and leave the
+device as a killed process would.
 """
 
 import asyncio
@@ -9,13 +22,8 @@ from contextlib import AsyncExitStack, suppress
 from functools import partial
 from typing import Final
 
-from lxml import etree
-
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, SshEndpoint
-from gitops_ctl.devices.access.netconf.editor import NetconfEditor
-from gitops_ctl.devices.config.worker.transaction.context import TransactionContext, select_mode
-from gitops_ctl.devices.config.worker.transaction.locking import DeviceBusy, lock_device, require_clean_candidate
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
@@ -23,7 +31,6 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     PreparedChange,
     Review,
     RunningConfig,
-    TransactionMode,
     TransactionOutcome,
     TransactionReason,
     TransactionResult,
@@ -34,19 +41,24 @@ from gitops_ctl.devices.config.worker.transaction.sender import ChangeFailed, Ed
 from gitops_ctl.devices.config.worker.transaction.state import (
     CallbackError,
     Snapshot,
+    TransactionContext,
     TransactionState,
     await_callback,
     run_callback,
 )
 from gitops_ctl.devices.config.worker.transaction.steps import (
     RETRIED_CAUSES,
+    DeviceBusy,
     await_sync,
     confirm_commit,
     find_busy_reason,
+    lock_device,
     report_restored,
+    require_clean_candidate,
     save_and_report,
 )
-from gitops_ctl.devices.yang.profile import find_platform
+from gitops_ctl.devices.drivers.base import CliSession, ConfigDriver, ConfigSession
+from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
 _MISSING_TIMER: Final = {
     TransactionMode.CANDIDATE_WITHOUT_TIMER: (
@@ -57,11 +69,13 @@ _MISSING_TIMER: Final = {
 }
 
 
-async def read_running(client: NetconfClient, endpoint: SshEndpoint, subtree: etree._Element) -> RunningConfig:
+async def read_running(
+    driver: ConfigDriver, client: NetconfClient, endpoint: SshEndpoint, subtree: Payload
+) -> RunningConfig:
     """Read the filtered running configuration in one request, without a lock. Raises GitopsError."""
-    async with client.session(endpoint) as session:
-        native = await NetconfEditor(session).read("running", subtree)
-        return RunningConfig(select_mode(session.capabilities), native, find_platform(session.capabilities))
+    async with driver.connect(client, endpoint) as session:
+        payload = await session.read("running", subtree)
+        return RunningConfig(session.mode, payload, session.platform, await session.read_release(payload))
 
 
 async def run_transaction(context: TransactionContext, prepare: Prepare) -> TransactionOutcome:
@@ -91,8 +105,8 @@ async def recover_transaction(
 
 async def _run(state: TransactionState, prepare: Prepare) -> TransactionOutcome:
     try:
-        async with state.connect() as editor, AsyncExitStack() as probes:
-            outcome = await _Transaction(state, editor, probes).run(prepare)
+        async with state.connect() as session, AsyncExitStack() as probes:
+            outcome = await _Transaction(state, session, probes).run(prepare)
         if outcome is not None:
             return outcome
     except GitopsError as error:
@@ -107,22 +121,22 @@ async def _run(state: TransactionState, prepare: Prepare) -> TransactionOutcome:
 class _Transaction:
     """The steps in the first session. A step that returns no outcome leaves the rest to a new session."""
 
-    def __init__(self, state: TransactionState, editor: NetconfEditor, probes: AsyncExitStack) -> None:
+    def __init__(self, state: TransactionState, session: ConfigSession, probes: AsyncExitStack) -> None:
         self._state = state
-        self._editor = editor
+        self._session = session
         self._probes = probes
-        self._probe: NetconfEditor | None = None
-        self._mode = state.mode = select_mode(editor.session.capabilities)
+        self._probe: ConfigSession | None = None
+        self._mode = state.mode = session.mode
 
     async def run(self, prepare: Prepare) -> TransactionOutcome | None:
         try:
-            await lock_device(self._state, self._editor)
+            await lock_device(self._state, self._session)
             outcome = await self._prepare_and_write(prepare)
         except DeviceBusy as busy:
             outcome = self._block(busy.reason, str(busy))
         # Closing the session releases the locks too, so a failure here does not change the outcome.
         with suppress(GitopsError):
-            await self._editor.unlock()
+            await self._session.unlock()
         return outcome
 
     def _check_mode(self) -> TransactionOutcome | None:
@@ -137,20 +151,22 @@ class _Transaction:
 
     async def _prepare_and_write(self, prepare: Prepare) -> TransactionOutcome | None:
         state = self._state
-        before = await state.read(self._editor)
-        change = await await_callback(prepare(RunningConfig(self._mode, before.native)))
+        before = await state.read(self._session)
+        change = await await_callback(prepare(RunningConfig(self._mode, before.payload)))
         if change is None:
             return state.build_outcome(
-                TransactionResult.UNCHANGED, TransactionReason.NO_CHANGE, "nothing to write", running=before.native
+                TransactionResult.UNCHANGED, TransactionReason.NO_CHANGE, "nothing to write", running=before.payload
             )
-        state.is_applied, state.before_native = change.is_applied, before.native
+        if change.cli and not isinstance(self._session, CliSession):
+            return self._block(TransactionReason.NOT_WRITABLE, "the device's driver sends no CLI blocks")
+        state.is_applied, state.before_payload = change.is_applied, before.payload
         state.begin(
             Attempt(
                 mode=self._mode,
                 step=TransactionStep.EDITING,
                 deadline=state.compute_deadline(),
                 persist_id=state.context.new_persist_id() if self._mode is TransactionMode.CONFIRMED_COMMIT else "",
-                session_id=self._editor.session.id,
+                session_id=self._session.id,
                 running_locked=state.running_locked,
                 filter_digest=state.filter_digest,
                 before_digest=before.digest,
@@ -162,27 +178,25 @@ class _Transaction:
             return await self._finish(change, before)
         if (stopped := self._check_mode()) is not None:
             return stopped
-        everything = await state.read_all(self._editor)
+        everything = await state.read_all(self._session)
         if self._mode.has_candidate:
-            await require_clean_candidate(state, self._editor, everything)
-        sender = EditSender(state, self._editor, change, everything)
+            await require_clean_candidate(state, self._session, everything)
+        sender = EditSender(state, self._session, change, everything)
         try:
             return await self._write(sender, change, change.edit)
         except ChangeFailed as failure:
             return await self._roll_back(sender, failure)
 
-    async def _write(
-        self, sender: EditSender, change: PreparedChange, edit: etree._Element
-    ) -> TransactionOutcome | None:
+    async def _write(self, sender: EditSender, change: PreparedChange, edit: Payload) -> TransactionOutcome | None:
         """Write and confirm the change. What the device drops when it then synchronizes is written before the save."""
         state = self._state
         while (confirmed := await self._write_protected(sender, change, edit)) is not None:
             await self._unlock(change)
             if state.options.force_sync:
                 with suppress(NetconfRefused):
-                    await self._editor.start_sync()
-            await await_sync(state, self._editor)
-            running = await state.read(self._editor)
+                    await self._session.start_sync()
+            await await_sync(state, self._session)
+            running = await state.read(self._session)
             is_same = running.digest == confirmed.digest
             review = Review() if is_same else await self._review(sender, change, running, is_locked=False)
             if review.failure and state.is_old(running):
@@ -199,12 +213,10 @@ class _Transaction:
             edit = review.resend
         return None
 
-    async def _write_protected(
-        self, sender: EditSender, change: PreparedChange, edit: etree._Element
-    ) -> Snapshot | None:
+    async def _write_protected(self, sender: EditSender, change: PreparedChange, edit: Payload) -> Snapshot | None:
         """Write until running has the change and a new login works, then confirm. Returns None if the confirm failed."""
         state, options = self._state, self._state.options
-        resend: etree._Element | None = edit
+        resend: Payload | None = edit
         while resend is not None:
             await sender.send(resend)
             # The device started its timer between the request and the reply: confirm by the first, wait for the second.
@@ -224,7 +236,7 @@ class _Transaction:
             detail = f"the change was not verified within the confirm timeout of {options.confirm_timeout_s} s"
             raise ChangeFailed(TransactionReason.NOT_CONFIRMED, detail)
         await state.record(TransactionStep.CONFIRMING, deadline=latest_deadline)
-        is_confirmed = await confirm_commit(state, self._editor)
+        is_confirmed = await confirm_commit(state, self._session)
         sender.note_confirmed()
         return running if is_confirmed else None
 
@@ -235,12 +247,12 @@ class _Transaction:
                 probe = await self._log_in()
             return await state.read(probe)
         except (GitopsError, TimeoutError) as error:
-            busy = find_busy_reason(error) if isinstance(error, NetconfRefused) else None
+            busy = find_busy_reason(state, error) if isinstance(error, NetconfRefused) else None
             why = error.message if isinstance(error, GitopsError) else "timed out"
             cause = busy or TransactionReason.MANAGEMENT_LOST
             raise ChangeFailed(cause, f"a new session failed after the change: {why}") from None
 
-    async def _log_in(self) -> NetconfEditor:
+    async def _log_in(self) -> ConfigSession:
         """Open a second session in place of the last one, because a device has few."""
         await self._probes.aclose()
         self._probe = await self._probes.enter_async_context(self._state.connect())
@@ -253,14 +265,14 @@ class _Transaction:
             return Review()
         if change.steps is None:
             return Review(failure="the device accepted the change, but running lacks it")
-        everything = await self._state.read_all(self._editor)
+        everything = await self._state.read_all(self._session)
         return await run_callback(partial(change.steps.review, sender.before, everything, is_locked=is_locked))
 
     async def _roll_back(self, sender: EditSender, failure: ChangeFailed) -> TransactionOutcome | None:
         state = self._state
         if not sender.is_touched:
             with suppress(NetconfRefused):  # the unlock discards too
-                await self._editor.discard_changes()
+                await self._session.discard_changes()
             result = TransactionResult.BLOCKED if failure.cause in RETRIED_CAUSES else TransactionResult.REJECTED
             return state.build_outcome(result, failure.cause, f"{failure}; running is unchanged")
         # The change may have cut off the store too, and without a timer this session is the only way to undo it.
@@ -277,7 +289,7 @@ class _Transaction:
         if self._state.options.write_startup and not change.cli:
             # From this record on, a recovery knows that the change is confirmed and need not wait for the timer.
             await self._state.record(TransactionStep.SAVING, deadline=self._state.compute_deadline())
-        await self._editor.unlock()
+        await self._session.unlock()
 
     async def _finish(self, change: PreparedChange, running: Snapshot) -> TransactionOutcome:
         """Send the CLI blocks, and save."""
@@ -289,9 +301,10 @@ class _Transaction:
     async def _send_cli(self, change: PreparedChange) -> None:
         state = self._state
         for block in change.cli:
+            assert isinstance(self._session, CliSession)
             await state.record(TransactionStep.SENDING_CLI, cli_current=block.id, deadline=state.compute_deadline())
             try:
-                await self._editor.send_cli(block.content)
+                await self._session.send_cli(block.content)
             except NetconfRefused as refusal:
                 state.update(
                     cause=TransactionReason.CLI_REFUSED, detail=f"the device refused CLI block {block.id}: {refusal}"

@@ -4,20 +4,20 @@ from contextlib import suppress
 from functools import partial
 from typing import Final
 
-from lxml import etree
-
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
-from gitops_ctl.devices.access.netconf.editor import NetconfEditor, SyncState
-from gitops_ctl.devices.access.netconf.unreadable import drop_unreadable
-from gitops_ctl.devices.config.worker.transaction.locking import DeviceBusy, lock_device, require_clean_candidate
 from gitops_ctl.devices.config.worker.transaction.model import PreparedChange, TransactionReason, TransactionStep
 from gitops_ctl.devices.config.worker.transaction.state import Snapshot, TransactionState, run_callback
 from gitops_ctl.devices.config.worker.transaction.steps import (
+    DeviceBusy,
     await_sync,
     cancel_commit,
     discard_own_changes,
     find_busy_reason,
+    lock_device,
+    require_clean_candidate,
 )
+from gitops_ctl.devices.drivers.base import ConfigSession
+from gitops_ctl.devices.drivers.model import Payload, SyncState
 
 _SLOW_COMMIT_S: Final = 30.0
 _MAX_EXTENSION_S: Final = 540
@@ -44,15 +44,15 @@ class EditSender:
     """
 
     def __init__(
-        self, state: TransactionState, editor: NetconfEditor, change: PreparedChange, before: etree._Element | None
+        self, state: TransactionState, session: ConfigSession, change: PreparedChange, before: Payload | None
     ) -> None:
         self._state = state
-        self._editor = editor
+        self._session = session
         self._change = change
         self._mode = state.attempt.mode
         self.before = before
         self.is_touched = self.is_verified = False
-        self._stages: list[etree._Element | None] = []
+        self._stages: list[Payload | None] = []
         self._writes = 0
         self._took_s = 0.0
         self._is_pending = False
@@ -61,10 +61,10 @@ class EditSender:
     def note_confirmed(self) -> None:
         self._is_pending = False
 
-    async def send(self, edit: etree._Element) -> None:
+    async def send(self, edit: Payload) -> None:
         """Send an edit and the stages that wait for it; raises ChangeFailed."""
         steps = self._change.steps
-        next_edit: etree._Element | None = edit
+        next_edit: Payload | None = edit
         while next_edit is not None:
             if (refusal := await self._write(next_edit)) is not None:
                 next_edit = await self._postpone(refusal)
@@ -73,16 +73,16 @@ class EditSender:
             if self._is_pending and self._took_s > _SLOW_COMMIT_S:
                 await self._restart_timer(has_next_stage=next_edit is not None)
             if next_edit is not None and not self._mode.has_rollback_timer:
-                self._stages.append(await self._state.read_all(self._editor))
+                self._stages.append(await self._state.read_all(self._session))
 
-    async def _write(self, edit: etree._Element) -> NetconfRefused | None:
+    async def _write(self, edit: Payload) -> NetconfRefused | None:
         """Bring one edit into running. Return the refusal if the device's command parser may be what refused it."""
         state, clock = self._state, self._state.context.clock
         if self._mode.has_candidate:
             await self._edit_candidate(edit)
         await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
         self.is_touched, started_s = True, clock.boot_s()
-        send = self._commit if self._mode.has_candidate else partial(self._editor.edit, "running", edit)
+        send = self._commit if self._mode.has_candidate else partial(self._session.edit, "running", edit)
         try:
             # The first write gives up its locks instead, which the sync may be waiting for.
             await (state.wait_while_busy(send) if self._writes else send())
@@ -103,22 +103,22 @@ class EditSender:
 
     async def _commit(self) -> None:
         if not self._mode.has_rollback_timer:
-            await self._editor.commit()
+            await self._session.commit()
             return
         timeout_s, persist_id = self._state.timer_s, self._state.attempt.persist_id
-        await self._editor.commit_confirmed(timeout_s, persist_id=persist_id, follows=self._is_pending)
+        await self._session.commit_confirmed(timeout_s, persist_id=persist_id, follows=self._is_pending)
         self._is_pending = True
 
-    async def _edit_candidate(self, edit: etree._Element) -> None:
+    async def _edit_candidate(self, edit: Payload) -> None:
         # No separate <validate>: a commit validates, and netconfd silently drops a candidate that it has validated.
         state = self._state
         await state.record(TransactionStep.COMMITTING if self.is_touched else TransactionStep.EDITING, after_digest="")
-        send = partial(self._editor.edit, "candidate", edit)
+        send = partial(self._session.edit, "candidate", edit)
         try:
             await (state.wait_while_busy(send) if self._writes else send())
         except NetconfRefused as refusal:
             raise await self._explain(refusal, TransactionReason.EDIT_REFUSED) from None
-        candidate = await state.read(self._editor, "candidate")
+        candidate = await state.read(self._session, "candidate")
         self.is_verified = await state.check_applied(candidate)
         if self.is_verified:
             state.update(after_digest=candidate.digest)
@@ -126,7 +126,7 @@ class EditSender:
             detail = "the device accepted the edit, but its candidate lacks it"
             raise ChangeFailed(TransactionReason.VERIFICATION_FAILED, detail)
 
-    async def _postpone(self, refusal: NetconfRefused) -> etree._Element:
+    async def _postpone(self, refusal: NetconfRefused) -> Payload:
         """Return the refused edit without the commands that may work later; raises ChangeFailed."""
         steps, commands = self._change.steps, [text for error in refusal.errors for text in error.bad_commands]
         smaller = await run_callback(partial(steps.postpone, commands)) if steps and commands else None
@@ -135,14 +135,14 @@ class EditSender:
             raise await self._explain(refusal, reason)
         self._refusal = self._refusal or refusal
         if self._mode.has_candidate:
-            await self._editor.discard_changes()
+            await self._session.discard_changes()
         return smaller
 
     async def _explain(self, refusal: NetconfRefused, reason: TransactionReason) -> ChangeFailed:
-        busy = find_busy_reason(refusal)
+        busy = find_busy_reason(self._state, refusal)
         if busy is None and not any(error.path or error.bad_commands for error in refusal.errors):
             with suppress(NetconfRefused):
-                busy = TransactionReason.SYNCING if await self._editor.read_sync_state() is SyncState.BUSY else None
+                busy = TransactionReason.SYNCING if await self._session.read_sync_state() is SyncState.BUSY else None
         if busy is not None:
             return ChangeFailed(busy, f"the datastore is in use: {refusal.message}")
         # The first refusal is that of the change itself; a later one may be due to how it was split.
@@ -152,13 +152,13 @@ class EditSender:
 
     async def undo(self) -> Snapshot:
         """Take back what was sent, and return running as it is after the device's sync."""
-        state, editor = self._state, self._editor
+        state, session = self._state, self._session
         if self._mode.has_candidate:
             # A refused commit leaves the edit in the candidate, where it would block every later commit.
-            await state.wait_while_busy(editor.discard_changes)
+            await state.wait_while_busy(session.discard_changes)
         if self._mode.has_rollback_timer:
             # Also after a refusal: some servers start the timer although the commit failed.
-            await cancel_commit(state, editor)
+            await cancel_commit(state, session)
         else:
             for target in (*reversed(self._stages), self.before):
                 await self._reverse(target)
@@ -173,31 +173,31 @@ class EditSender:
                 await self._reverse(self.before, within=running)
             running = await self._read_synced()
         if self._mode.has_rollback_timer and state.is_old(running):
-            await discard_own_changes(state, editor, running)
+            await discard_own_changes(state, session, running)
         return running
 
     async def lock_again(self) -> None:
         """Take the locks for another write after they were released; raises DeviceBusy."""
-        await lock_device(self._state, self._editor)
+        await lock_device(self._state, self._session)
         if self._mode.has_candidate:
-            await require_clean_candidate(self._state, self._editor, await self._state.read_all(self._editor))
+            await require_clean_candidate(self._state, self._session, await self._state.read_all(self._session))
 
     async def _read_synced(self) -> Snapshot:
-        await self._editor.unlock()
-        await await_sync(self._state, self._editor)
-        return await self._state.read(self._editor)
+        await self._session.unlock()
+        await await_sync(self._state, self._session)
+        return await self._state.read(self._session)
 
-    async def _reverse(self, target: etree._Element | None, within: Snapshot | None = None) -> None:
+    async def _reverse(self, target: Payload | None, within: Snapshot | None = None) -> None:
         """Edit running back to `target`. Where others may have written too, only within the filter."""
         state, build = self._state, self._change.build_reverse
         if build is None:
             return
         if within is None and state.running_locked:
-            now = await state.read_all(self._editor)
+            now = await state.read_all(self._session)
         else:
-            target, now = state.before_native, (within or await state.read(self._editor)).native
+            target, now = state.before_payload, (within or await state.read(self._session)).payload
         if (edit := await run_callback(partial(build, target, now))) is not None:
             datastore: Final = "candidate" if self._mode.has_candidate else "running"
-            await state.wait_while_busy(partial(self._editor.edit, datastore, drop_unreadable(edit)))
+            await state.wait_while_busy(partial(self._session.edit, datastore, state.driver.drop_unreadable(edit)))
             if self._mode.has_candidate:
-                await state.wait_while_busy(self._editor.commit)
+                await state.wait_while_busy(self._session.commit)

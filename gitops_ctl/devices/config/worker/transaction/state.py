@@ -1,30 +1,31 @@
-"""State of one transaction, shared by its first run and its recovery."""
+"""The device that a transaction runs on, and the state that its first run and its recovery share."""
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
+from secrets import token_hex
 from typing import Any, Final, TypeVar
 
 import msgspec
 import structlog
-from lxml import etree
 
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.access.netconf.client import NetconfRefused
-from gitops_ctl.devices.access.netconf.editor import Datastore, NetconfEditor, is_busy_refusal
-from gitops_ctl.devices.config.worker.transaction.context import TransactionContext
+from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, SshEndpoint
+from gitops_ctl.devices.access.netconf.editor import Datastore
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
-    TransactionMode,
+    TransactionOptions,
     TransactionOutcome,
     TransactionReason,
     TransactionResult,
     TransactionStep,
 )
-from gitops_ctl.devices.yang.encoding.compare import compute_digest
+from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession
+from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
 log = structlog.get_logger(__name__)
 
@@ -36,6 +37,26 @@ SYNC_POLLS: Final = 60
 _BUSY_POLLS: Final = 300
 _CALLBACK_TIMEOUT_S: Final = 120.0
 _MAX_DETAIL: Final = 1000
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TransactionContext:
+    """The device and the dependencies of a transaction and of its recovery."""
+
+    driver: ConfigDriver
+    client: NetconfClient
+    endpoint: SshEndpoint
+    filter: Payload
+    """Covers everything the edit touches."""
+    record: Callable[[Attempt], Awaitable[None]]
+    """Stores the record durably before the step is sent. If it raises, no step but a rollback is sent."""
+    clock: Clock
+    digest_key: bytes = field(repr=False)
+    """Keys the digests in the record, so that they reveal no weak secret. Must survive a restart."""
+    options: TransactionOptions = field(default_factory=TransactionOptions)
+    list_secrets: Callable[[], Iterable[str]] = tuple
+    """Returns the values to redact from the device's error text."""
+    new_persist_id: Callable[[], str] = token_hex
 
 
 class CallbackError(Exception):
@@ -64,7 +85,7 @@ async def run_callback(call: Callable[[], T]) -> T:
 class Snapshot:
     """A filtered read of a datastore."""
 
-    native: etree._Element | None = field(repr=False)
+    payload: Payload | None = field(repr=False)
     digest: str
 
 
@@ -75,14 +96,15 @@ class TransactionState:
         self, context: TransactionContext, attempt: Attempt | None = None, is_applied: AppliedCheck | None = None
     ) -> None:
         self.context = context
+        self.driver = context.driver
         self.options = context.options
         self.is_applied = is_applied
         self.mode: TransactionMode | None = attempt.mode if attempt else None
         self.running_locked = attempt.running_locked if attempt else True
         self.error_paths: tuple[str, ...] = ()
-        self.before_native: etree._Element | None = None
+        self.before_payload: Payload | None = None
         """The filtered configuration before the change. It is not stored, so a recovery lacks it."""
-        self.filter_digest = compute_digest(context.filter, context.digest_key)
+        self.filter_digest = self.driver.compute_digest(context.filter, context.digest_key)
         self.is_recorded = attempt is not None
         self.timer_s = self.options.confirm_timeout_s
         self._attempt = attempt
@@ -124,25 +146,25 @@ class TransactionState:
         return (self.context.clock.wall() - self.attempt.deadline).total_seconds()
 
     @asynccontextmanager
-    async def connect(self) -> AsyncIterator[NetconfEditor]:
+    async def connect(self) -> AsyncIterator[ConfigSession]:
         """Open a new connection and log in."""
         is_finished = False
         try:
-            async with self.context.client.session(self.context.endpoint) as session:
-                yield NetconfEditor(session, self._list_secrets)
+            async with self.driver.connect(self.context.client, self.context.endpoint, self._list_secrets) as session:
+                yield session
                 is_finished = True
         except GitopsError:
             # A session that does not close in time takes nothing away from the work done in it.
             if not is_finished:
                 raise
 
-    async def read(self, editor: NetconfEditor, source: Datastore = "running") -> Snapshot:
-        native = await self.wait_while_busy(lambda: editor.read(source, self.context.filter))
-        return Snapshot(native, await asyncio.to_thread(compute_digest, native, self.context.digest_key))
+    async def read(self, session: ConfigSession, source: Datastore = "running") -> Snapshot:
+        payload = await self.wait_while_busy(lambda: session.read(source, self.context.filter))
+        return Snapshot(payload, await asyncio.to_thread(self.driver.compute_digest, payload, self.context.digest_key))
 
-    async def read_all(self, editor: NetconfEditor, source: Datastore = "running") -> etree._Element | None:
-        """Read `native` without the filter."""
-        return await self.wait_while_busy(lambda: editor.read(source, etree.Element(self.context.filter.tag)))
+    async def read_all(self, session: ConfigSession, source: Datastore = "running") -> Payload | None:
+        """Read without the filter."""
+        return await self.wait_while_busy(lambda: session.read(source, self.driver.select_all()))
 
     async def wait_while_busy(self, send: Callable[[], Awaitable[T]]) -> T:
         """Repeat a request that a busy device refuses. Once running is changed, there is no better way than to wait."""
@@ -151,7 +173,7 @@ class TransactionState:
             try:
                 return await send()
             except NetconfRefused as refusal:
-                if not is_busy_refusal(refusal):
+                if not self.driver.is_busy_refusal(refusal):
                     raise
             self._has_waited = True
             await self.context.clock.sleep(SYNC_POLL_S)
@@ -173,7 +195,9 @@ class TransactionState:
         return not self.is_old(snapshot) and await self.check_applied(snapshot)
 
     async def check_applied(self, snapshot: Snapshot) -> bool:
-        return self.is_applied is not None and await await_callback(asyncio.to_thread(self.is_applied, snapshot.native))
+        return self.is_applied is not None and await await_callback(
+            asyncio.to_thread(self.is_applied, snapshot.payload)
+        )
 
     def build_outcome(
         self, result: TransactionResult, reason: TransactionReason, message: str, **fields: Any

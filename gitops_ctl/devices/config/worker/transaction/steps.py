@@ -1,13 +1,10 @@
-"""Steps that the first run of a transaction and its recovery have in common."""
+"""Single steps of a transaction and of its recovery: lock, wait, confirm, cancel and save."""
 
 import asyncio
 from contextlib import suppress
 from typing import Final
 
-from lxml import etree
-
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
-from gitops_ctl.devices.access.netconf.editor import NetconfEditor, SyncState, is_busy_refusal, is_sync_refusal
 from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionOutcome,
     TransactionReason,
@@ -15,7 +12,8 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     TransactionStep,
 )
 from gitops_ctl.devices.config.worker.transaction.state import SYNC_POLL_S, SYNC_POLLS, Snapshot, TransactionState
-from gitops_ctl.devices.yang.encoding.compare import list_differences
+from gitops_ctl.devices.drivers.base import ConfigSession
+from gitops_ctl.devices.drivers.model import Payload, SyncState
 
 RETRIED_CAUSES: Final = (TransactionReason.LOCK_HELD, TransactionReason.SYNCING, TransactionReason.INTERRUPTED)
 """The change is not at fault."""
@@ -24,6 +22,8 @@ _RESULT_BY_CAUSE: Final = {
     TransactionReason.COMMIT_REFUSED: TransactionResult.REJECTED,
     **dict.fromkeys(RETRIED_CAUSES, TransactionResult.BLOCKED),
 }
+_MAX_PATHS: Final = 10
+_SYNCING: Final = "the device is copying command-line changes into its datastore"
 
 
 def find_lock_holder(refusal: NetconfRefused) -> int:
@@ -31,47 +31,47 @@ def find_lock_holder(refusal: NetconfRefused) -> int:
     return next((error.session_id for error in refusal.errors if error.session_id), 0)
 
 
-def find_busy_reason(refusal: NetconfRefused) -> TransactionReason | None:
+def find_busy_reason(state: TransactionState, refusal: NetconfRefused) -> TransactionReason | None:
     """Return why a request is worth another try, or None if it was refused for its content."""
-    if is_sync_refusal(refusal):
+    if state.driver.is_sync_refusal(refusal):
         return TransactionReason.SYNCING
-    return TransactionReason.LOCK_HELD if is_busy_refusal(refusal) else None
+    return TransactionReason.LOCK_HELD if state.driver.is_busy_refusal(refusal) else None
 
 
-async def list_uncommitted(state: TransactionState, editor: NetconfEditor, running: etree._Element | None) -> list[str]:
+async def list_uncommitted(state: TransactionState, session: ConfigSession, running: Payload | None) -> list[str]:
     """Return the paths at which the candidate differs from the whole running configuration."""
-    return await asyncio.to_thread(list_differences, running, await state.read_all(editor, "candidate"))
+    return await asyncio.to_thread(state.driver.list_differences, running, await state.read_all(session, "candidate"))
 
 
-async def await_sync(state: TransactionState, editor: NetconfEditor) -> None:
+async def await_sync(state: TransactionState, session: ConfigSession) -> None:
     """Wait, up to a limit, until the datastore shows what the device made of a write. A lock would hold that back."""
     with suppress(NetconfRefused):
         for _ in range(SYNC_POLLS):
-            if await editor.read_sync_state() is not SyncState.BUSY:
+            if await session.read_sync_state() is not SyncState.BUSY:
                 return
             await state.context.clock.sleep(SYNC_POLL_S)
 
 
-async def cancel_commit(state: TransactionState, editor: NetconfEditor) -> None:
+async def cancel_commit(state: TransactionState, session: ConfigSession) -> None:
     """Cancel our confirmed commit if there is one. Only a read tells whether that worked."""
     # Some servers, netconfd among them, do not roll back while the datastores are locked.
     with suppress(NetconfRefused):
-        await editor.unlock()
+        await session.unlock()
     if state.attempt.persist_id:
         with suppress(NetconfRefused):
-            await state.wait_while_busy(lambda: editor.cancel_commit(persist_id=state.attempt.persist_id))
+            await state.wait_while_busy(lambda: session.cancel_commit(persist_id=state.attempt.persist_id))
 
 
-async def discard_own_changes(state: TransactionState, editor: NetconfEditor, running: Snapshot) -> None:
+async def discard_own_changes(state: TransactionState, session: ConfigSession, running: Snapshot) -> None:
     """Discard the candidate if it still has our edit. Uncommitted changes of others stay."""
-    candidate = await state.read(editor, "candidate")
+    candidate = await state.read(session, "candidate")
     if candidate.digest == running.digest:
         return
     # Without a digest of our edit, a difference within the filter is taken for ours.
     is_known = state.is_comparable and bool(state.attempt.after_digest)
     if not is_known or await state.is_new(candidate):
         with suppress(NetconfRefused):
-            await editor.discard_changes()
+            await session.discard_changes()
 
 
 def report_restored(state: TransactionState) -> TransactionOutcome:
@@ -82,12 +82,12 @@ def report_restored(state: TransactionState) -> TransactionOutcome:
     return state.build_outcome(result, cause, f"{detail}; the device has its previous configuration")
 
 
-async def confirm_commit(state: TransactionState, editor: NetconfEditor) -> bool:
+async def confirm_commit(state: TransactionState, session: ConfigSession) -> bool:
     """Send the recorded confirm. Returns False if the change has to be rolled back."""
     try:
-        await state.wait_while_busy(lambda: editor.commit(persist_id=state.attempt.persist_id))
+        await state.wait_while_busy(lambda: session.commit(persist_id=state.attempt.persist_id))
     except NetconfRefused as refusal:
-        cause = state.find_cause(find_busy_reason(refusal) or TransactionReason.NOT_CONFIRMED)
+        cause = state.find_cause(find_busy_reason(state, refusal) or TransactionReason.NOT_CONFIRMED)
         await state.record(
             TransactionStep.ROLLING_BACK, cause=cause, detail=f"the device refused the confirm: {refusal.message}"
         )
@@ -95,22 +95,78 @@ async def confirm_commit(state: TransactionState, editor: NetconfEditor) -> bool
     return True
 
 
-async def save_and_report(state: TransactionState, editor: NetconfEditor, running: Snapshot) -> TransactionOutcome:
+async def save_and_report(state: TransactionState, session: ConfigSession, running: Snapshot) -> TransactionOutcome:
     """Save, in a session that never held a lock, and return the outcome of an applied change."""
     reason = state.attempt.cause or TransactionReason.APPLIED
     message = state.attempt.detail or "the change is applied and read back"
     if not state.running_locked:
         message += "; the device refused the lock on running, so it was written without that lock"
     if not state.options.write_startup:
-        return state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.native)
+        return state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
     if state.attempt.step is not TransactionStep.SAVING:
         await state.record(TransactionStep.SAVING, deadline=state.compute_deadline())
     try:
-        await state.wait_while_busy(editor.save_config)
+        await state.wait_while_busy(session.save_config)
     except NetconfRefused as refusal:
         message += f"; it is not saved and would be lost in a reload: {refusal.message}"
         reason = state.attempt.cause or TransactionReason.SAVE_FAILED
-        outcome = state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.native)
+        outcome = state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload)
         # A device that never saves must not block later changes.
         return state.keep_attempt(outcome) if state.compute_overdue_s() < 0 else outcome
-    return state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.native, saved=True)
+    return state.build_outcome(TransactionResult.APPLIED, reason, message, running=running.payload, saved=True)
+
+
+class DeviceBusy(Exception):
+    """Someone or something else has the device. Nothing was written."""
+
+    def __init__(self, reason: TransactionReason, message: str) -> None:
+        super().__init__(message)
+        self.reason = reason
+
+
+async def lock_device(state: TransactionState, session: ConfigSession) -> None:
+    """Lock running and the candidate; raises DeviceBusy."""
+    await _require_synced(state, session)
+    try:
+        await session.lock("running")
+    except NetconfRefused as refusal:
+        _raise_if_held(state, refusal, "running")
+        # Some releases never grant this lock. If one is really held, the device refuses the write.
+        state.running_locked = False
+    if session.mode.has_candidate:
+        try:
+            await session.lock("candidate")
+        except NetconfRefused as refusal:
+            _raise_if_held(state, refusal, "the candidate")
+            await require_clean_candidate(state, session, await state.read_all(session))
+            message = f"the device refused the lock on the candidate: {refusal.message}"
+            raise DeviceBusy(TransactionReason.LOCK_HELD, message) from None
+    # A command that was typed just before the lock would wait behind it, and the datastore would be out of date.
+    await _require_synced(state, session)
+
+
+def _raise_if_held(state: TransactionState, refusal: NetconfRefused, datastore: str) -> None:
+    if holder := find_lock_holder(refusal):
+        raise DeviceBusy(TransactionReason.LOCK_HELD, f"session {holder} has locked {datastore}: {refusal.message}")
+    if state.driver.is_sync_refusal(refusal):
+        raise DeviceBusy(TransactionReason.SYNCING, _SYNCING)
+
+
+async def _require_synced(state: TransactionState, session: ConfigSession) -> None:
+    sync = SyncState.DONE
+    # An account may lack permission for this query; the device then rejects the lock or the write while it syncs.
+    with suppress(NetconfRefused):
+        sync = await session.read_sync_state()
+    if sync is SyncState.CANDIDATE_DIRTY:
+        await require_clean_candidate(state, session, await state.read_all(session))
+        message = "the candidate has uncommitted changes, which hold back the device's sync"
+        raise DeviceBusy(TransactionReason.CANDIDATE_DIRTY, f"{message}; commit or discard them on the device")
+    if sync is SyncState.BUSY:
+        raise DeviceBusy(TransactionReason.SYNCING, _SYNCING)
+
+
+async def require_clean_candidate(state: TransactionState, session: ConfigSession, running: Payload | None) -> None:
+    """Raise DeviceBusy if someone has left changes in the candidate, because a commit would publish them."""
+    if paths := await list_uncommitted(state, session, running):
+        message = f"the candidate has uncommitted changes of someone else at {', '.join(paths[:_MAX_PATHS])}"
+        raise DeviceBusy(TransactionReason.CANDIDATE_DIRTY, f"{message}; commit or discard them on the device")

@@ -37,6 +37,7 @@ from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     iter_entries,
     parse_apps,
 )
+from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
 
 _FAILURE: Final = re.compile(r"^\s*(?:%|Invalid\b|Error\b)", re.MULTILINE)
 """The RPC returns the output of the exec command, also if that failed."""
@@ -54,7 +55,7 @@ async def send_step(session: NetconfSession, step: Step, workload: Workload) -> 
     """
     try:
         if step is Step.SAVE:
-            await NetconfEditor(session).save_config()
+            await IosXeSession(session).save_config()
         elif step in CONFIGURING | UNCONFIGURING:
             await _edit(NetconfEditor(session), build_request(step, workload))
         else:

@@ -1,32 +1,29 @@
-"""Named converters for the values that a template cannot express."""
+"""The converters and sets of values that the tables name."""
 
 import re
-from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.devices.yang.schema import Converter
+from gitops_ctl.devices.yang.tables.syntax import Vocabulary
 
 MAX_VLAN: Final = 4094
-
-
-@dataclass(frozen=True, slots=True)
-class Converter:
-    """Translates between the data and the text of one YANG leaf.
-
-    Attributes:
-        to_yang: returns None to write nothing; raises ValueError with a message that does not quote the value.
-            For an `$items` row it returns the items, and `from_yang` gets them joined by commas.
-        normalize: maps texts with the same meaning to the same text, for comparison.
-        schema: JSON Schema of the data if it is a mapping or a list. Without it, `to_yang` gets a string.
-        leaves: the keys below a structured value, for coverage.
-    """
-
-    to_yang: Callable[[JsonValue], str | list[str] | None]
-    from_yang: Callable[[str], JsonValue]
-    normalize: Callable[[str], str] | None = None
-    schema: JsonObject | None = None
-    leaves: tuple[str, ...] = ()
+_ETHERNET_TYPES: Final = (
+    *("FastEthernet", "GigabitEthernet", "TwoGigabitEthernet", "FiveGigabitEthernet", "TenGigabitEthernet"),
+    *("TwentyFiveGigE", "FortyGigabitEthernet", "FiftyGigabitEthernet", "HundredGigE", "TwoHundredGigE"),
+    *("FourHundredGigE", "AppGigabitEthernet"),
+)
+_VALUE_SETS: Final = {
+    "@ethernet": _ETHERNET_TYPES,
+    "@interface": (*_ETHERNET_TYPES, "Loopback", "Vlan", "Port-channel", "Tunnel", "BDI"),
+}
+_ALIASES: Final = {
+    "PortChannel": "Port-channel",
+    "TwentyFiveGigabitEthernet": "TwentyFiveGigE",
+    "HundredGigabitEthernet": "HundredGigE",
+}
 
 
 def _parse_vlan(value: JsonValue) -> int:
@@ -89,6 +86,13 @@ def _list_vlans(value: JsonValue) -> list[str]:
     return [str(vlan) for vlan in sorted(parse_vlans(value))]
 
 
+def _describe_vlans(value: JsonValue) -> str:
+    try:
+        return format_vlans(value) or "none"
+    except ValueError:
+        return "(not valid)"
+
+
 def _export_vlans(text: str) -> JsonValue:
     runs = _group_runs(parse_vlans(text))
     ids = [first for first, last in runs if first == last]
@@ -148,24 +152,38 @@ def _strip_line_ends(text: str) -> str:
     return "\n".join(line.rstrip() for line in text.split("\n"))
 
 
+_VLAN_SET: Final = Converter(
+    format_vlans,
+    _export_vlans,
+    _normalize_vlans,
+    _VLAN_SET_SCHEMA,
+    ("ids", "ranges.from", "ranges.to"),
+    _describe_vlans,
+)
 CONVERTERS: Final[dict[str, Converter]] = {
     # {ids, ranges} to "10,20,110-119"
-    "vlan_set": Converter(
-        format_vlans, _export_vlans, _normalize_vlans, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")
-    ),
+    "vlan_set": _VLAN_SET,
     # The same for the allowed VLANs of a trunk, which are split over several nodes if they are long
-    "trunk_vlans": Converter(
-        _format_trunk_vlans, _export_vlans, _normalize_vlans, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")
-    ),
+    "trunk_vlans": replace(_VLAN_SET, to_yang=_format_trunk_vlans, is_split=True),
     # An empty set to a flag
     "no_vlans": Converter(
-        lambda value: None if parse_vlans(value) else "true", lambda _: {"ids": []}, None, _VLAN_SET_SCHEMA
+        lambda value: None if parse_vlans(value) else "true",
+        lambda _: {"ids": []},
+        None,
+        _VLAN_SET_SCHEMA,
+        (),
+        _describe_vlans,
     ),
     # {ids, ranges} to one item per VLAN
-    "vlan_ids": Converter(_list_vlans, _export_vlans, None, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")),
+    "vlan_ids": replace(_VLAN_SET, to_yang=_list_vlans, normalize=None),
     # [{from, to}] to one item per VLAN
     "vlan_ranges": Converter(
-        lambda ranges: _list_vlans({"ranges": ranges}), _export_vlan_ranges, None, _VLAN_RANGES_SCHEMA, ("from", "to")
+        lambda ranges: _list_vlans({"ranges": ranges}),
+        _export_vlan_ranges,
+        None,
+        _VLAN_RANGES_SCHEMA,
+        ("from", "to"),
+        lambda ranges: _describe_vlans({"ranges": ranges}),
     ),
     # A string such as "10,20-29" that is compared as a set
     "vlan_text": Converter(str, str, _normalize_vlans),
@@ -178,3 +196,11 @@ CONVERTERS: Final[dict[str, Converter]] = {
     # The text of a banner, whose lines a device returns with other spaces at both ends
     "banner": Converter(str, _strip_line_ends, _strip_lines),
 }
+VOCABULARY: Final = Vocabulary(
+    CONVERTERS,
+    {
+        name: {value: value for value in values}
+        | {alias: value for alias, value in _ALIASES.items() if value in values}
+        for name, values in _VALUE_SETS.items()
+    },
+)

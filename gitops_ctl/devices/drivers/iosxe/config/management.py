@@ -15,7 +15,6 @@ from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.plan.model import Change
 from gitops_ctl.devices.yang.plan.paths import split_path
 
-_NATIVE: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-native"
 _ACCESS: Final = (
     *("line vty", "aaa", "username", "user-name", "enable", "login", "control-plane", "netconf", "netconf-yang"),
     *("tacacs", "tacacs-server", "radius", "radius-server", "ip tacacs", "ip radius", "ip ssh", "crypto key"),
@@ -45,7 +44,7 @@ _GLOBAL_VRF: Final = ""
 
 
 @dataclass(frozen=True, slots=True)
-class ManagementPath:
+class NativeManagementPath:
     """The parts of a running configuration that carry management traffic.
 
     Attributes:
@@ -62,13 +61,18 @@ class ManagementPath:
     references: frozenset[str] = field(repr=False)
     logins: frozenset[str] = frozenset()
 
+    def is_cut_by(self, change: Change) -> bool:
+        return is_management_change(change.path, self)
 
-def build_management_filter() -> etree._Element:
-    """Return the subtree filter whose result `find_management_path` needs: a reference can lead anywhere."""
-    return etree.Element(f"{{{_NATIVE}}}native")
+    def is_cut_by_cli(self, text: str) -> bool:
+        return is_management_cli(text, self)
+
+    def has_login(self, change: Change) -> bool:
+        is_ours = change.steps[0] in self.logins or (REDACTED in change.steps[0] and change.operation != "create")
+        return is_ours and is_login_change(change)
 
 
-def find_management_path(native: etree._Element | None, address: str, username: str = "") -> ManagementPath:
+def find_management_path(native: etree._Element | None, address: str, username: str = "") -> NativeManagementPath:
     """Return the management path of the device that the worker reaches at `address`, as `username`.
 
     If no interface holds the address, as with a host name, DHCP or NAT, every interface with an address counts.
@@ -94,25 +98,18 @@ def find_management_path(native: etree._Element | None, address: str, username: 
     if vlans:
         texts |= _collect_texts(root, "vlan access-map", "vlan configuration-entry", "ip arp inspection")
     references = _follow_references(root, texts)
-    return ManagementPath(frozenset(carriers), vrfs, vlans, references, frozenset(_list_logins(root, username)))
+    return NativeManagementPath(frozenset(carriers), vrfs, vlans, references, frozenset(_list_logins(root, username)))
 
 
-def is_login_change(change: Change, management: ManagementPath | None = None) -> bool:
-    """Return True if a change alters or removes one of the path's logins; without a path, any login.
-
-    A confirmed commit does not cover this: it proves the worker's login, and nobody else's.
-    """
+def is_login_change(change: Change) -> bool:
+    """Return True if a change alters or removes any login."""
     entry, *below = change.steps
-    if entry.partition("[")[0] not in ("username", "enable") or below == ["description"]:
-        return False
-    if management is None:
-        return True
-    return entry in management.logins or (REDACTED in entry and change.operation != "create")
+    return entry.partition("[")[0] in ("username", "enable") and below != ["description"]
 
 
-def is_management_change(path: str, management: ManagementPath) -> bool:
+def is_management_change(path: str, management: NativeManagementPath) -> bool:
     """Return True if changing the node at this YANG path can cut management access."""
-    steps = split_path(path)
+    steps = split_path(path, "native")
     names = [step.name for step in steps]
     keys = {key for step in steps for key in step.keys}
     if _overlaps(names, _ACCESS):
@@ -133,7 +130,7 @@ def is_management_change(path: str, management: ManagementPath) -> bool:
     return _GLOBAL_VRF in management.vrfs and _overlaps(names, _FORWARDING)
 
 
-def is_management_cli(text: str, management: ManagementPath) -> bool:
+def is_management_cli(text: str, management: NativeManagementPath) -> bool:
     """Return True if a CLI block has a command for the management path. Commands may be abbreviated."""
     commands = (*_ACCESS, *_ROUTES, *_CLI_ONLY, *(_SWITCHING if management.vlans else ()))
     commands += _FORWARDING if _GLOBAL_VRF in management.vrfs else ()
@@ -192,7 +189,7 @@ def _abbreviates(words: Sequence[str], command: str) -> bool:
     return all(keyword.startswith(word) for word, keyword in zip(words, keywords, strict=False))
 
 
-def _selects_interface(words: Sequence[str], management: ManagementPath) -> bool:
+def _selects_interface(words: Sequence[str], management: NativeManagementPath) -> bool:
     match = _INTERFACE_COMMAND.match(" ".join(words))
     # The first letter is enough for the type: the CLI and YANG spell some types differently.
     return match is not None and any(

@@ -1,91 +1,104 @@
-"""Converts between configuration trees and the XML of Cisco-IOS-XE-native."""
+"""Converts between configuration trees and the XML of Cisco-IOS-XE-native.
+
+A device keeps some settings in another node than the one that the tables write. They are moved here, so that trees,
+ownership records and plans know each setting under one name. docs/reference/supported-systems.md has the sources.
+"""
+
+from copy import deepcopy
+from typing import Final
 
 from lxml import etree
 
-from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.drivers.iosxe.config.device_forms import read_moved_nodes
-from gitops_ctl.devices.drivers.iosxe.config.older_nodes import MOVED, read_older_nodes
-from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import split_vlan_entries
-from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans, join_lines, split_lines
-from gitops_ctl.devices.yang.facts import YangNode, load_facts
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.facts import NAMESPACE_PREFIX, load_facts
+from gitops_ctl.devices.drivers.iosxe.config.older_nodes import read_older_nodes
+from gitops_ctl.devices.drivers.iosxe.config.stored_forms import address_edit
+from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
+from gitops_ctl.devices.yang.encoding.tree import parse_tree
+from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
-from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id
+from gitops_ctl.devices.yang.tree import ConfigNode
 
-
-def create_element(parent: etree._Element | None, schema: YangNode, keys: tuple[str, ...] = ()) -> etree._Element:
-    """Create the element of a node with its keys, which NETCONF wants first."""
-    nsmap: dict[str, str] = {None: schema.namespace}  # type: ignore[dict-item]
-    if parent is None:
-        return etree.Element(schema.tag, nsmap=nsmap)
-    element = etree.SubElement(parent, schema.tag, nsmap=nsmap)
-    for leaf, key in zip(schema.key_nodes, keys, strict=False):
-        (element if leaf is schema else etree.SubElement(element, leaf.tag)).text = key
-    return element
-
-
-def append_children(element: etree._Element, node: ConfigNode, *, redact: bool) -> None:
-    """Write the value or the children of a node into its element."""
-    if node.schema.kind == "leaf" and node.schema.has_value:
-        element.text = node.format_value() if redact else node.value
-    for child in node.children.values():
-        if child.exists:
-            keys = (REDACTED,) * len(child.keys) if redact and child.secret else child.keys
-            append_children(create_element(element, child.schema, keys), child, redact=redact)
-    if is_trunk_vlans(node.schema):
-        split_lines(element, node.schema)
-    if node.unmapped and not redact:
-        element.extend(etree.fromstring(xml) for items in node.unmapped.values() for xml in items)
-
-
-def build_native(tree: ConfigNode, *, redact: bool = True) -> etree._Element:
-    """Return the `native` element that holds the whole tree."""
-    native = create_element(None, tree.schema)
-    append_children(native, tree, redact=redact)
-    return native
+_NATIVE: Final = f"{{{NAMESPACE_PREFIX}native}}"
+_SNMP: Final = f"{{{NAMESPACE_PREFIX}snmp}}"
+_SERVER: Final = f"{_NATIVE}snmp-server"
+_OPERATION: Final = "{urn:ietf:params:xml:ns:netconf:base:1.0}operation"
+_MOVED: Final = {
+    (_SERVER, f"{_SNMP}ifindex"): (f"{_NATIVE}snmp", f"{_SNMP}ifmib", f"{_SNMP}ifindex"),
+    (_SERVER, f"{_SNMP}source-interface", f"{_SNMP}traps"): (_SERVER, f"{_SNMP}trap-source"),
+}
+"""The path in the tables, and the path at which a device keeps the same content."""
 
 
 def parse_native(
-    native: etree._Element | None, mask: SecretMask | None = None, profile: Profile | None = None
+    native: etree._Element | None, mask: SecretMask | None = None, profile: DeviceProfile | None = None
 ) -> ConfigNode:
     """Read the `native` element of a device. The mask, if any, learns the secrets in it."""
-    root = ConfigNode(load_facts(profile))
-    if native is not None:
-        _parse_children(read_older_nodes(read_moved_nodes(native), profile), root, mask)
-        split_vlan_entries(root)
-    return root
+    shown = None if native is None else read_older_nodes(read_moved_nodes(native), profile)
+    return parse_tree(shown, load_facts(profile), mask)
 
 
-def _parse_children(element: etree._Element, node: ConfigNode, mask: SecretMask | None) -> None:
-    for child_element in element.iterchildren("*"):
-        name = node.schema.names_by_tag.get(child_element.tag)
-        if name is None:
-            if node.unmapped is None:
-                node.unmapped = {}
-            node.unmapped.setdefault(child_element.tag, []).append(etree.tostring(child_element, with_tail=False))
-        elif name not in node.schema.keys:
-            _parse_child(child_element, name, node, mask)
+def build_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
+    """Return a subtree filter for everything that is declared or owned."""
+    native = build_subtree_filter(desired, ownership)
+    if not len(native):
+        # An empty element would select the whole configuration.
+        etree.SubElement(native, f"{{{desired.schema.namespace}}}hostname")
+    return select_moved_nodes(native)
 
 
-def _parse_child(element: etree._Element, name: str, parent: ConfigNode, mask: SecretMask | None) -> None:
-    schema = parent.schema.children[name]
-    leaves = schema.key_nodes
-    keys = tuple((element.text if leaf is schema else element.findtext(leaf.tag)) or "" for leaf in leaves)
-    node_id = build_node_id(name, schema, keys)
-    node = parent.children.get(node_id) or ConfigNode(schema, node_id, keys)
-    if node.schema is not schema:
-        node.stored = (ConfigNode(schema, node_id, keys),)
-    node.older = element.get(MOVED) is not None
-    if schema.kind == "leaf":
-        node.value = element.text or ""
-    elif schema.kind != "leaf-list":
-        _parse_children(element, node, mask)
-        if is_trunk_vlans(schema):
-            join_lines(node)
-    for leaf, value in zip(leaves, keys, strict=True) if leaves else ((schema, node.value),):
-        node.secret |= leaf.secret
-        if leaf.secret and mask is not None:
-            mask.remember(value.strip())
-    # A container without presence has no meaning of its own.
-    if schema.kind != "container" or node.children or node.unmapped:
-        parent.children[node_id] = node
+def build_edit(plan: Plan | EditNode) -> etree._Element:
+    """Return the `native` element for an edit-config. It holds secrets."""
+    return write_moved_nodes(build_edit_xml(address_edit(plan.edit if isinstance(plan, Plan) else plan)))
+
+
+def select_moved_nodes(subtree: etree._Element) -> etree._Element:
+    """Extend a filter with the device's place of each setting that it selects."""
+    for path, kept_at in _MOVED.items():
+        if subtree.find("/".join(path)) is not None:
+            _create_path(subtree, kept_at)
+    return subtree
+
+
+def read_moved_nodes(native: etree._Element) -> etree._Element:
+    """Return a device's configuration with each setting at its path in the tables. The argument is not changed."""
+    moved = {path: kept_at for path, kept_at in _MOVED.items() if native.find("/".join((*kept_at, "*"))) is not None}
+    native = deepcopy(native) if moved else native
+    for path, kept_at in moved.items():
+        _create_path(native, path)[:] = list(_detach(native, kept_at))
+    return native
+
+
+def write_moved_nodes(edit: etree._Element) -> etree._Element:
+    """Move the settings in an edit to the device's place. A removal goes to both, because either can hold the value."""
+    for path, kept_at in _MOVED.items():
+        if (element := edit.find("/".join(path))) is None:
+            continue
+        target = _create_path(edit, kept_at)
+        if all(node.get(_OPERATION) == "remove" for node in element.iter() if not len(node)):
+            # Each holds one setting. netconfd would create a leaf that is removed below a node that it lacks.
+            for place in (element, target):
+                place[:] = []
+                place.set(_OPERATION, "remove")
+        else:
+            target.attrib.update(element.attrib)
+            target.extend(list(_detach(edit, path)))
+    return edit
+
+
+def _create_path(element: etree._Element, path: tuple[str, ...]) -> etree._Element:
+    for tag in path:
+        child = element.find(tag)
+        nsmap: dict[str, str] = {None: etree.QName(tag).namespace}  # type: ignore[dict-item]
+        element = etree.SubElement(element, tag, nsmap=nsmap) if child is None else child
+    return element
+
+
+def _detach(parent: etree._Element, path: tuple[str, ...]) -> etree._Element:
+    """Take out the element at a path, and the containers that this leaves empty."""
+    child = parent.findall(path[0])[0]
+    element = _detach(child, path[1:]) if path[1:] else child
+    if element is child or not len(child):
+        parent.remove(child)
+    return element

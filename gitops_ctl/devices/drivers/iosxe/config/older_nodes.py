@@ -1,6 +1,7 @@
 """Cisco replaces a node by adding another. A known release shows a command in both, an older one only in the first."""
 
 import re
+from collections.abc import Iterator
 from copy import deepcopy
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
@@ -8,12 +9,14 @@ from typing import Final, Literal
 
 from lxml import etree
 
-from gitops_ctl.devices.yang.facts import YangNode, load_facts
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
+from gitops_ctl.devices.drivers.iosxe.config.profile import RELEASES
+from gitops_ctl.devices.yang.encoding.tree import MOVED
+from gitops_ctl.devices.yang.plan.model import EditNode
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode
 
-MOVED: Final = "from-older-node"
-"""The attribute of the uppermost element that the device did not send itself."""
 IMPLIED: Final = "implied"
 """The attribute of a leaf that the device sent as a step of the path to another leaf."""
 
@@ -93,7 +96,7 @@ NODE_PAIRS: Final = (
 _FLAGS: Final = tuple(f"/{pair.known}" for pair in NODE_PAIRS if pair.reading == "flag")
 
 
-def read_older_nodes(native: etree._Element, profile: Profile | None) -> etree._Element:
+def read_older_nodes(native: etree._Element, profile: DeviceProfile | None) -> etree._Element:
     """Return the configuration of an older release with each setting at its path in the tables.
 
     A node that the device shows itself wins. The argument is not changed.
@@ -184,3 +187,18 @@ def require_flags(desired: ConfigNode, path: str = "") -> None:
         below = f"{path}/{child.schema.name}"
         child.explicit = below.endswith(_FLAGS) and child.is_default
         require_flags(child, below)
+
+
+def list_older_edits(edit: EditNode, release: str, path: str = "", *, is_older: bool = False) -> Iterator[str]:
+    """Describe the edits of settings that the device keeps only in an older node. They could pass without any effect."""
+    for child in edit.children:
+        below = f"{path}/{child.node.format_step()}"
+        is_refused = is_older or child.node.older or child.node.explicit
+        if is_refused and not child.children:
+            pointer = child.desired.pointer if child.desired else ""
+            where = f"{below} ({pointer})" if pointer else below
+            message = f"IOS XE {release} keeps this setting in an older node, which is read but not written"
+            hint = f"make the change on the device, or upgrade it to {RELEASES[0]} or newer"
+            yield f"{where}: {message}; {hint}"
+        elif is_refused or child.observed is not None or child.node.schema.kind == "container":
+            yield from list_older_edits(child, release, below, is_older=is_refused)

@@ -2,7 +2,8 @@
 
 from typing import Any, Final
 
-from gitops_ctl.devices.yang.profile import PLATFORMS, RELEASES
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.profile import PLATFORMS, RELEASES
 from gitops_ctl.devices.yang.tables.catalog import build_json_schema
 
 _DIALECT: Final = "http://json-schema.org/draft-07/schema#"
@@ -28,7 +29,7 @@ Schema = dict[str, Any]
 
 def build_raw_schema() -> Schema:
     """Return the schema of one data file. Files are merged, so only the names of list items are required."""
-    configuration = _accept_expressions(build_json_schema())
+    configuration = _accept_expressions(build_json_schema(TABLES))
     interface = _add_interface_keys(configuration["properties"].get("interfaces", {}))
     shared = {
         "variables": {"type": ["object", "null"]},

@@ -5,15 +5,9 @@ from typing import Final
 
 from gitops_ctl.devices.yang.plan.model import EditNode
 from gitops_ctl.devices.yang.plan.ownership import Ownership, find_owned_id
-from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
+from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig
 
 _PATH: Final = ("snmp-server", "user")
-
-
-class AssumedNode(ConfigNode):
-    """A node that was written and that the device does not show. Its value is not known."""
-
-    __slots__ = ()
 
 
 def assume_users(observed: ConfigNode, owned: Ownership, desired: DesiredConfig) -> ConfigNode:

@@ -1,6 +1,6 @@
 """Spanning-tree priorities, which a device keeps in entries for sets of VLANs that it merges and splits by itself.
 
-Trees have one entry for each VLAN that has a priority. `plan.stored_forms` turns changes into ranges again.
+Trees have one entry for each VLAN that has a priority. `stored_forms` turns changes into ranges again.
 """
 
 from dataclasses import replace

@@ -8,7 +8,7 @@ from typing import Final
 
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import SPANNING_TREE
 from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans
-from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.plan.model import EditNode, EditStages, Plan
 from gitops_ctl.devices.yang.plan.overlay import Trail, find_entry, find_node, find_trail
 from gitops_ctl.devices.yang.plan.ownership import NodePath, hash_content
 from gitops_ctl.devices.yang.tree import ConfigNode, NodeId
@@ -77,11 +77,11 @@ def _is_divisible(edit: EditNode) -> bool:
     return edit.operation == "merge" and bool(edit.children) and not edit.move_last and not is_command
 
 
-class EditStages:
+class OrderedStages(EditStages):
     """The parts of one edit that are still to be sent, each with its stage."""
 
     def __init__(self, edit: EditNode) -> None:
-        self._edit = edit
+        super().__init__(edit)
         parts = _list_ruled_parts(edit)
         self._stage = 0
         self._stages: dict[EditNode, int] = {}
@@ -137,7 +137,6 @@ class EditStages:
         return self._stage >= max(self._stages.values(), default=0)
 
     def build(self) -> EditNode:
-        """Return the edit of the current stage."""
         return self._edit if not self._stages else replace(self._edit, children=self._select(self._edit, 0))
 
     def advance(self) -> None:

@@ -4,9 +4,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import groupby
 
+from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
+from gitops_ctl.devices.drivers.iosxe.config.converters import format_vlans
 from gitops_ctl.devices.drivers.iosxe.config.snmp_users import address_users
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import PRIORITY, SPANNING_TREE, parse_entry_id
-from gitops_ctl.devices.yang.plan.model import EditNode
+from gitops_ctl.devices.drivers.iosxe.config.stages import OrderedStages
+from gitops_ctl.devices.yang.plan.model import Change, EditNode
+from gitops_ctl.devices.yang.plan.overlay import Trail
+from gitops_ctl.devices.yang.plan.resends import ResendLister
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 
@@ -91,3 +96,31 @@ def _group_ranges(priorities: dict[int, ConfigNode]) -> Iterator[tuple[str, Conf
 def _set_priority(entry: ConfigNode, stored: ConfigNode | None, priority: ConfigNode) -> EditNode:
     leaf = EditNode("merge", priority, stored.children.get(PRIORITY) if stored else None)
     return EditNode("merge", replace(entry, children={PRIORITY: priority}, unmapped=None), stored, [leaf])
+
+
+class StoredFormResends(ResendLister):
+    """Reads the resends from the edits as they are sent: with the ranges of VLANs, and the addresses that a VRF drops."""
+
+    def list_resends(self) -> list[tuple[ResendCause, Change]]:
+        stages = OrderedStages(self.plan.edit)
+        self._addresses = stages.rewritten_addresses
+        self._visit(address_edit(stages.whole), ())
+        return self.found
+
+    def _visit_child(self, parent: EditNode, child: EditNode, trail: Trail) -> None:
+        if parent.node.node_id == SPANNING_TREE and parse_entry_id(child.node.node_id):
+            self._add_range(child, trail[:-1])
+        elif child.desired is not None and child.observed in self._addresses:
+            for leaf in self._list_unchanged(trail):
+                self._add("VrfChange", leaf)
+        else:
+            super()._visit_child(parent, child, trail)
+
+    def _add_range(self, entry: EditNode, trail: Trail) -> None:
+        priority = entry.desired.children[PRIORITY] if entry.desired else None
+        section = self._format(trail)
+        vlans = parse_entry_id(entry.node.node_id)
+        unchanged = [vlan for vlan in sorted(vlans) if f"{section}/vlan[id={vlan}]/priority" not in self.changed]
+        if priority is not None and unchanged:
+            steps = (section[1:], f"vlan[id={format_vlans(unchanged)}]", "priority")
+            self.found.append(("SpanningTreeRange", Change("update", steps, "", "spanning_tree", priority.value)))

@@ -1,12 +1,18 @@
 """The allowed VLANs of a trunk, which IOS-XE spreads over several nodes: a list, and `add` lines for what does not fit."""
 
 import re
+from dataclasses import dataclass
 from typing import Final
 
 from lxml import etree
+from msgspec.structs import replace
 
 from gitops_ctl.devices.drivers.iosxe.config.converters import MAX_VLAN, format_vlans, parse_vlans
-from gitops_ctl.devices.yang.facts import YangNode
+from gitops_ctl.devices.yang.plan.diff import NodePlan, TreePlanner, is_change
+from gitops_ctl.devices.yang.plan.model import EditNode
+from gitops_ctl.devices.yang.plan.overlay import Trail
+from gitops_ctl.devices.yang.plan.ownership import NOT_TOGGLED, Ownership
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 _MAX_LIST_LENGTH: Final = 224
@@ -83,3 +89,90 @@ def split_lines(element: etree._Element, schema: YangNode) -> None:
     added = etree.SubElement(element, f"{namespace}add-vlans") if added is None else added
     for line in lines:
         etree.SubElement(etree.SubElement(added, f"{namespace}add"), f"{namespace}vlans").text = line
+
+
+@dataclass(frozen=True, slots=True)
+class TrunkPlanner:
+    """Plans the allowed VLANs of one trunk.
+
+    A device shows only the resulting list. So where the data adds or removes VLANs, the ownership record has those that
+    were changed, to undo just them.
+    """
+
+    tree: TreePlanner
+    trail: Trail
+
+    def undo_toggled(
+        self, plan: NodePlan, desired: ConfigNode | None, observed: ConfigNode | None, owned: Ownership | None
+    ) -> NodePlan:
+        """Record the VLANs that the data adds to a trunk or removes from it, and undo those that have left the data."""
+        after, pending, vlans = _plan_toggled_vlans(desired, observed, owned)
+        plan.owned = plan.owned and replace(plan.owned, toggled=after)
+        plan.pending = plan.pending and replace(plan.pending, toggled=pending)
+        if vlans is None or observed is None:
+            return plan
+        if vlans == ALL_VLANS:
+            plan.edit = EditNode("remove", None, observed)
+        else:
+            whole = _build_vlan_list(observed, vlans, desired, owned.key if owned else "")
+            plan.edit = self.plan(whole, observed, None).edit
+        return plan
+
+    def plan(self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None) -> NodePlan:
+        """Compare the allowed VLANs as one set, and replace all of its nodes if it differs."""
+        plan = self.tree.plan_interior(desired, observed, owned, self.trail, atomic=is_complete_list(desired))
+        # When our list has left the data, what remains there applies to all VLANs.
+        is_complete = is_complete_list(desired) or bool(owned and owned.atomic)
+        is_same = allows_same_vlans(desired, observed, replacing=is_complete)
+        if is_same and (observed is not None or (plan.edit and is_change(plan.edit))):
+            plan.edit = None
+        elif observed is not None:
+            edits = plan.edit.children if plan.edit else []
+            stale = (child for node_id, child in observed.children.items() if node_id not in desired.children)
+            edits += [
+                EditNode("remove", None, child)
+                for child in stale
+                if is_complete and all(edit.observed is not child for edit in edits)
+            ]
+            plan.edit = EditNode("replace" if is_complete else "merge", desired, observed, edits)
+        if is_complete_list(desired):
+            return plan
+        # Without our own list, the changes start from all VLANs.
+        return self.undo_toggled(plan, desired, None if is_complete else observed, owned)
+
+
+def _plan_toggled_vlans(
+    desired: ConfigNode | None, observed: ConfigNode | None, owned: Ownership | None
+) -> tuple[tuple[str, str], tuple[str, str], frozenset[int] | None]:
+    """Return the added and removed VLANs after and during the write, and the list to send if a merge will not do."""
+    added, removed = (parse_vlans(text) if text else set() for text in (owned.toggled if owned else NOT_TOGGLED))
+    try:
+        allowed = compute_allowed(observed)
+        to_add, to_remove = compute_allowed(desired, frozenset()), ALL_VLANS - compute_allowed(desired)
+    except ValueError:
+        return NOT_TOGGLED, NOT_TOGGLED, None
+    after = (to_add - (allowed - added), to_remove & (allowed | removed))
+    undone = (allowed - (added - to_add)) | (removed - to_remove)
+    target = (undone | to_add) - to_remove
+    # Before 17.15 the list, `add` and `remove` are cases of one choice, so a merge would delete the list.
+    is_choice = observed is not None and "vlan-choices" not in observed.schema.children
+    return (
+        (_format(after[0]), _format(after[1])) if any(after) else NOT_TOGGLED,
+        (_format(after[0] | added), _format(after[1] | removed)),
+        target if undone != allowed or (is_choice and target != allowed) else None,
+    )
+
+
+def _build_vlan_list(observed: ConfigNode, vlans: frozenset[int], desired: ConfigNode | None, key: str) -> ConfigNode:
+    """Return the container that allows exactly these VLANs. Without `desired`, it restores the device's own list."""
+    trail = [ConfigNode(observed.schema, observed.node_id)]
+    for name in (*observed.schema.children.keys() & {"vlan-choices"}, "vlans" if vlans else "none"):
+        trail.append(trail[-1].children.setdefault((name,), ConfigNode(trail[-1].schema.children[name], (name,))))
+    trail[-1].value = _format(vlans)
+    for node in trail:
+        node.pointer, node.restored = desired.pointer if desired else f"/{key}", desired is None
+    return trail[0]
+
+
+def _format(vlans: frozenset[int]) -> str:
+    return format_vlans(list(vlans)) or ""

@@ -144,7 +144,9 @@ def test_a_repository_without_raw_data_imports_neither_resolver_nor_engine(tmp_p
     done = subprocess.run([sys.executable, "-c", script], cwd=tmp_path, capture_output=True, text=True, check=True)
     modules = json.loads(done.stdout.splitlines()[-1])
     assert [
-        name for name in modules if name.startswith(("gitops_ctl.documents.nac", "gitops_ctl.devices.config.mapping"))
+        name
+        for name in modules
+        if name.startswith(("gitops_ctl.documents.nac", "gitops_ctl.devices.yang", "gitops_ctl.devices.drivers"))
     ] == []
 
 

@@ -3,14 +3,11 @@
 import pytest
 
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
+from gitops_ctl.devices.config.explain.text import RENDERING_NOTE, format_commands, format_configuration
 from gitops_ctl.devices.drivers.iosxe.config.commands.command_syntax import list_variables
 from gitops_ctl.devices.drivers.iosxe.config.commands.command_tree import load_command_table
-from gitops_ctl.devices.drivers.iosxe.config.commands.commands import (
-    RENDERING_NOTE,
-    format_commands,
-    format_configuration,
-)
-from gitops_ctl.devices.yang.tables.table import Shape, list_table_keys, load_table
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.yang.tables.table import Shape
 from tests.support.devices.config.diffs import build_spec, read_drift
 from tests.support.devices.config.nac_checkout import GROUP
 
@@ -110,5 +107,5 @@ def test_every_key_of_the_table_is_one_of_the_data():
                     known.add(name)
                     visit(child, shapes if "$line" in child else (*shapes, shape))
 
-    visit(load_command_table(), (Shape(children={key: load_table(key).shape for key in list_table_keys()}),))
+    visit(load_command_table(), (Shape(children={key: TABLES.load(key).shape for key in TABLES.keys}),))
     assert used - known == set()

@@ -6,8 +6,8 @@ import yaml
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.data.diff import format_data_changes
-from gitops_ctl.devices.yang.profile import Profile
 from tests.support.devices.config.diffs import build_spec, read_drift
 
 PORT = "interfaces.ethernets[type=GigabitEthernet,id=1/0/7]"

@@ -5,8 +5,9 @@ import re
 import pytest
 
 from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
 from gitops_ctl.devices.drivers.iosxe.config.validation.references import TARGETS, find_dangling_references
-from gitops_ctl.devices.yang.tables.catalog import list_leaves, list_table_keys
+from gitops_ctl.devices.yang.tables.catalog import list_leaves
 from gitops_ctl.documents.document_set import load_directory
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
@@ -170,7 +171,7 @@ def test_references_are_found_by_path_and_by_interface_type():
 
 
 def test_every_row_of_the_reference_table_names_leaves_that_exist():
-    leaves = {leaf for key in list_table_keys() for leaf in list_leaves(key)}
+    leaves = {leaf for key in TABLES.keys for leaf in list_leaves(TABLES, key)}
     for target in TARGETS:
         assert set(target.definition_paths) <= leaves
         assert any(re.search(rf"(^|\.)({target.usage_pattern})$", leaf) for leaf in leaves), target.noun

@@ -10,11 +10,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
-from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE, SimulatedSwitch
 from tests.support.cluster.listed_cluster import listed_cluster
+from tests.support.devices.config.engine import render_configuration
 
 PASSWORD = "login-password"
 VLAN = f'<vlan><vlan-list xmlns="{NATIVE.replace("native", "vlan")}"><id>10</id><name>no</name></vlan-list></vlan>'

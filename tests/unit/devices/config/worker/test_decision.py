@@ -9,7 +9,7 @@ from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
 from gitops_ctl.devices.config.worker.decision import DecisionInputs, decide
 from gitops_ctl.devices.config.worker.refusal import locate_refusal
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.devices.yang.plan.model import Change
 
 DIGEST, OTHER_DIGEST = "sha256:" + "a" * 64, "sha256:" + "b" * 64
@@ -122,4 +122,4 @@ CHANGES = [
     ],
 )
 def test_a_refusal_is_mapped_back_to_a_pointer(paths, message, pointer):
-    assert locate_refusal(CHANGES, paths, message) == pointer
+    assert locate_refusal(CHANGES, paths, message, "native") == pointer

@@ -2,9 +2,9 @@
 
 import pytest
 
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
-from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
+from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.plans import trunk
 from tests.support.devices.config.worker import build_vlans, find_condition, run_with_worker
 
@@ -142,7 +142,7 @@ def test_a_port_becomes_an_access_port_before_it_gets_dot1x_and_a_template(tmp_p
 
 def test_a_vlan_is_added_to_the_list_of_a_trunk_on_17_12(tmp_path):
     async def scenario(rig):
-        rig.switch.edit(build_native(render_configuration(trunk(vlans="5"), release="17.12")))
+        rig.switch.edit(build_xml(render_configuration(trunk(vlans="5"), release="17.12")))
         for data, expected in ((trunk(add="20"), "5,20"), (trunk(add="30"), "5,30"), (build_vlans(10), "5")):
             assert (await converge(rig, data))["phase"] == "InSync"
             assert read_text(rig, "allowed/vlan/vlans") == expected

@@ -3,7 +3,7 @@
 import pytest
 from lxml import etree
 
-from gitops_ctl.devices.config.worker.chassis_checks import RECHECK_S
+from gitops_ctl.devices.config.worker.device_access import RECHECK_S
 from gitops_ctl.lab.simulators.iosxe import switch as simulator
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, render_xml
 from gitops_ctl.lab.simulators.iosxe.errors import build_refusal

@@ -10,12 +10,13 @@ from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.config.validation.configuration import check_literal_secrets, check_mapping
 from gitops_ctl.devices.config.validation.spec import check_spec
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
-from gitops_ctl.devices.yang.profile import Profile
-from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.switch import WRITABLE_RUNNING
+from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.nac_checkout import build_config
 from tests.support.devices.config.worker import SECRETS, build_vlans, find_condition, run_with_worker
 
@@ -33,7 +34,7 @@ def enable(secret):
 
 
 def edit_by_hand(rig, configuration):
-    rig.switch.edit(build_native(render_configuration(configuration), redact=False))
+    rig.switch.edit(build_xml(render_configuration(configuration), redact=False))
 
 
 async def consent(rig):
@@ -50,7 +51,7 @@ def test_an_imported_device_is_in_sync_and_enforcing_sends_nothing(tmp_path):
         edit_by_hand(rig, {"snmp_server": {"snmp_communities": [{"name": "tulip", "permission": "ro"}]}})
         imported = import_resolvable(parse_native(rig.switch.read()), Profile("17.18"))
         assert (len(imported.kept_pointers), imported.secret_pointers) == (3, ())
-        assert not list(check_literal_secrets(imported.configuration, secret_pointers=(), hint=""))
+        assert not list(check_literal_secrets(imported.configuration, Profile(), secret_pointers=(), hint=""))
         for policy in ("report", "revert"):
             await rig.declare(imported.configuration, driftPolicy=policy)
             await rig.wait_for_reason("InSync")

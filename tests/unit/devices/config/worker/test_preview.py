@@ -15,13 +15,13 @@ from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_ENTRIES, IOSXEConfigStatus
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.plan.notes import list_plan_notes
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native
-from gitops_ctl.devices.yang.facts import load_facts
-from gitops_ctl.devices.yang.profile import Profile
-from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.rewrites import expand_vlans
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
+from tests.support.devices.config.engine import render_configuration
 from tests.support.devices.config.worker import build_vlans, find_condition, run_with_worker
 
 OPERATION = "{urn:ietf:params:xml:ns:netconf:base:1.0}operation"
@@ -230,7 +230,7 @@ def run_trial(directory, seed):
     async def scenario(rig):
         trial = Trial(rig, release)
         by_hand = draw_data(rng, may_keep=False) | draw_data(rng, may_keep=False)
-        rig.switch.edit(build_native(render_configuration(by_hand, release=release), redact=False))
+        rig.switch.edit(build_xml(render_configuration(by_hand, release=release), redact=False))
         for _ in range(4):
             cli = [{"name": "alias", "content": f"alias exec s{rng.randrange(2)} show clock"}][: rng.randrange(2)]
             await trial.run(draw_data(rng, may_keep=True), cli=cli, writeStartup=rng.random() < 0.7)

@@ -6,12 +6,13 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import Final, TypeAlias
 
+from gitops_ctl.devices.drivers.iosxe.config.converters import VOCABULARY
 from gitops_ctl.devices.yang.data.tree import DataNode, Step, quote_text
-from gitops_ctl.devices.yang.tables.syntax import Variable, parse_conditions, parse_template, parse_variable
+from gitops_ctl.devices.yang.tables.syntax import Variable, parse_conditions, parse_variable
 
 _TOKEN: Final = re.compile(r"(\{[^{}]*\}|\[|\])")
 _INTERFACE_TYPES: Final = {
-    **(parse_template("{.:@interface}").placeholders[0].options or {}),
+    **VOCABULARY.value_sets["@interface"],
     "PortChannelSubinterface": "Port-channel",
     "Port-channel-subinterface": "Port-channel",
 }
@@ -44,7 +45,7 @@ class DataScope:
     def check(self, conditions: str) -> list[DataNode] | None:
         """Return the values that the conditions read, or None if one does not hold."""
         read = []
-        for condition in parse_conditions(conditions):
+        for condition in parse_conditions(conditions, VOCABULARY):
             node = self.find(condition.variable)
             if not condition.holds(None if node is None else " ".join(node.items)):
                 return None

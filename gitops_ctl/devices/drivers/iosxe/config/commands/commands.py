@@ -1,29 +1,12 @@
-"""Shows a change, or a whole configuration, as IOS commands. What has no command becomes a comment."""
+"""Shows a change of the data as IOS commands."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
-from typing import Final
 
-from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
 from gitops_ctl.devices.drivers.iosxe.config.commands.command_tree import Command, Commands, build_commands
 from gitops_ctl.devices.drivers.iosxe.config.converters import MAX_VLAN, format_vlans, parse_vlans
-from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff, diff_data, format_data_changes
-from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, build_data_tree
-
-RENDERING_NOTE: Final = "These commands are a rendering of the data, for reading. Devices are written through NETCONF."
-
-
-def format_commands(diff: DataDiff) -> list[str]:
-    """Return the commands that lead from one configuration to the other, and then a comment for each other change."""
-    lines, others = render_commands(diff)
-    return [*lines, *(f"! {line}" for line in format_data_changes(others))]
-
-
-def format_configuration(spec: DeviceSpec) -> list[str]:
-    """Return a whole configuration as commands. CLI blocks are only named, because they may hold secrets."""
-    before, after = DataNode("mapping"), build_data_tree(spec.configuration, spec.secrets)
-    lines = format_commands(DataDiff(before, after, tuple(diff_data(before, after))))
-    return [*lines, *(f"! CLI block {name!r} is sent as text" for name in spec.cli)]
+from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff
+from gitops_ctl.devices.yang.data.tree import DataKey
 
 
 def render_commands(diff: DataDiff) -> tuple[list[str], list[DataChange]]:

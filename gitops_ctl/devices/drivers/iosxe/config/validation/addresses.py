@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.tables.leaf_types import find_types
 from gitops_ctl.devices.yang.values import accepts_text
 from gitops_ctl.documents.diagnostic import Severity
@@ -73,7 +74,7 @@ def _check_host(text: str, steps: _Steps) -> Iterator[ObjectDiagnostic]:
     """A key that also takes a host name takes any text as one."""
     if ":" in text and re.fullmatch(r"[^%/]*", text) and _is_ipv6(text):
         return
-    members = find_types(_list_keys(steps))
+    members = find_types(Profile().dialect, _list_keys(steps))
     formats = [member for member in members if member.format]
     if any(member.format != "mac" for member in formats) and not any(accepts_text(member, text) for member in formats):
         yield _report(steps, f"{text[:60]!r} is not an IP address", "write one address, without a mask")

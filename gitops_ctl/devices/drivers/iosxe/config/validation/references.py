@@ -3,14 +3,20 @@
 These are warnings: the device may have the object without Git, as it has `Mgmt-vrf` or VLAN 1.
 """
 
+import difflib
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cache
 from typing import Final
 
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.yang.data.leaves import ConfigLeaf, walk_leaves
+from gitops_ctl.documents.shape import ObjectDiagnostic
+
+_MAX_SUGGESTION_CANDIDATES: Final = 200
+"""A suggestion compares a name with every candidate, which is quadratic in a large configuration."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,3 +150,18 @@ def _match_target(path: str) -> ReferenceTarget | None:
 
 def _read_name(leaf: ConfigLeaf) -> str:
     return str(leaf.value).removeprefix("$string ")
+
+
+def check_references(configuration: JsonObject, *, secret_pointers: Collection[str]) -> Iterator[ObjectDiagnostic]:
+    """Yield a warning for each name that is used and not defined."""
+    for reference in find_dangling_references(configuration):
+        if reference.pointer in secret_pointers:
+            continue
+        target = reference.target
+        hint = f"define it in {target.definition_paths[0].rpartition('.')[0]}, unless the device has it already"
+        if not reference.name.isdecimal() and len(reference.defined) <= _MAX_SUGGESTION_CANDIDATES:
+            by_lower = {name.lower(): name for name in sorted(reference.defined)}
+            for similar in difflib.get_close_matches(reference.name.lower(), by_lower, n=1, cutoff=0.75):
+                hint = f"did you mean {by_lower[similar]}? Otherwise {hint}"
+        message = f"the {target.noun} {reference.name} is not defined"
+        yield ObjectDiagnostic(ErrorCode.REFERENCE, message, reference.pointer, hint, "warning")

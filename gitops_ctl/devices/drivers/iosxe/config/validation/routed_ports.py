@@ -5,15 +5,15 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
-from gitops_ctl.devices.yang.facts import load_facts
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 MANAGEMENT_PORT: Final = "0/0"
 """It is always routed."""
 
 
-def check_routed_ports(configuration: JsonObject, profile: Profile) -> Iterator[ObjectDiagnostic]:
+def check_routed_ports(configuration: JsonObject, profile: DeviceProfile) -> Iterator[ObjectDiagnostic]:
     """Yield a warning for each such port. It is no error, because the port may be routed on the device already."""
     node = load_facts(profile)
     for name in ("interface", "GigabitEthernet", "switchport-conf", "switchport"):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from tests.support.devices.config.device import SimulatedDevice
 

@@ -6,7 +6,7 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
-from gitops_ctl.devices.config.worker.transaction.model import TransactionMode
+from gitops_ctl.devices.drivers.model import TransactionMode
 from tests.support.devices.config.device import CISCO, OLD, list_vlans, native, vlan, vlans, wait_for
 
 ADDED = {**OLD, 30: "new"}

@@ -7,8 +7,8 @@ from lxml import etree
 
 from gitops_ctl.core.errors import BlockedError, ReplyLost, Unavailable
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfLimits, NetconfRefused, parse_ssh_endpoint
-from gitops_ctl.devices.access.netconf.editor import NetconfEditor
-from gitops_ctl.devices.yang.profile import find_platform
+from gitops_ctl.devices.drivers.iosxe.config.profile import find_platform
+from gitops_ctl.devices.drivers.iosxe.session import IosXeSession
 from gitops_ctl.lab.simulators.iosxe.switch import FULL_SYNC_S, Fault, SimulatedSwitch
 from tests.support.devices.config.device import CISCO, list_vlans, native, vlan, vlans
 from tests.unit.devices.config.worker.transaction.test_device_contract import loopback
@@ -101,7 +101,7 @@ async def test_a_fault_loses_the_reply_before_or_after_the_effect(make_device, k
         device.endpoint
     ) as session:
         with pytest.raises(ReplyLost):
-            await NetconfEditor(session).commit()
+            await IosXeSession(session).commit()
     assert (list_vlans(device.server.read()), device.server.faults) == (expected, [])
 
 
@@ -205,7 +205,7 @@ async def test_a_switch_announces_its_platform_and_has_its_defaults(server, plat
     switch = SimulatedSwitch("access-1", platform=platform)
     async with NetconfClient().session(server.add(switch)) as session:
         assert find_platform(session.capabilities) == platform
-        await commit(NetconfEditor(session), native("<ip><routing-conf><routing>true</routing></routing-conf></ip>"))
+        await commit(IosXeSession(session), native("<ip><routing-conf><routing>true</routing></routing-conf></ip>"))
     assert switch.read().findtext(".//{*}routing") == shown
 
 
@@ -215,7 +215,7 @@ async def test_a_switch_refuses_a_node_that_its_release_lacks(server):
     switch = SimulatedSwitch("access-1", release="17.12")
     async with NetconfClient().session(server.add(switch)) as session:
         with pytest.raises(NetconfRefused):
-            await commit(NetconfEditor(session), native(edit))
+            await commit(IosXeSession(session), native(edit))
         switch.edit("<version>17.15</version>")
-        await commit(NetconfEditor(session), native(edit))
+        await commit(IosXeSession(session), native(edit))
     assert switch.read().findtext(".//{*}vlans") == "1-4,6-4094"

@@ -11,13 +11,14 @@ from gitops_ctl.devices.access.netconf.reply import parse_reply
 from gitops_ctl.devices.config.worker.transaction.model import (
     CliBlock,
     PreparedChange,
-    TransactionMode,
     TransactionReason,
     TransactionResult,
     TransactionStep,
     decode_attempt,
 )
 from gitops_ctl.devices.config.worker.transaction.run import read_running, run_transaction
+from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
+from gitops_ctl.devices.drivers.model import TransactionMode
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
 from tests.support.devices.config.device import CISCO, NEW, OLD, SECRET, build_change, list_vlans, native, vlan, vlans
 from tests.unit.devices.config.worker.transaction.test_transaction_contract import interrupt_everywhere, kill_at
@@ -51,7 +52,7 @@ async def test_each_mode_applies_and_saves_and_prepare_learns_it(make_device, mo
     device.reset()
 
     async def prepare(observation):
-        seen.append((observation.mode, list_vlans(observation.native)))
+        seen.append((observation.mode, list_vlans(observation.payload)))
         return build_change()
 
     outcome = await run_transaction(device.build_context(), prepare)
@@ -352,8 +353,8 @@ def test_a_secret_neither_survives_the_length_limit_nor_garbles_the_error_tag():
 
 async def test_configuration_that_contains_the_login_password_is_read_verbatim(device):
     device.server.edit("<hostname>campus-west-1</hostname>")
-    observation = await read_running(device.client, device.endpoint, native("<hostname/>"))
-    assert device.endpoint.login.password in observation.native.findtext("{*}hostname")
+    observation = await read_running(CONFIG_DRIVER, device.client, device.endpoint, native("<hostname/>"))
+    assert device.endpoint.login.password in observation.payload.findtext("{*}hostname")
 
 
 async def test_eight_thousand_entries_are_one_edit_and_one_confirmed_commit(device):

@@ -8,13 +8,10 @@ from lxml import etree
 from structlog.testing import capture_logs
 
 from gitops_ctl.core.errors import ReplyLost, Unavailable
-from gitops_ctl.devices.config.worker.transaction.model import (
-    TransactionMode,
-    TransactionReason,
-    TransactionResult,
-    TransactionStep,
-)
+from gitops_ctl.devices.config.worker.transaction.model import TransactionReason, TransactionResult, TransactionStep
 from gitops_ctl.devices.config.worker.transaction.run import read_running
+from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
+from gitops_ctl.devices.drivers.model import TransactionMode
 from tests.support.devices.config.device import NEW, OLD, build_change, list_vlans, native, vlan, vlans
 
 
@@ -254,9 +251,9 @@ class TestTransaction:
         device = make_device(TransactionMode.WRITABLE_RUNNING)
         device.reset()
         device.server.edit(native("<hostname>unowned</hostname>"))
-        observation = await read_running(device.client, device.endpoint, vlans())
-        assert (observation.mode, list_vlans(observation.native)) == (TransactionMode.WRITABLE_RUNNING, OLD)
-        assert observation.native.find("{*}hostname") is None
+        observation = await read_running(CONFIG_DRIVER, device.client, device.endpoint, vlans())
+        assert (observation.mode, list_vlans(observation.payload)) == (TransactionMode.WRITABLE_RUNNING, OLD)
+        assert observation.payload.find("{*}hostname") is None
 
     @pytest.mark.parametrize("kind", ["kill", "lost reply"])
     @pytest.mark.parametrize("mode", [TransactionMode.CONFIRMED_COMMIT, TransactionMode.WRITABLE_RUNNING])

@@ -6,9 +6,9 @@ from lxml import etree
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
 from gitops_ctl.devices.drivers.iosxe.config.coverage import ImportCoverage, measure_coverage
+from gitops_ctl.devices.drivers.iosxe.config.facts import NAMESPACE_PREFIX
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.yang.facts import NAMESPACE_PREFIX
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 
 PROFILE = Profile("17.15", "C9000")
 SWITCH = f'xmlns="{NAMESPACE_PREFIX}switch"'

@@ -5,16 +5,21 @@ from lxml import etree
 
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps
 from gitops_ctl.devices.drivers.iosxe.config.converters import parse_vlans
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.yang.encoding.edit import build_edit
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, parse_native
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied
-from gitops_ctl.devices.yang.plan.ownership import Ownership, decode_ownership, encode_ownership
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership
 from gitops_ctl.devices.yang.secret_mask import SecretMask
-from gitops_ctl.devices.yang.tables.engine import render_configuration, validate_configuration
-from gitops_ctl.devices.yang.tables.importer import import_configuration
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from tests.support.devices.config.device import CISCO, native
+from tests.support.devices.config.engine import (
+    decode_ownership,
+    import_configuration,
+    render_configuration,
+    validate_configuration,
+)
 from tests.support.devices.config.plans import ManagedDevice, port, trunk
 
 SNMP = f'xmlns="{CISCO}snmp"'
@@ -56,7 +61,7 @@ def plan_for(data, xml, owned=None):
     return compute_plan(desired, parse_native(native(xml)), decode_ownership(encode_ownership(owned or Ownership())))
 
 
-def list_leaves(element, path=""):
+def list_leaves(TABLES, element, path=""):
     """Return `path=text` for each leaf and `-path` for each removal."""
     leaves = []
     for child in element:
@@ -64,7 +69,7 @@ def list_leaves(element, path=""):
         if "remove" in child.attrib.values():
             leaves.append(f"-{here} {child.findtext('{*}id') or ''}".strip())
         else:
-            leaves += list_leaves(child, f"{here}/") if len(child) else [f"{here}={child.text or ''}"]
+            leaves += list_leaves(TABLES, child, f"{here}/") if len(child) else [f"{here}={child.text or ''}"]
     return leaves
 
 
@@ -117,7 +122,7 @@ def test_a_known_form_is_equal_imported_and_removed(data, xml, imported, removal
     assert adoption.changes == ()
     result = import_configuration(parse_native(native(xml)))
     assert (result.configuration, result.unmapped) == (imported or data, ())
-    assert removal in list_leaves(build_edit(plan_for({}, xml, adoption.ownership)))
+    assert removal in list_leaves(TABLES, build_edit(plan_for({}, xml, adoption.ownership)))
 
 
 def test_a_network_with_another_mask_is_another_network():
@@ -135,9 +140,11 @@ def test_records_of_earlier_versions_still_remove_what_they_own():
     path = "router/bgp\t65000/address-family/no-vrf/ipv4\tunicast/ipv4-unicast/network"
     network = build_record(f"{path}/with-mask\t198.51.100.0\t255.255.255.0", atomic=True)
     edit = build_edit(plan_for(bgp(), bgp_xml(WITH_MASK + NO_MASK), network))
-    assert {f"-{NETWORK}/with-mask", f"-{NETWORK}/no-mask"} <= set(list_leaves(edit))
+    assert {f"-{NETWORK}/with-mask", f"-{NETWORK}/no-mask"} <= set(list_leaves(TABLES, edit))
     priority = build_record("spanning-tree/vlan\t10-20/priority")
-    assert list_leaves(build_edit(plan_for({}, stp_xml({"10-20": 0}), priority))) == ["-spanning-tree/vlan 10-20"]
+    assert list_leaves(TABLES, build_edit(plan_for({}, stp_xml({"10-20": 0}), priority))) == [
+        "-spanning-tree/vlan 10-20"
+    ]
 
 
 TIMER = "<hello-time>1</hello-time>"
@@ -160,13 +167,13 @@ TIMER = "<hello-time>1</hello-time>"
 def test_priorities_are_sent_as_ranges_and_no_entry_without_a_setting_is_left_or_removed(stored, old, new, sent):
     xml = stp_xml(stored)
     plan = plan_for(stp(new), xml, plan_for(stp(old), xml).ownership)
-    assert " ".join(list_leaves(build_edit(plan)[0])) == sent
+    assert " ".join(list_leaves(TABLES, build_edit(plan)[0])) == sent
 
 
 def test_the_reverse_of_a_priority_does_not_turn_the_protocol_off():
     plan = plan_for(stp({"5": 0}), stp_xml({"5": ""}))
-    reverse = PlanSteps(plan, Profile()).prepare().build_reverse
-    assert list_leaves(reverse(native(stp_xml({"5": ""})), native(stp_xml({"5": 0})))[0]) == ["-vlan 5"]
+    reverse = PlanSteps(CONFIG_DRIVER, plan, Profile()).prepare().build_reverse
+    assert list_leaves(TABLES, reverse(native(stp_xml({"5": ""})), native(stp_xml({"5": 0})))[0]) == ["-vlan 5"]
     assert plan_for({"spanning_tree": {"vlans": [{"id": 5}]}}, "").changes == ()
 
 
@@ -186,16 +193,16 @@ def test_an_snmp_user_is_sent_once_changed_whole_and_removed():
     assert plan_for(build("first-value"), "", first.ownership).changes == ()
 
     second = plan_for(build("second-value"), "", first.ownership)
-    assert [leaf.rpartition("=")[2] for leaf in list_leaves(build_edit(second))] == [
+    assert [leaf.rpartition("=")[2] for leaf in list_leaves(TABLES, build_edit(second))] == [
         "poller",
         "ro",
         "sha",
         "second-value",
     ]
-    assert PlanSteps(second, Profile()).prepare().build_reverse(None, None) is None
+    assert PlanSteps(CONFIG_DRIVER, second, Profile()).prepare().build_reverse(None, None) is None
 
     removal = plan_for({}, "", second.ownership)
-    assert list_leaves(build_edit(removal)) == ["-snmp-server/user/names"]
+    assert list_leaves(TABLES, build_edit(removal)) == ["-snmp-server/user/names"]
     assert is_applied(removal, parse_native(None))
     assert "-value" not in repr((first.changes, second.changes, removal.changes))
 

@@ -7,14 +7,15 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
-from gitops_ctl.devices.yang.tables.catalog import build_json_schema, list_leaves, list_table_keys, list_unsupported
-from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration, validate_configuration
-from gitops_ctl.devices.yang.tables.importer import import_configuration
+from gitops_ctl.devices.yang.tables.catalog import build_json_schema, list_leaves, list_unsupported
+from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration
 from gitops_ctl.devices.yang.tables.syntax import TableError
-from gitops_ctl.devices.yang.tables.table import parse_table
+from tests.support.devices.config.engine import import_configuration, render_configuration, validate_configuration
 from tests.support.devices.config.plans import ODD_VLANS, acl, community, expect, port, trunk, user, vlans, web
 
 PORT = "/interfaces/ethernets/0"
@@ -96,13 +97,13 @@ def test_xml_keeps_text_as_text_and_redacts_secrets():
     data = (
         port(description="</description><shutdown/> & more") | user(secret="hidden-value") | community("hidden-value")
     )
-    native = etree.fromstring(etree.tostring(build_native(render_configuration(data))))
+    native = etree.fromstring(etree.tostring(build_xml(render_configuration(data))))
     assert native.findtext(".//{*}GigabitEthernet/{*}description") == "</description><shutdown/> & more"
     assert b"hidden-value" not in etree.tostring(native)
 
 
 def test_a_long_trunk_list_is_split_into_lines_that_yang_accepts():
-    lines = [element.text for element in build_native(render_configuration(trunk(vlans=ODD_VLANS))).iter("{*}vlans")]
+    lines = [element.text for element in build_xml(render_configuration(trunk(vlans=ODD_VLANS))).iter("{*}vlans")]
     assert max(map(len, lines)) <= 219
     assert ",".join(lines) == ",".join(map(str, ODD_VLANS["ids"]))
 
@@ -111,7 +112,7 @@ def test_import_gives_back_the_data_and_lists_the_rest():
     channels = [{"id": number, "subinterfaces": [{"id": f"{number}.10", "description": "a"}]} for number in (1, 2)]
     data = acl(web(80)) | vlans({"id": 10, "name": "users"}) | trunk(vlans=ODD_VLANS)
     data["interfaces"]["port_channels"] = channels
-    native = build_native(render_configuration(data | user(secret="hidden-value")), redact=False)
+    native = build_xml(render_configuration(data | user(secret="hidden-value")), redact=False)
     etree.SubElement(native, "{urn:example}unknown")
     result = import_configuration(parse_native(native))
     assert result.configuration == data | user(secret="(from secret)")
@@ -119,7 +120,7 @@ def test_import_gives_back_the_data_and_lists_the_rest():
 
 
 def test_import_writes_no_value_that_has_no_effect():
-    native = build_native(render_configuration(port(switchport={"mode": "access", "access_vlan": 10})))
+    native = build_xml(render_configuration(port(switchport={"mode": "access", "access_vlan": 10})))
     etree.strip_elements(native, "{*}mode")
     result = import_configuration(parse_native(native))
     assert result.configuration == port()
@@ -134,7 +135,7 @@ def test_rendering_leaves_the_garbage_collector_on():
 def test_import_tells_apart_the_items_that_have_no_node_of_their_own():
     entry = {"seq": 5, "action": "permit", "prefix": "192.0.2.0/24"}
     lists = [{"name": "A", "description": "a"}, {"name": "B", "seqs": [entry]}, {"name": "C", "seqs": [entry]}]
-    result = import_configuration(parse_native(build_native(render_configuration({"prefix_lists": lists}))))
+    result = import_configuration(parse_native(build_xml(render_configuration({"prefix_lists": lists}))))
     assert (result.configuration, result.unmapped) == ({"prefix_lists": lists}, ())
 
 
@@ -144,18 +145,18 @@ def test_a_community_is_the_same_as_one_number():
             {"route_maps": [{"name": "A", "entries": [{"seq": 1, "set": {"communities": [value]}}]}]}
         )
 
-    assert not compute_plan(render("65000:1"), parse_native(build_native(render(4259840001))), Ownership()).changes
+    assert not compute_plan(render("65000:1"), parse_native(build_xml(render(4259840001))), Ownership()).changes
 
 
 def test_a_system_mac_is_written_with_dots():
     segment = {"es_value": 1, "identifier": "00:00:5e:00:53:01"}
-    native = build_native(render_configuration({"evpn": {"ethernet_segments": [segment]}}))
+    native = build_xml(render_configuration({"evpn": {"ethernet_segments": [segment]}}))
     assert native.findtext(".//{*}system-mac") == "0000.5e00.5301"
 
 
 def test_every_table_loads_and_is_in_the_schema():
-    assert all(list_leaves(key) or list_unsupported(key) for key in list_table_keys())
-    validator = jsonschema_rs.validator_for(build_json_schema())
+    assert all(list_leaves(TABLES, key) or list_unsupported(TABLES, key) for key in TABLES.keys)
+    validator = jsonschema_rs.validator_for(build_json_schema(TABLES))
     assert validator.is_valid(acl(web(80)) | trunk(vlans=ODD_VLANS))
     assert not validator.is_valid(port(descripton="a"))
 
@@ -166,4 +167,4 @@ def test_every_table_loads_and_is_in_the_schema():
 )
 def test_a_malformed_table_is_refused(table):
     with pytest.raises(TableError):
-        parse_table("example", table)
+        TABLES.parse("example", table)

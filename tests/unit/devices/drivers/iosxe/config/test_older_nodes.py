@@ -6,17 +6,17 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.devices.config.explain.raw_data import import_resolvable
-from gitops_ctl.devices.config.worker.blockers import list_older_node_blockers
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps
 from gitops_ctl.devices.drivers.iosxe.config.coverage import measure_coverage
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
-from gitops_ctl.devices.yang.encoding.edit import build_edit
-from gitops_ctl.devices.yang.facts import NAMESPACE_PREFIX
+from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
+from gitops_ctl.devices.drivers.iosxe.config.facts import NAMESPACE_PREFIX
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_edit, parse_native
+from gitops_ctl.devices.drivers.iosxe.config.older_nodes import list_older_edits
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
-from gitops_ctl.devices.yang.profile import Profile
-from gitops_ctl.devices.yang.tables.engine import render_configuration
 from tests.support.devices.config import worker
+from tests.support.devices.config.engine import render_configuration
 
 OLD = Profile("17.3", "C9000")
 
@@ -53,7 +53,7 @@ def plan(data, body, ownership=None, profile=OLD):
 
 
 def list_refused(planned):
-    return [re.split("[: ]", item.message)[0] for item in list_older_node_blockers(planned.edit, OLD.release)]
+    return [re.split("[: ]", message)[0] for message in list_older_edits(planned.edit, OLD.release)]
 
 
 ACCESS = build_data(switchport={"mode": "access", "access_vlan": 10})
@@ -156,7 +156,7 @@ def test_an_entry_is_removed_whole_and_comes_back_with_its_older_nodes():
     planned = plan({}, loopback, plan({"interfaces": {"loopbacks": [{"id": 1}]}}, "").ownership)
     assert not list_refused(planned)
     assert [etree.QName(item).localname for item in build_edit(planned).iter()][2:] == ["Loopback", "name"]
-    reverse = PlanSteps(planned, OLD).prepare().build_reverse(parse_xml(loopback), parse_xml(""))
+    reverse = PlanSteps(CONFIG_DRIVER, planned, OLD).prepare().build_reverse(parse_xml(loopback), parse_xml(""))
     assert [etree.QName(item).localname for item in reverse.find(".//{*}event")] == ["link-status"]
 
 

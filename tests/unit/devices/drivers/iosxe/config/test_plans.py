@@ -4,11 +4,12 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
-from gitops_ctl.devices.yang.plan.diff import compute_plan, diff_trees, settle_ownership
-from gitops_ctl.devices.yang.plan.ownership import decode_ownership
-from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.yang.encoding.tree import build_xml
+from gitops_ctl.devices.yang.plan.changes import diff_trees
+from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
 from gitops_ctl.lab.simulators.iosxe.datastore import apply_edit, render_xml
+from tests.support.devices.config.engine import decode_ownership, render_configuration
 from tests.support.devices.config.plans import ManagedDevice, PlanCases, port, resolvers, user, vlans
 
 
@@ -35,7 +36,7 @@ class TestOnSimulator(PlanCases):
 
 def test_a_node_that_no_table_knows_keeps_its_entry(device):
     device.apply(vlans(10))
-    native = build_native(render_configuration(vlans(10)))
+    native = build_xml(render_configuration(vlans(10)))
     etree.SubElement(native[0][0], "{urn:example}unknown")
     plan = compute_plan(render_configuration({}), parse_native(native), decode_ownership(device.record))
     assert (plan.changes, plan.retained) == ((), ("/vlan/vlan-list[id=10]",))
@@ -44,7 +45,7 @@ def test_a_node_that_no_table_knows_keeps_its_entry(device):
 def test_an_unknown_node_keeps_its_entry_at_any_depth(device):
     loopback = {"id": 1}
     device.apply({"interfaces": {"loopbacks": [loopback]}})
-    native = build_native(render_configuration({"interfaces": {"loopbacks": [loopback | {"igmp": {"version": 3}}]}}))
+    native = build_xml(render_configuration({"interfaces": {"loopbacks": [loopback | {"igmp": {"version": 3}}]}}))
     native.find(".//{*}igmp/{*}version").tag = "{urn:example}unknown"
     plan = compute_plan(render_configuration({}), parse_native(native), decode_ownership(device.record))
     assert (plan.changes, plan.retained) == ((), ("/interface/Loopback[name=1]",))
@@ -52,7 +53,7 @@ def test_an_unknown_node_keeps_its_entry_at_any_depth(device):
 
 def test_an_unknown_node_that_the_device_added_is_remembered_across_plans(device):
     plan = device.plan(vlans(10))
-    native = build_native(plan.desired)
+    native = build_xml(plan.desired)
     etree.SubElement(native[0][0], "{urn:example}unknown")
     observed = parse_native(native)
     again = compute_plan(plan.desired, observed, settle_ownership(plan, observed))

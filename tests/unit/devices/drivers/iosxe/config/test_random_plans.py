@@ -5,11 +5,11 @@ import re
 
 import pytest
 
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans
-from gitops_ctl.devices.yang.profile import Profile
-from gitops_ctl.devices.yang.tables.catalog import list_table_keys
-from gitops_ctl.devices.yang.tables.engine import render_configuration, validate_configuration
+from tests.support.devices.config.engine import render_configuration, validate_configuration
 from tests.support.devices.config.plans import ManagedDevice
 from tests.unit.devices.drivers.iosxe.config.test_plans import Datastore
 from tools.conformance.row_cases import generate_cases
@@ -127,7 +127,7 @@ def list_edits(edit):
     return [below for child in edit.children for below in (child, *list_edits(child))]
 
 
-@pytest.mark.parametrize("key", list_table_keys())
+@pytest.mark.parametrize("key", TABLES.keys)
 def test_only_what_is_owned_changes(key):
     for configurations in draw_sequences(key):
         check_successful_writes(configurations)

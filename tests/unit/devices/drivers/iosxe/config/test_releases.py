@@ -2,13 +2,13 @@
 
 import pytest
 
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
-from gitops_ctl.devices.yang.facts import load_facts
+from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile, find_platform
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.plan.diff import compute_plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
-from gitops_ctl.devices.yang.profile import Profile, find_platform
-from gitops_ctl.devices.yang.tables.engine import render_configuration, validate_configuration
-from gitops_ctl.devices.yang.tables.importer import import_configuration
+from tests.support.devices.config.engine import import_configuration, render_configuration, validate_configuration
 from tests.support.devices.config.worker import find_condition, run_with_worker
 
 SWITCH = "http://cisco.com/ns/yang/Cisco-IOS-XE-switch"
@@ -78,7 +78,7 @@ def test_profiles_share_what_is_equal():
 )
 def test_a_release_gets_its_own_form_and_imports_it(data, old, new):
     for release, expected in (("17.12", [True, False]), ("17.15", [False, True]), ("", [False, True])):
-        native = build_native(render_configuration(data, release=release))
+        native = build_xml(render_configuration(data, release=release))
         assert [native.find(".//{*}" + path.replace("/", "/{*}")) is not None for path in (old, new)] == expected
         imported = import_configuration(parse_native(native, None, Profile(release)), release=release)
         assert (imported.configuration, imported.unmapped) == (data, ())
@@ -87,13 +87,13 @@ def test_a_release_gets_its_own_form_and_imports_it(data, old, new):
 @pytest.mark.parametrize(("release", "parent"), [("17.15", "tag"), ("17.18", "set")])
 def test_an_obsolete_form_gives_way_to_its_successor(release, parent):
     data = {"route_maps": [{"name": "a", "entries": [{"seq": 10, "operation": "permit", "set": {"tag": 7}}]}]}
-    (leaf,) = build_native(render_configuration(data, release=release)).iter("{*}tag-val")
+    (leaf,) = build_xml(render_configuration(data, release=release)).iter("{*}tag-val")
     assert leaf.getparent().tag.rpartition("}")[2] == parent
 
 
 def test_a_trunk_without_a_list_allows_all_vlans_in_the_old_form_too():
     profile = Profile("17.12", "C9000")
-    device = build_native(render_configuration(build_trunk(trunk_allowed_vlans=IDS), release="17.12"))
+    device = build_xml(render_configuration(build_trunk(trunk_allowed_vlans=IDS), release="17.12"))
     assert [change.desired for change in list_changes(build_trunk(), device, profile)] == ["1-4094"]
     (allowed,) = device.iter("{*}allowed")
     allowed.clear()

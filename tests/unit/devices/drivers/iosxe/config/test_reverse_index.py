@@ -2,10 +2,11 @@
 
 import pytest
 
-from gitops_ctl.devices.drivers.iosxe.config.native_xml import build_native, parse_native
-from gitops_ctl.devices.yang.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.native_xml import parse_native
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.tables import reverse
-from gitops_ctl.devices.yang.tables.table import list_table_keys, load_table
 from tools.conformance.row_cases import generate_cases
 
 PROFILE = Profile("17.15")
@@ -18,8 +19,8 @@ def test_each_row_reads_the_same_with_and_without_the_index(keys, monkeypatch):
         return [reverse.TableReader().read(table.variants, table.shape, (), (tree,)) for table, tree in observed]
 
     observed = [
-        (load_table(key), parse_native(build_native(case.render(), redact=False), None, PROFILE))
-        for key in keys or list_table_keys()
+        (TABLES.load(key), parse_native(build_xml(case.render(), redact=False), None, PROFILE))
+        for key in keys or TABLES.keys
         for case in generate_cases(key, lambda _: {}, PROFILE)
         # An MST instance has 4,093 VLANs by default, which is slow and shows nothing more.
         if not case.problem and "mst_" not in case.name

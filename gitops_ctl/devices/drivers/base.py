@@ -1,0 +1,157 @@
+"""The protocols that a driver implements to configure devices. `netconf` implements most of them for any NETCONF device.
+
+A session offers single requests, and no `apply`: the transaction must store a record before each request that changes a
+device, and a driver that ordered them itself could break that rule.
+"""
+
+from collections.abc import Callable, Iterable
+from contextlib import AbstractAsyncContextManager
+from typing import TYPE_CHECKING, Final, Protocol, runtime_checkable
+
+from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
+from gitops_ctl.devices.access.netconf.editor import Datastore
+from gitops_ctl.devices.access.netconf.reply import NetconfRefused
+from gitops_ctl.devices.drivers.model import Payload, SyncState, TransactionMode
+from gitops_ctl.devices.drivers.registry import Capability
+from gitops_ctl.devices.yang.plan.model import Change, EditNode, EditStages, Plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tree import ConfigNode
+
+if TYPE_CHECKING:
+    from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint
+
+
+class ConfigSession(Protocol):
+    """One login to a device. No method repeats a request.
+
+    Each raises NetconfRefused if the device refuses, ReplyLost if the request may have taken effect, and another
+    GitopsError if it has not.
+    """
+
+    @property
+    def id(self) -> int:
+        """The number by which the device names this session as the holder of a lock."""
+
+    @property
+    def mode(self) -> TransactionMode: ...
+
+    @property
+    def platform(self) -> str:
+        """One of the profile's `platform_names`; empty if it is not known."""
+
+    async def read(self, source: Datastore, subtree: Payload) -> Payload | None:
+        """Return what a filter selects, or None if it selects nothing."""
+
+    async def read_release(self, running: Payload | None) -> str:
+        """Return the release, or nothing. `running` was read with a filter of `build_filter`."""
+
+    async def lock(self, target: Datastore) -> None: ...
+
+    async def unlock(self) -> None:
+        """Release all locks of this session."""
+
+    async def edit(self, target: Datastore, edit: Payload, /) -> None: ...
+
+    async def commit_confirmed(self, timeout_s: int, *, persist_id: str = "", follows: bool = False) -> None: ...
+
+    async def commit(self, *, persist_id: str = "") -> None: ...
+
+    async def cancel_commit(self, *, persist_id: str = "") -> None: ...
+
+    async def discard_changes(self) -> None: ...
+
+    async def read_sync_state(self) -> SyncState: ...
+
+    async def start_sync(self) -> None:
+        """Make the device read its running configuration into the datastore again."""
+
+    async def save_config(self) -> None:
+        """Make running survive a reload."""
+
+
+@runtime_checkable
+class CliSession(Protocol):
+    """Optional for a session: CLI blocks. Without it, a change that has one is not written."""
+
+    async def send_cli(self, text: str) -> None: ...
+
+
+class ManagementPath(Protocol):
+    """The parts of a running configuration through which the worker and administrators reach the device."""
+
+    def is_cut_by(self, change: Change) -> bool: ...
+
+    def is_cut_by_cli(self, text: str) -> bool: ...
+
+    def has_login(self, change: Change) -> bool:
+        """Return True if the change alters or removes one of their logins."""
+
+
+class ConfigDriver(Protocol):
+    """Reads and writes the configuration of one network operating system. Only `connect` does I/O."""
+
+    @property
+    def profile_type(self) -> type[DeviceProfile]:
+        """A profile leads to the driver's `Dialect`, with which the YANG engine renders and plans."""
+
+    def connect(
+        self, client: "NetconfClient", endpoint: "SshEndpoint", list_secrets: Callable[[], Iterable[str]] = tuple
+    ) -> AbstractAsyncContextManager[ConfigSession]:
+        """Open a new connection. The text of the device's errors is redacted of the listed secrets."""
+
+    def is_sync_refusal(self, refusal: NetconfRefused) -> bool:
+        """Return True if a request was refused because the device is synchronizing, not for its content."""
+
+    def is_busy_refusal(self, refusal: NetconfRefused) -> bool:
+        """Return True if the same request may work later."""
+
+    # Between trees and payloads
+
+    def build_filter(self, desired: ConfigNode, ownership: Ownership, profile: DeviceProfile) -> Payload:
+        """Select all that is declared or owned, and something that tells two devices apart, such as the hostname."""
+
+    def select_all(self) -> Payload: ...
+
+    def parse(self, running: Payload | None, mask: SecretMask, profile: DeviceProfile) -> ConfigNode:
+        """Return the tree of a read. The mask learns the secrets in it."""
+
+    def build_edit(self, edit: EditNode) -> Payload: ...
+
+    def build_redacted(self, tree: ConfigNode) -> Payload:
+        """Return a tree as a read would, without its secrets."""
+
+    # Payloads without a schema. What these return is stored, so it must stay the same from version to version.
+
+    def encode(self, payload: Payload) -> bytes: ...
+
+    def decode(self, data: bytes) -> Payload: ...
+
+    def compute_digest(self, payload: Payload | None, key: bytes) -> str:
+        """Return a keyed digest that is equal for two reads of the same configuration."""
+
+    def list_differences(self, left: Payload | None, right: Payload | None) -> list[str]:
+        """Return the paths at which two reads differ, without keys or values."""
+
+    def drop_unreadable(self, edit: Payload) -> Payload:
+        """Return the edit without the values that could not be read whole."""
+
+    # What a plan means for a device
+
+    def split_edit(self, edit: EditNode) -> EditStages: ...
+
+    def list_resends(self, plan: Plan) -> list[tuple[ResendCause, Change]]:
+        """Return what the edits hold besides the plan's changes."""
+
+    def list_unwritable(self, edit: EditNode, profile: DeviceProfile) -> Iterable[str]:
+        """Return a message for each part of an edit that the device would accept without any effect."""
+
+    def is_login_change(self, change: Change) -> bool:
+        """Return True if a change may concern a login. A confirmed commit proves only that of the worker."""
+
+    def find_management_path(self, running: Payload | None, address: str, username: str) -> ManagementPath:
+        """`running` is the whole configuration of the device that the worker reaches at `address`."""
+
+
+CONFIG: Final[Capability[ConfigDriver]] = Capability("config")

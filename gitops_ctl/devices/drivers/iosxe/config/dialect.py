@@ -1,0 +1,132 @@
+"""Where IOS-XE and its `nac-iosxe` data need more than the tables and the facts say."""
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from pathlib import Path
+from typing import Any, Final
+
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
+from gitops_ctl.devices.drivers.iosxe.config.commands.commands import render_commands
+from gitops_ctl.devices.drivers.iosxe.config.converters import VOCABULARY
+from gitops_ctl.devices.drivers.iosxe.config.deprecated_leaves import add_deprecated_settings, is_declared
+from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS, upgrade_record
+from gitops_ctl.devices.drivers.iosxe.config.older_nodes import require_flags
+from gitops_ctl.devices.drivers.iosxe.config.secret_types import find_mistyped_secrets
+from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
+from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
+from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
+from gitops_ctl.devices.drivers.iosxe.config.validation.references import check_references
+from gitops_ctl.devices.drivers.iosxe.config.validation.routed_ports import check_routed_ports
+from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff
+from gitops_ctl.devices.yang.dialect import Dialect
+from gitops_ctl.devices.yang.plan.model import Plan
+from gitops_ctl.devices.yang.plan.overlay import Trail
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.tables.data import MappingDiagnostic
+from gitops_ctl.devices.yang.tables.hints import SEVERAL_VALUES
+from gitops_ctl.devices.yang.tables.table import Shape, TableSet
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, build_node_id, set_node
+from gitops_ctl.documents.shape import ObjectDiagnostic
+
+_INTERFACES: Final = ("interface",)
+_OWNERS: Final = {("vlan", "configuration-entry"): "vlan-list", ("ntp", "trusted-key"): "authentication-key"}
+"""Lists that the data has in the entries of a sibling list with the same key."""
+_PORT_RANGE: Final = re.compile(r"((?:[0-9]+/)*)([0-9]+) ?- ?(?:\1)?([0-9]+)")
+TABLES: Final = TableSet(Path(__file__).parent / "tables", VOCABULARY)
+
+
+class _IosXeDialect(Dialect):
+    def finish_rendering(self, desired: DesiredConfig, profile: DeviceProfile) -> None:
+        split_vlan_entries(desired)
+        if profile.is_older:
+            require_flags(desired)
+
+    def read_ownership(self, text: str) -> Ownership:
+        ownership = super().read_ownership(text)
+        upgrade_record(ownership)
+        return ownership
+
+    def list_dropped(self, plan: Plan) -> list[tuple[Trail, str]]:
+        return [(trail, "interfaces") for trail in list_unmanaged_addresses(plan)]
+
+    def find_mistyped_secrets(self, desired: DesiredConfig) -> Iterator[MappingDiagnostic]:
+        return find_mistyped_secrets(desired)
+
+    def check_data(
+        self, configuration: JsonObject, profile: DeviceProfile, secret_pointers: Collection[str]
+    ) -> Iterator[ObjectDiagnostic]:
+        yield from check_addresses(configuration)
+        yield from check_routed_ports(configuration, profile)
+        yield from check_references(configuration, secret_pointers=secret_pointers)
+
+    def describe_type(self, path: str, leaf: YangNode) -> str:
+        is_number = _is_interface_id(path) and any(member.patterns for member in leaf.type)
+        return "the number of one interface, such as 1/0/1 or 2.100" if is_number else ""
+
+    def suggest_value(self, path: str, text: str) -> str:
+        return _suggest_interface_id(path.split(".")[1], text) if _is_interface_id(path) else ""
+
+    def suggest_mapping(self, shape: Shape) -> str:
+        is_trunk = "vlans" in shape.children and shape.children["vlans"].converter
+        return 'write {vlans: "10,20"}, {all: true} or {none: true}' if is_trunk else ""
+
+    def finish_import(self, configuration: dict[str, Any], observed: ConfigNode) -> None:
+        group_priorities(configuration)
+        add_deprecated_settings(configuration, observed)
+
+    def is_imported(self, name: str, parent: ConfigNode | None) -> bool:
+        return is_declared(name, parent)
+
+    def narrow_data(self, configuration: JsonObject, trails: Sequence[Trail]) -> JsonObject:
+        if not (ports := get_objects(configuration, "interfaces", "ethernets")):
+            return configuration
+        # Most of a switch is ports. None keeps the positions, which the pointers have.
+        wanted = {node.keys[0].partition(".")[0] for trail in trails for node in trail if node.keys}
+        kept = [port if str(port.get("id")).partition(".")[0] in wanted else None for port in ports]
+        return {**configuration, "interfaces": {**get_object(configuration, "interfaces"), "ethernets": kept}}
+
+    def narrow_tree(self, root: ConfigNode, trails: Sequence[Trail]) -> None:
+        """Drop the interfaces that no path leads through: reading all ports of a switch would take most of the time.
+
+        The port of a subinterface is added before it, because the data has a subinterface in the entry of its port.
+        """
+        paths = [trail for trail in trails if trail[0].node_id == _INTERFACES and trail[1:]]
+        present = root.children.pop(_INTERFACES, None)
+        for top, *below in paths:
+            port = next((node for node in below if node.keys), None)
+            if port is not None and "." in port.keys[0]:
+                name, keys = port.node_id[0], (port.keys[0].partition(".")[0],)
+                schema = top.schema.children[name]
+                set_node(root, (top, ConfigNode(schema, build_node_id(name, schema, keys), keys)), "")
+        for top, child, *_ in paths:
+            set_node(root, (top,), "")
+            if present is not None and child.node_id in present.children:
+                root.children[_INTERFACES].children[child.node_id] = present.children[child.node_id]
+
+    def add_owner(self, root: ConfigNode, trail: Trail) -> None:
+        if trail[1:] and (owner := _OWNERS.get((trail[0].node_id[0], trail[1].node_id[0]))):
+            schema, keys = trail[0].schema.children[owner], trail[1].keys
+            set_node(root, (trail[0], ConfigNode(schema, build_node_id(owner, schema, keys), keys)), "")
+
+    def render_commands(self, diff: DataDiff) -> tuple[list[str], list[DataChange]]:
+        return render_commands(diff)
+
+
+IOS_XE: Final = _IosXeDialect("iosxe", TABLES, FACTS)
+
+
+def _is_interface_id(path: str) -> bool:
+    """Return True for dotted keys that hold the number of an interface."""
+    return re.fullmatch(r"interfaces\.(?:ethernets|port_channels)(?:\.subinterfaces)?\.id", path) is not None
+
+
+def _suggest_interface_id(kind: str, text: str) -> str:
+    if ports := _PORT_RANGE.fullmatch(text):
+        bounds = f"from: {ports[1]}{ports[2]} and to: {ports[1]}{ports[3]}"
+        return f"move the item to interfaces.ranges.{kind}, with {bounds} in place of id"
+    if SEVERAL_VALUES.fullmatch(text):
+        return f"write one item for each interface, or use interfaces.ranges.{kind} with from and to"
+    named = re.fullmatch(r"[A-Za-z-]+ ?([0-9][0-9/.]*)", text)
+    return f"write only the number, {named[1]}" if named else ""

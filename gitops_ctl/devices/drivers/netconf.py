@@ -1,0 +1,133 @@
+"""A configuration driver for a device that does as NETCONF and its YANG models say. Drivers derive from it."""
+
+from abc import ABC, abstractmethod
+from collections.abc import AsyncIterator, Callable, Collection, Iterable
+from contextlib import asynccontextmanager
+from typing import TYPE_CHECKING, Final
+
+from lxml import etree
+
+from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
+from gitops_ctl.devices.access.netconf.editor import NetconfEditor, has_capability
+from gitops_ctl.devices.access.netconf.reply import NetconfRefused
+from gitops_ctl.devices.access.netconf.unreadable import drop_unreadable
+from gitops_ctl.devices.drivers.base import ManagementPath
+from gitops_ctl.devices.drivers.model import SyncState, TransactionMode
+from gitops_ctl.devices.yang.encoding.compare import compute_digest, list_differences
+from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
+from gitops_ctl.devices.yang.encoding.tree import build_xml, parse_tree
+from gitops_ctl.devices.yang.plan.model import Change, EditNode, EditStages, Plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.plan.resends import ResendLister
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tree import ConfigNode
+
+if TYPE_CHECKING:
+    from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint
+
+_BUSY_TAGS: Final = ("in-use", "lock-denied", "resource-denied")
+
+
+def select_mode(capabilities: Collection[str]) -> TransactionMode:
+    """Return the safest mode that a hello offers. Catalyst switches offer both datastores, and no timer."""
+    if not has_capability(capabilities, "candidate:1.0"):
+        return (
+            TransactionMode.WRITABLE_RUNNING
+            if has_capability(capabilities, "writable-running:1.0")
+            else TransactionMode.READ_ONLY
+        )
+    if has_capability(capabilities, "confirmed-commit:1.1"):
+        return TransactionMode.CONFIRMED_COMMIT
+    if has_capability(capabilities, "confirmed-commit:1.0"):
+        return TransactionMode.SESSION_BOUND_COMMIT
+    return TransactionMode.CANDIDATE_WITHOUT_TIMER
+
+
+class NetconfConfigSession(NetconfEditor, ABC):
+    """A `ConfigSession` for a device whose command line writes to the datastore itself."""
+
+    @property
+    def id(self) -> int:
+        return self.session.id
+
+    @property
+    def mode(self) -> TransactionMode:
+        return select_mode(self.session.capabilities)
+
+    @property
+    def platform(self) -> str:
+        return ""
+
+    async def read_sync_state(self) -> SyncState:
+        return SyncState.DONE
+
+    async def start_sync(self) -> None:
+        """There is nothing to copy."""
+
+    @abstractmethod
+    async def read_release(self, running: etree._Element | None) -> str: ...
+
+    @abstractmethod
+    async def save_config(self) -> None: ...
+
+
+class NetconfDriver(ABC):
+    """A `ConfigDriver` whose payloads are XML. What protects the access to a device has no default."""
+
+    profile_type: type[DeviceProfile]
+    session_type: type[NetconfConfigSession]
+
+    @asynccontextmanager
+    async def connect(
+        self, client: "NetconfClient", endpoint: "SshEndpoint", list_secrets: Callable[[], Iterable[str]] = tuple
+    ) -> AsyncIterator[NetconfConfigSession]:
+        async with client.session(endpoint) as session:
+            yield self.session_type(session, list_secrets)
+
+    def is_sync_refusal(self, refusal: NetconfRefused) -> bool:
+        return False
+
+    def is_busy_refusal(self, refusal: NetconfRefused) -> bool:
+        is_in_use = all(error.tag in _BUSY_TAGS and not error.bad_commands for error in refusal.errors)
+        return is_in_use or self.is_sync_refusal(refusal)
+
+    def build_filter(self, desired: ConfigNode, ownership: Ownership, profile: DeviceProfile) -> etree._Element:
+        return build_subtree_filter(desired, ownership)
+
+    def select_all(self) -> etree._Element:
+        return etree.Element(self.profile_type().schema.tag)
+
+    def parse(self, running: etree._Element | None, mask: SecretMask, profile: DeviceProfile) -> ConfigNode:
+        return parse_tree(running, profile.schema, mask)
+
+    def build_edit(self, edit: EditNode) -> etree._Element:
+        return build_edit_xml(edit)
+
+    def build_redacted(self, tree: ConfigNode) -> etree._Element:
+        return build_xml(tree)
+
+    def encode(self, payload: etree._Element) -> bytes:
+        return etree.tostring(payload)
+
+    def decode(self, data: bytes) -> etree._Element:
+        return etree.fromstring(data)
+
+    compute_digest = staticmethod(compute_digest)
+    list_differences = staticmethod(list_differences)
+    drop_unreadable = staticmethod(drop_unreadable)
+
+    def split_edit(self, edit: EditNode) -> EditStages:
+        return EditStages(edit)
+
+    def list_resends(self, plan: Plan) -> list[tuple[ResendCause, Change]]:
+        return ResendLister(plan).list_resends()
+
+    def list_unwritable(self, edit: EditNode, profile: DeviceProfile) -> Iterable[str]:
+        return ()
+
+    @abstractmethod
+    def is_login_change(self, change: Change) -> bool: ...
+
+    @abstractmethod
+    def find_management_path(self, running: etree._Element | None, address: str, username: str) -> ManagementPath: ...

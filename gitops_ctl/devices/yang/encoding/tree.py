@@ -1,0 +1,87 @@
+"""Converts between configuration trees and XML."""
+
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id
+
+MOVED: Final = "from-older-node"
+"""The attribute of the uppermost element that the device did not send itself."""
+
+
+def create_element(parent: etree._Element | None, schema: YangNode, keys: tuple[str, ...] = ()) -> etree._Element:
+    """Create the element of a node with its keys, which NETCONF wants first."""
+    nsmap: dict[str, str] = {None: schema.namespace}  # type: ignore[dict-item]
+    if parent is None:
+        return etree.Element(schema.tag, nsmap=nsmap)
+    element = etree.SubElement(parent, schema.tag, nsmap=nsmap)
+    for leaf, key in zip(schema.key_nodes, keys, strict=False):
+        (element if leaf is schema else etree.SubElement(element, leaf.tag)).text = key
+    return element
+
+
+def append_children(element: etree._Element, node: ConfigNode, *, redact: bool) -> None:
+    """Write the value or the children of a node into its element."""
+    if node.schema.kind == "leaf" and node.schema.has_value:
+        element.text = node.format_value() if redact else node.value
+    for child in node.children.values():
+        if child.exists:
+            keys = (REDACTED,) * len(child.keys) if redact and child.secret else child.keys
+            append_children(create_element(element, child.schema, keys), child, redact=redact)
+    node.schema.rules.finish_writing(element, node.schema)
+    if node.unmapped and not redact:
+        element.extend(etree.fromstring(xml) for items in node.unmapped.values() for xml in items)
+
+
+def build_xml(tree: ConfigNode, *, redact: bool = True) -> etree._Element:
+    """Return the element that holds the whole tree."""
+    root = create_element(None, tree.schema)
+    append_children(root, tree, redact=redact)
+    return root
+
+
+def parse_tree(element: etree._Element | None, schema: YangNode, mask: SecretMask | None = None) -> ConfigNode:
+    """Read the configuration of a device. The mask, if any, learns the secrets in it."""
+    root = ConfigNode(schema)
+    if element is not None:
+        _parse_children(element, root, mask)
+        schema.rules.finish_reading(root)
+    return root
+
+
+def _parse_children(element: etree._Element, node: ConfigNode, mask: SecretMask | None) -> None:
+    for child_element in element.iterchildren("*"):
+        name = node.schema.names_by_tag.get(child_element.tag)
+        if name is None:
+            if node.unmapped is None:
+                node.unmapped = {}
+            node.unmapped.setdefault(child_element.tag, []).append(etree.tostring(child_element, with_tail=False))
+        elif name not in node.schema.keys:
+            _parse_child(child_element, name, node, mask)
+
+
+def _parse_child(element: etree._Element, name: str, parent: ConfigNode, mask: SecretMask | None) -> None:
+    schema = parent.schema.children[name]
+    leaves = schema.key_nodes
+    keys = tuple((element.text if leaf is schema else element.findtext(leaf.tag)) or "" for leaf in leaves)
+    node_id = build_node_id(name, schema, keys)
+    node = parent.children.get(node_id) or ConfigNode(schema, node_id, keys)
+    if node.schema is not schema:
+        node.stored = (ConfigNode(schema, node_id, keys),)
+    node.older = element.get(MOVED) is not None
+    if schema.kind == "leaf":
+        node.value = element.text or ""
+    elif schema.kind != "leaf-list":
+        _parse_children(element, node, mask)
+        schema.rules.finish_reading(node)
+    for leaf, value in zip(leaves, keys, strict=True) if leaves else ((schema, node.value),):
+        node.secret |= leaf.secret
+        if leaf.secret and mask is not None:
+            mask.remember(value.strip())
+    # A container without presence has no meaning of its own.
+    if schema.kind != "container" or node.children or node.unmapped:
+        parent.children[node_id] = node

@@ -1,0 +1,157 @@
+"""Schema nodes: what a YANG model says about a node, and the rules that a driver adds to it."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Final, Literal, TypeAlias
+
+import msgspec
+
+from gitops_ctl.core.json_value import JsonObject, JsonValue
+
+if TYPE_CHECKING:
+    from lxml import etree
+
+    from gitops_ctl.devices.yang.plan.diff import NodePlan, TreePlanner
+    from gitops_ctl.devices.yang.plan.overlay import Trail
+    from gitops_ctl.devices.yang.plan.ownership import Ownership
+    from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, NodeId
+
+NETCONF: Final = "urn:ietf:params:xml:ns:netconf:base:1.0"
+
+NodeKind: TypeAlias = Literal["container", "presence", "list", "leaf", "leaf-list"]
+
+
+class YangType(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True):
+    """A type without unions. `ranges` bounds the value of a number and the length of a string."""
+
+    base: Literal["string", "integer", "decimal", "boolean", "empty", "enumeration"]
+    ranges: tuple[tuple[int | float, int | float], ...] = ()
+    patterns: tuple[str, ...] = ()
+    inverted_patterns: tuple[str, ...] = ()
+    names: tuple[str, ...] = ()
+    numbers: tuple[int | None, ...] = ()
+    """The number that each name stands for, where a device treats both as the same value (`www` and 80)."""
+    format: str = ""
+    """`ipv4`, `ipv6` or `mac`."""
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Converter:
+    """Translates between the data and the text of one YANG leaf.
+
+    Attributes:
+        to_yang: returns None to write nothing; raises ValueError with a message that does not quote the value.
+            For an `$items` row it returns the items, and `from_yang` gets them joined by commas.
+        normalize: maps texts with the same meaning to the same text, for comparison.
+        schema: JSON Schema of the data if it is a mapping or a list. Without it, `to_yang` gets a string.
+        leaves: the keys below a structured value, for coverage.
+        describe: returns a structured value as one text for people.
+        is_split: a long text is spread over several nodes, so the type of the leaf does not limit it.
+    """
+
+    to_yang: Callable[[JsonValue], str | list[str] | None]
+    from_yang: Callable[[str], JsonValue]
+    normalize: Callable[[str], str] | None = None
+    schema: JsonObject | None = None
+    leaves: tuple[str, ...] = ()
+    describe: Callable[[JsonValue], str] = str
+    is_split: bool = False
+
+
+class NodeRules:
+    """How a device treats a node. These defaults are those of YANG; a driver overrides them for single nodes.
+
+    Attributes:
+        is_command: all that is below the node is one command, so it is sent, restored and removed as a whole.
+        is_unordered: the model orders the entries by user, but their order has no effect.
+    """
+
+    is_command = False
+    is_unordered = False
+
+    def resolve_id(self, node_id: "NodeId") -> "NodeId":
+        """Return one id for sibling nodes that are the same setting."""
+        return node_id
+
+    def is_partial(self, desired: "ConfigNode") -> bool:
+        """Return True if the data only adds to, or takes from, a command that stays the device's own."""
+        return False
+
+    def plan_declared(
+        self,
+        planner: "TreePlanner",
+        desired: "ConfigNode",
+        observed: "ConfigNode | None",
+        owned: "Ownership | None",
+        trail: "Trail",
+    ) -> "NodePlan":
+        """Plan an interior node that the data creates."""
+        return planner.plan_interior(desired, observed, owned, trail, atomic=desired.atomic)
+
+    def amend_undeclared(
+        self, planner: "TreePlanner", plan: "NodePlan", observed: "ConfigNode", owned: "Ownership", trail: "Trail"
+    ) -> "NodePlan":
+        """Amend the plan of an owned node that has left the data."""
+        return plan
+
+    def assume_written(self, observed: "ConfigNode", owned: "Ownership", desired: "DesiredConfig") -> "ConfigNode":
+        """For the root: return the tree with an `AssumedNode` for each owned node that a device never shows."""
+        return observed
+
+    def finish_reading(self, observed: "ConfigNode") -> None:
+        """Change an interior node that was just read into the form that the tables write."""
+
+    def finish_writing(self, element: "etree._Element", schema: "YangNode") -> None:
+        """Change the XML of a node that is sent whole into the form that a device takes."""
+
+
+@dataclass(slots=True, eq=False)
+class YangNode:
+    """A schema node.
+
+    Attributes:
+        type: the members of the union, or the one type; empty for an interior node.
+        cases: `(choice, case)` for each choice between this node and its parent.
+        secret: a table maps a secret to this leaf.
+        compare: the converter that normalizes the values of this leaf.
+        rules: how the device treats this node, where the model does not say it.
+        children: by the name that table paths use.
+        missing: the children that only other releases or platforms have.
+    """
+
+    name: str
+    namespace: str
+    kind: NodeKind
+    keys: tuple[str, ...] = ()
+    type: tuple[YangType, ...] = ()
+    default: str | None = None
+    cases: tuple[tuple[str, str], ...] = ()
+    user_ordered: bool = False
+    obsolete: bool = False
+    secret: bool = False
+    compare: Converter | None = None
+    rules: NodeRules = field(default=NodeRules(), repr=False)
+    children: Mapping[str, "YangNode"] = field(default_factory=dict, repr=False)
+    missing: Mapping[str, "YangNode"] = field(default_factory=dict, repr=False)
+    tag: str = field(init=False, repr=False)
+    names_by_tag: Mapping[str, str] = field(init=False, repr=False)
+    has_value: bool = field(init=False, repr=False)
+
+    def __post_init__(self) -> None:
+        self.tag = f"{{{self.namespace}}}{self.name}"
+        self.names_by_tag = {child.tag: name for name, child in self.children.items()}
+        self.has_value = any(member.base != "empty" for member in self.type)
+
+    @property
+    def key_nodes(self) -> tuple["YangNode", ...]:
+        """The leaves that identify an entry. The value of a leaf-list entry is its key."""
+        return (self,) if self.kind == "leaf-list" else tuple(self.children[key] for key in self.keys)
+
+    def excludes(self, sibling: "YangNode") -> bool:
+        """Return True if the two nodes are in different cases of one choice."""
+        for (choice, case), (other_choice, other_case) in zip(self.cases, sibling.cases, strict=False):
+            if choice != other_choice:
+                return False
+            if case != other_case:
+                return True
+        return False
