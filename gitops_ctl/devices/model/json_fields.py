@@ -82,7 +82,8 @@ _READERS: Final[Mapping[object, _Reader]] = {
 
 def decode_record(record: type[_R], obj: JsonObject) -> _R:
     """Decode a JSON object."""
-    return _build_decoder(record)(obj)
+    decoded: _R = _build_decoder(record)(obj)
+    return decoded
 
 
 def decode_optional(record: type[_R], parent: JsonObject, name: str) -> _R | None:
@@ -97,7 +98,7 @@ def decode_list(record: type[_R], parent: JsonObject, name: str) -> tuple[_R, ..
 
 
 @cache
-def _build_decoder(record: type[_R]) -> Callable[[JsonObject], _R]:
+def _build_decoder(record: type[Record]) -> Any:
     """Compile one expression for the record, as `dataclasses` does. A loop over the fields takes a third longer."""
     scope: dict[str, Any] = {"record": record}
     arguments = []
