@@ -19,6 +19,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.devices.access.credentials import NETCONF_PORT, SSH_PORT
 from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.devices.drivers.iosxe import DRIVER
 from gitops_ctl.devices.model.names import MANAGED
 from gitops_ctl.documents.files.ignore import IGNORE_FILE
 from gitops_ctl.documents.nac.device import build_object_name
@@ -110,7 +111,7 @@ def build_cisco_device(device: OnboardedDevice, namespace: str) -> JsonObject:
     assert device.endpoint is not None
     assert device.facts is not None
     name, endpoint = device.listed.object_name, device.endpoint
-    spec: dict[str, JsonValue] = {"driver": "XE", "address": endpoint.address}
+    spec: dict[str, JsonValue] = {"driver": DRIVER.name, "address": endpoint.address}
     if endpoint.port != NETCONF_PORT:
         spec["netconfPort"] = endpoint.port
     if device.facts.serial:

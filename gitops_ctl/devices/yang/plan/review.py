@@ -48,9 +48,9 @@ class WriteReview:
     def has_learned(self) -> bool:
         return tuple(self._forms) != self._plan.ownership.forms
 
-    def is_applied(self, native: ConfigNode) -> bool:
+    def is_applied(self, observed: ConfigNode) -> bool:
         """Return True if a datastore shows the whole change as it was sent."""
-        return not self._plan_remainder(native)[1].children
+        return not self._plan_remainder(observed)[1].children
 
     def review(self, before: ConfigNode, after: ConfigNode, *, is_locked: bool, may_resend: bool) -> EditNode | None:
         """Learn from a read. Return what must be sent once more; a value that is still missing then is unverified.

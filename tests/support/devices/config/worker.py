@@ -110,7 +110,8 @@ class ConfigRig:
         written: the body of every write to the cluster.
     """
 
-    def __init__(self, directory: Path, capabilities, release="17.18", platform=""):
+    def __init__(self, directory: Path, capabilities, release="17.18", platform="", driver="XE"):
+        self.driver = driver
         self.directory = directory
         self.clock = LoopClock()
         self.api = ApiServer(now=self.clock.wall, lag=0)
@@ -133,7 +134,7 @@ class ConfigRig:
         await self.admin.create("/api/v1/namespaces", _build("v1", "Namespace", NAMESPACE))
         login = {"username": "operator", "password": "login-password", "known_hosts": f"192.0.2.10 {HOST_KEY}\n"}
         await self.admin.create(SECRETS, _build("v1", "Secret", "login", stringData=login))
-        spec = {"driver": "XE", "address": "192.0.2.10", "physicalIdentity": "FOC-1"}
+        spec = {"driver": self.driver, "address": "192.0.2.10", "physicalIdentity": "FOC-1"}
         spec["credentialSecretRef"] = {"name": "login"}
         await self.admin.create(DEVICES, _build("cisco.vk/v1alpha1", "CiscoDevice", DEVICE, spec=spec))
         await self.admin.create(LEASES, _build("coordination.k8s.io/v1", "Lease", LEASE.rpartition("/")[2], spec={}))

@@ -1,0 +1,2 @@
+$list: routing/route[prefix={prefix}]
+next_hop: next-hop

@@ -1,0 +1,5 @@
+$at: system
+hostname: hostname
+users:
+  $list: user[name={name}]
+  password: {$to: password, $secret: true}
