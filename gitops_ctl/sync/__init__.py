@@ -7,8 +7,8 @@
 - `plan` decides which objects to apply, and `apply` sends them with server-side apply.
 - `hooks` runs the hooks of Helm and Argo CD before, among and after the applies.
 - `prune` deletes the objects that were removed from Git.
-- `health` and `drift` evaluate the result, and `status` and `events` report it.
+- `health` and `drift` evaluate the result, and `status` reports it.
 
-Pruning is decided in `sync/prune/plan.py`: `find_candidates`, `classify_candidates` and `check_size_guard`. The
-docstring of `sync.prune` lists every step. `finalize` handles the deletion of a Sync itself.
+`finalize` handles the deletion of a Sync itself, and `shards` the Syncs of other replicas. Three packages also serve
+commands: `render` runs Helm and Kustomize, `explain` previews a reconcile, and `migrate` converts Flux and Argo CD.
 """

@@ -8,8 +8,11 @@ from dataclasses import replace
 
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.discovery import Discovery
+from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.sync.apply.former_tools import list_sharing_tools
 from gitops_ctl.sync.apply.stages import REPAIRS, ApplyContext, apply_stages, collect_kinds
 from gitops_ctl.sync.context import ReconcileContext, ReconcileRequest, get_service_account_user, get_window_state
@@ -19,7 +22,6 @@ from gitops_ctl.sync.desired.rendered import hold_unauthorized
 from gitops_ctl.sync.desired.self_managed import collect_dependencies, find_outdated_field, get_sync_id
 from gitops_ctl.sync.drift.backoff import expire_backoffs, get_repair_delay
 from gitops_ctl.sync.drift.report import describe_drift, identify_fighting_managers
-from gitops_ctl.sync.events import emit_events
 from gitops_ctl.sync.health.wait import HealthResult, evaluate_health
 from gitops_ctl.sync.hooks.plan import split_hooks
 from gitops_ctl.sync.hooks.runner import HookInputs, HookRunner
@@ -39,6 +41,7 @@ from gitops_ctl.sync.prune.run import PruneResult
 from gitops_ctl.sync.prune.step import PruneContext, prune
 from gitops_ctl.sync.state import AttemptKey, SyncState
 from gitops_ctl.sync.status import DriftReport, SyncOutcome
+from gitops_ctl.trust.provenance import AcceptedRevision
 
 __all__ = ["ReconcileRequest", "get_service_account_user", "get_window_state", "run_pipeline"]
 
@@ -72,8 +75,8 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
     except BaseException:
         request.sync_state.dirty |= dirty
         raise
-    outcome = _build_outcome(context, applying, prune_result, (health, drift))
-    emit_events(applying, prune_result=prune_result, obj=request.obj, revision=request.revision, emit=deps.emit)
+    outcome = _build_outcome(context, applying, prune_result, health, drift)
+    _emit_events(applying, prune_result=prune_result, obj=request.obj, revision=request.revision, emit=deps.emit)
     _update_state(context, applying, prune_result, health)
     return outcome, context.requeue_after_s
 
@@ -317,9 +320,9 @@ def _build_outcome(
     context: ReconcileContext,
     applying: ApplyContext,
     prune_result: PruneResult,
-    observations: tuple[HealthResult, list[DriftReport]],
+    health: HealthResult,
+    drift: list[DriftReport],
 ) -> SyncOutcome:
-    health, drift = observations
     sync_state = context.sync_state
     held = tuple(applying.held.values())
     reported = not context.corrects_drift or bool(context.fights)
@@ -377,3 +380,25 @@ def _update_state(
     )
     sync_state.next_resync_s = context.now_s + context.requeue_after_s
     sync_state.last_input_key = () if applying.interrupted or prune_result.unknown else context.request.input_key
+
+
+def _emit_events(
+    context: ApplyContext, *, prune_result: PruneResult, obj: JsonObject, revision: AcceptedRevision, emit: Emit
+) -> None:
+    """Emit at most one Event each for forced fields, recreated objects and pruning, naming the commits."""
+    commit = f"{revision.commit} (signed by {revision.signer})" if revision.signer else revision.commit
+    hooks = context.state.hooks
+    taken = sorted((item.id, item.took_from) for item in context.applied if item.took_from and item.id not in hooks)
+    if taken:
+        text = format_list([f"{item} from {', '.join(managers)}" for item, managers in taken])
+        emit(obj, "Warning", "Drifted", f"took back fields of {text}, as declared at {commit}")
+    if context.recreated:
+        recreated = sorted(context.recreated)
+        text = format_list([f"{item.id} (uid {item.uid}), with the consent of {item.commit}" for item in recreated])
+        emit(obj, "Normal", "Recreated", f"deleted and recreated, as declared at {commit}: {text}")
+    if prune_result.report is not None:
+        by = f", with the consent of {prune_result.report.consent_commit}" if prune_result.report.consent_commit else ""
+        count, left = prune_result.report.count, prune_result.report.terminating
+        what = "1 object" if count == 1 else f"{count} objects"
+        verb, rest = ("started to remove", f"; {left} still terminating") if left else ("removed", "")
+        emit(obj, "Normal", "Pruned", f"{verb} {what} that {commit} does not declare{by}{rest}")

@@ -1,1 +1,4 @@
-"""Store and rebuild the Inventory of a Sync."""
+"""The record of the objects that a Sync may have created, and so may prune.
+
+Start at `store`; `rebuild` restores a lost one.
+"""

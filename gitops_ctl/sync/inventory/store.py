@@ -114,7 +114,7 @@ def assign_shards(
     sizes: list[int | None] = [None] * len(kept)
     for item, entry in desired.items():
         if item not in placed:
-            _insert_entry(item, entry, kept=kept, sizes=sizes, limits=(max_entries, max_bytes))
+            _insert_entry(item, entry, kept=kept, sizes=sizes, max_entries=max_entries, max_bytes=max_bytes)
     while len(kept) > 1 and not kept[-1]:
         kept.pop()
     before = dict(enumerate(record.shards))
@@ -150,16 +150,17 @@ def _insert_entry(
     *,
     kept: list[dict[ObjectId, InventoryEntry]],
     sizes: list[int | None],
-    limits: tuple[int, int],
+    max_entries: int,
+    max_bytes: int,
 ) -> None:
     size = measure_entry(entry)
     for number, entries in enumerate(kept):
-        if len(entries) >= limits[0]:
+        if len(entries) >= max_entries:
             continue
         used = sizes[number]
         if used is None:
             used = sum(measure_entry(other) for other in entries.values())
-        if used + size <= limits[1]:
+        if used + size <= max_bytes:
             entries[item] = entry
             sizes[number] = used + size
             return

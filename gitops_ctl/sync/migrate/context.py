@@ -16,7 +16,7 @@ from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.sync.migrate.checkout import Checkout, Location, RepositoryFiles, join_path
-from gitops_ctl.sync.migrate.model import Finding, MigrateOptions, Severity, SyncDraft, drop_empty
+from gitops_ctl.sync.migrate.model import Finding, MigrateOptions, Severity, SourceReference, SyncDraft, drop_empty
 from gitops_ctl.sync.migrate.remote_files import RemoteOpener, describe_remote
 from gitops_ctl.sync.migrate.source_object import SourceObject
 from gitops_ctl.sync.render.workspace import write_file
@@ -52,10 +52,8 @@ class ClusterContext:
     namespaces: set[str] = field(default_factory=set)
     unresolved: set[str] = field(default_factory=set)
 
-    def find(
-        self, kind: str, namespace: str, name: str, *, group: str = "source.toolkit.fluxcd.io"
-    ) -> SourceObject | None:
-        return self.known.get(ObjectId(group, kind, namespace, name))
+    def find(self, reference: SourceReference) -> SourceObject | None:
+        return self.known.get(ObjectId("source.toolkit.fluxcd.io", *reference))
 
     def list_known(self, kind: GroupKind) -> list[SourceObject]:
         return [obj for item, obj in self.known.items() if item.group_kind == kind]

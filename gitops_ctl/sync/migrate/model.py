@@ -3,7 +3,7 @@
 import enum
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.api.names import ANNOTATION_APPLY, API_VERSION
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind, ObjectId
@@ -30,6 +30,14 @@ def identify(obj: JsonObject, *, namespace: str = "") -> ObjectId:
     """Return the ID of an object, with a default for its namespace."""
     kind = GroupVersionKind.from_object(obj).group_kind
     return ObjectId(*kind, get_str(obj, "metadata", "namespace") or namespace, get_str(obj, "metadata", "name"))
+
+
+class SourceReference(NamedTuple):
+    """A source of Flux, such as a GitRepository."""
+
+    kind: str
+    namespace: str
+    name: str
 
 
 @dataclass(frozen=True, slots=True)

@@ -170,9 +170,8 @@ class ClusterWalk:
             )
         if source.id.group_kind != KUSTOMIZATION:
             return 0
-        has_source = (
-            self._context.find(*(reference := take_reference(source, "sourceRef"))) or reference[2] == FLUX_NAMESPACE
-        )
+        reference = take_reference(source, "sourceRef")
+        has_source = self._context.find(reference) or reference.name == FLUX_NAMESPACE
         return int(not has_source or any(item not in self._context.known for item in list_variable_sources(source)))
 
     def _convert(self, source: SourceObject) -> None:

@@ -4,7 +4,7 @@ import posixpath
 import stat
 from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.api.gitops.render import KustomizeOptions
 from gitops_ctl.core.canonical import canonical_json
@@ -40,6 +40,13 @@ _MARK_AS_HELM: Final[JsonObject] = {
 }
 
 
+class _Scope(NamedTuple):
+    """What an entry inherits: the namespace of the enclosing kustomization, and whether it configures a plugin."""
+
+    namespace: str = ""
+    is_plugin: bool = False
+
+
 def build_arguments(directory: str) -> tuple[str, ...]:
     """Return the arguments of Kustomize. Without Landlock, its own check keeps it from reading other files."""
     restrictor = "LoadRestrictionsNone" if get_landlock_version() else "LoadRestrictionsRootOnly"
@@ -52,7 +59,7 @@ class KustomizationCollector:
     def __init__(self, workspace: Workspace, pins: PinResolver, charts: ChartCollector) -> None:
         self._workspace, self._pins, self._charts = workspace, pins, charts
         self._visited: set[str] = set()
-        self._pending: list[tuple[Mount, str, str, bool]] = []
+        self._pending: list[tuple[Mount, str, _Scope]] = []
         self.runs: list[HelmRun | JsonnetRun] = []
 
     def add_root(self, mount: Mount, path: str, options: KustomizeOptions, *, after_helm: bool) -> str:
@@ -80,18 +87,18 @@ class KustomizationCollector:
             output = mount.locate(posixpath.join(directory, _JSONNET_OUTPUT))
             self.runs.append(add_evaluation(self._workspace, mount, settings.jsonnet, output=output))
             edited = {**edited, "resources": [*get_list(edited, "resources"), _JSONNET_OUTPUT]}
-        self._add(mount, directory, file, original=original, edited=edited)
+        self._add(mount, directory, file, original=original, edited=edited, scope=_Scope())
         while self._pending:
             self._add_directory(*self._pending.pop())
         return mount.locate(directory)
 
-    def _add_directory(self, mount: Mount, directory: str, namespace: str, is_plugin: bool) -> None:
+    def _add_directory(self, mount: Mount, directory: str, scope: _Scope) -> None:
         if mount.locate(directory) not in self._visited:
             file = _find_kustomization(mount, directory)
             if file is None:
                 raise build_render_error(f"the directory {directory or '.'} is listed, but has no kustomization.yaml")
             content = mount.parse(file)
-            self._add(mount, directory, file, original=content, edited=content, context=(namespace, is_plugin))
+            self._add(mount, directory, file, original=content, edited=content, scope=scope)
 
     def _add(
         self,
@@ -101,18 +108,17 @@ class KustomizationCollector:
         *,
         original: JsonObject,
         edited: JsonObject,
-        context: tuple[str, bool] = ("", False),
+        scope: _Scope,
     ) -> None:
-        """`context` is the namespace of the enclosing kustomization, and whether the resources configure plugins."""
         self._visited.add(mount.locate(directory))
         source = file.path if file is not None else f"the kustomization of {directory or '.'}"
         # Kustomize ignores the case of field names.
         content = {key.lower() if key.lower() in _LIST_FIELDS else key: value for key, value in edited.items()}
         if len(content) != len(edited):
             raise build_render_error(f"{source} has a field twice, in different case")
-        namespace = get_str(content, "namespace") or context[0]
+        namespace = get_str(content, "namespace") or scope.namespace
         for field in (name for name in _LIST_FIELDS if isinstance(content.get(name), list)):
-            inner = (namespace, context[1] or field in _PLUGIN_FIELDS)
+            inner = _Scope(namespace, scope.is_plugin or field in _PLUGIN_FIELDS)
             content[field] = [
                 self._add_entry(mount, directory, item, source, inner) for item in get_list(content, field)
             ]
@@ -129,9 +135,7 @@ class KustomizationCollector:
             place = mount.locate(file.path if file else posixpath.join(directory, NAMES[0]))
             self._workspace.generated[place] = canonical_json({"metadata": {"name": "sync"}, **content})
 
-    def _add_entry(
-        self, mount: Mount, directory: str, entry: JsonValue, source: str, context: tuple[str, bool]
-    ) -> JsonValue:
+    def _add_entry(self, mount: Mount, directory: str, entry: JsonValue, source: str, scope: _Scope) -> JsonValue:
         """Add one entry of a list such as `resources`, and return what replaces it."""
         if not isinstance(entry, str) or entry in (HELM_OUTPUT, _JSONNET_OUTPUT):
             return entry
@@ -139,17 +143,17 @@ class KustomizationCollector:
             _add_plugin_files(mount, directory, entry.encode())
             return entry
         if is_remote(entry):
-            return self._add_remote(mount.locate(directory), entry, source, context)
+            return self._add_remote(mount.locate(directory), entry, source, scope)
         path = join_path(directory, entry)
         found = None if path is None else mount.find(path)
         if found is None:
             problem = "is outside the repository" if path is None else "does not exist"
             raise build_render_error(f"{source} lists {entry}, which {problem}")
         if stat.S_ISDIR(found.mode):
-            self._pending.append((mount, found.path, *context))
+            self._pending.append((mount, found.path, scope))
         else:
             mount.add(found)
-            if context[1]:
+            if scope.is_plugin:
                 _add_plugin_files(mount, directory, mount.tree.read(found))
                 return entry
             mount.resources.add(found.path)
@@ -162,7 +166,7 @@ class KustomizationCollector:
             if (named := name_hooks(data, settings=settings, place=file.path)) != data:
                 self._workspace.generated[mount.locate(file.path)] = named
 
-    def _add_remote(self, directory: str, url: str, source: str, context: tuple[str, bool]) -> str:
+    def _add_remote(self, directory: str, url: str, source: str, scope: _Scope) -> str:
         workspace, remote = self._workspace, self._pins.get_remote(url, source=source)
         if isinstance(remote, Path):
             workspace.fetched[f"{directory}/.{remote.name}.yaml"] = remote
@@ -170,7 +174,7 @@ class KustomizationCollector:
         mount = workspace.bases.setdefault(remote.commit, Mount(f"remote-{remote.commit}", remote.tree))
         if len(workspace.bases) > _MAX_BASES:
             raise build_render_error(f"the kustomizations have more than {_MAX_BASES} remote bases")
-        found = self._add_entry(mount, "", f"./{remote.path}", source, context)
+        found = self._add_entry(mount, "", f"./{remote.path}", source, scope)
         return posixpath.relpath(posixpath.normpath(mount.locate(str(found))), directory)
 
     def _add_chart(self, mount: Mount, directory: str, chart: JsonObject, source: str, home: str) -> str:

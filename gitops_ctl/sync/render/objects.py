@@ -19,6 +19,8 @@ from gitops_ctl.documents.rules.hooks import (
     list_hook_events,
     list_unknown_values,
 )
+from gitops_ctl.documents.sops.encrypted_file import EncryptedFile
+from gitops_ctl.documents.sops.marking import mark_document
 from gitops_ctl.sync.render.hooks import build_hook_annotations, find_copies
 from gitops_ctl.trust.changes.kind_verbs import CLUSTER_QUEUE, CONFIG_MAP
 from gitops_ctl.trust.changes.verbs import find_verbs, list_registered_kinds
@@ -156,3 +158,16 @@ def _add_metadata(document: Document, settings: Render, *, is_unstable: bool, co
     }
     changes = {part: {**get_object(metadata, part), **values} for part, values in added.items() if values}
     return replace(document, tree={**document.tree, "metadata": {**metadata, **changes}}) if changes else document
+
+
+def mark_encrypted(output: Loaded, sources: Sequence[EncryptedFile] | None) -> Loaded:
+    """Return the output without SOPS metadata, and with an error for each object that cannot be decrypted.
+
+    `sources` are the SOPS files among the inputs, or None if the Sync does not decrypt. Nothing is decrypted here.
+    """
+    marked = [mark_document(document, sources) for document in output.documents]
+    return replace(
+        output,
+        documents=tuple(item for item in marked if isinstance(item, Document)),
+        problems=(*output.problems, *(item for item in marked if isinstance(item, Diagnostic))),
+    )

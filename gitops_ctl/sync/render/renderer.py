@@ -25,12 +25,11 @@ from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.documents.shape import is_encrypted
 from gitops_ctl.documents.sops.encrypted_file import EncryptedFile, parse_encrypted_file
 from gitops_ctl.sync.render import kustomize
-from gitops_ctl.sync.render.encrypted import mark_encrypted
 from gitops_ctl.sync.render.errors import build_render_error
 from gitops_ctl.sync.render.helm import ChartCollector, HelmRun, may_be_random, require_version
 from gitops_ctl.sync.render.hooks import name_hooks
 from gitops_ctl.sync.render.jsonnet import JsonnetRun
-from gitops_ctl.sync.render.objects import build_document_set
+from gitops_ctl.sync.render.objects import build_document_set, mark_encrypted
 from gitops_ctl.sync.render.pins import PinResolver
 from gitops_ctl.sync.render.programs import KUSTOMIZE, Programs
 from gitops_ctl.sync.render.remotes import RemoteStore

@@ -1,1 +1,4 @@
-"""What a Sync needs to know about the Syncs that other replicas of the manager reconcile."""
+"""What a Sync needs to know about the Syncs that other replicas reconcile.
+
+`view` is the interface; start at `neighbours`.
+"""

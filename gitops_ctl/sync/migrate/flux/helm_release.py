@@ -88,8 +88,8 @@ def _get_release_name(source: SourceObject) -> str:
 def _locate_chart(context: ClusterContext, source: SourceObject) -> _Chart | None:
     if source.peek("chartRef") is None:
         return _convert_chart_template(context, source, source, "chart.spec.")
-    kind, namespace, name = take_reference(source, "chartRef")
-    holder = context.find(kind, namespace, name)
+    kind, namespace, name = reference = take_reference(source, "chartRef")
+    holder = context.find(reference)
     if holder is None or kind not in ("HelmChart", "OCIRepository"):
         source.report(Severity.BLOCKED, "chartRef", f"no HelmChart or OCIRepository {namespace}/{name} is in Git")
         return None
@@ -108,7 +108,7 @@ def _convert_chart_template(
     """Convert the fields of a HelmChart, which `holder` has below `prefix`."""
     chart, version = holder.take_text(f"{prefix}chart"), holder.take_text(f"{prefix}version")
     files = holder.take_texts(f"{prefix}valuesFiles")
-    kind, namespace, name = take_reference(holder, f"{prefix}sourceRef")
+    kind, namespace, name = reference = take_reference(holder, f"{prefix}sourceRef")
     for unneeded in ("interval", "reconcileStrategy"):  # a chart changes only with a commit
         holder.take(f"{prefix}{unneeded}")
     if kind != "HelmRepository":
@@ -117,7 +117,7 @@ def _convert_chart_template(
             return None
         values = drop_empty({"valuesFiles": [join_path("", file) for file in files]})
         return (location.build_spec(**values), {}) if location.files.remote else (location.build_spec(), values)
-    repository = context.find(kind, namespace, name)
+    repository = context.find(reference)
     if repository is None:
         source.report(Severity.BLOCKED, "chart", f"the HelmRepository {namespace}/{name} is not in Git")
         return None

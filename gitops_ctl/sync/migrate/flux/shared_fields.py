@@ -14,7 +14,7 @@ from gitops_ctl.documents.files.renderers import list_parents
 from gitops_ctl.sync.migrate.checkout import Location, RepositoryFiles, join_path
 from gitops_ctl.sync.migrate.context import ClusterContext
 from gitops_ctl.sync.migrate.files import build_ignore_patterns
-from gitops_ctl.sync.migrate.model import FLUX_NAMESPACE, Severity, SyncDraft, drop_empty
+from gitops_ctl.sync.migrate.model import FLUX_NAMESPACE, Severity, SourceReference, SyncDraft, drop_empty
 from gitops_ctl.sync.migrate.source_object import SourceObject
 
 _ARTIFACT_GENERATOR: Final = GroupKind("source.extensions.fluxcd.io", "ArtifactGenerator")
@@ -97,22 +97,18 @@ def convert_ignore_rules(source: SourceObject, path: str) -> list[JsonValue]:
     return rules
 
 
-def take_reference(source: SourceObject, path: str) -> tuple[str, str, str]:
-    """Return the kind, namespace and name of a source."""
-    reference = source.take_mapping(path)
-    return (
-        get_str(reference, "kind"),
-        get_str(reference, "namespace") or source.id.namespace,
-        get_str(reference, "name"),
-    )
+def take_reference(source: SourceObject, path: str) -> SourceReference:
+    """Return the source that a field names. It is in the object's namespace by default."""
+    kind, namespace, name = (get_str(source.take_mapping(path), key) for key in SourceReference._fields)
+    return SourceReference(kind, namespace or source.id.namespace, name)
 
 
 def resolve_path(context: ClusterContext, source: SourceObject, *, reference: str, path: str) -> Location | None:
     """Return the directory that a path in a source stands for, or report why there is none."""
-    kind, namespace, name = take_reference(source, reference)
-    if kind == "ExternalArtifact" and (copied := _resolve_artifact(context, namespace, name, path)):
-        kind, name, path = copied
-    repository = context.find(kind, namespace, name)
+    target = take_reference(source, reference)
+    if target.kind == "ExternalArtifact":
+        target, path = _resolve_artifact(context, target, path) or (target, path)
+    (kind, namespace, name), repository = target, context.find(target)
     files: RepositoryFiles | None = context.checkout
     if repository is not None and kind in _REVISIONS:
         files = _open_repository(context, source, reference, repository)
@@ -179,7 +175,7 @@ def convert_access(context: ClusterContext, repository: SourceObject) -> dict[st
 def list_ignored(context: ClusterContext, source: SourceObject, location: Location) -> list[str]:
     """Return patterns for the documents that Flux leaves out of a remote directory. The last matching rule decides."""
     files, directory = location
-    repository = context.find(*take_reference(source, "sourceRef"))
+    repository = context.find(take_reference(source, "sourceRef"))
     if not files.remote or repository is None or files.find_kustomization(directory):
         return []
     texts = [(path, files.read(posixpath.join(path, ".sourceignore"))) for path in list_parents(f"{directory}/")]
@@ -198,9 +194,11 @@ def list_ignored(context: ClusterContext, source: SourceObject, location: Locati
     return build_ignore_patterns(below, visible={*kept, *(path for name in kept for path in list_parents(name))})
 
 
-def _resolve_artifact(context: ClusterContext, namespace: str, name: str, path: str) -> tuple[str, str, str] | None:
-    """Follow an ArtifactGenerator that only copies directories. Return the source's kind and name, and the path."""
-    wanted = f"{join_path('', path)}/"
+def _resolve_artifact(
+    context: ClusterContext, artifact: SourceReference, path: str
+) -> tuple[SourceReference, str] | None:
+    """Follow an ArtifactGenerator that only copies directories. Return the original source and path."""
+    wanted, (_, namespace, name) = f"{join_path('', path)}/", artifact
     for generator in context.list_known(_ARTIFACT_GENERATOR):
         aliases = {get_str(item, "alias"): item for item in get_objects(generator.tree, "spec", "sources")}
         artifacts = get_objects(generator.tree, "spec", "artifacts") if generator.id.namespace == namespace else ()
@@ -212,5 +210,5 @@ def _resolve_artifact(context: ClusterContext, namespace: str, name: str, path: 
             origin = aliases.get(match[1]) if match else None
             if match and isinstance(origin, Mapping) and wanted.startswith(target):
                 copied = posixpath.join(match[2] or "", wanted.removeprefix(target).strip("/"))
-                return get_str(origin, "kind"), get_str(origin, "name"), copied
+                return SourceReference(get_str(origin, "kind"), namespace, get_str(origin, "name")), copied
     return None

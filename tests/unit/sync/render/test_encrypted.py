@@ -7,7 +7,7 @@ import pytest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.loader import load
 from gitops_ctl.documents.sops.encrypted_file import parse_encrypted_file
-from gitops_ctl.sync.render.encrypted import mark_encrypted
+from gitops_ctl.sync.render.objects import mark_encrypted
 from tests.support.documents.sops import SECRET_FIELDS, AgeKey
 from tests.support.sync.render.inputs import config_map, manifest
 
