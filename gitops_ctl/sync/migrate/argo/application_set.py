@@ -10,6 +10,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.core.label_selector import matches_selector
 from gitops_ctl.documents.edit.values import to_token
+from gitops_ctl.documents.loader import split_texts
 from gitops_ctl.sync.migrate.checkout import match_glob, parse_text
 from gitops_ctl.sync.migrate.context import ClusterContext
 from gitops_ctl.sync.migrate.go_templates import evaluate_templates
@@ -88,7 +89,8 @@ class _Evaluator:
         ]
         for file in checkout.all_paths[1]:
             if _is_chosen(get_objects(settings, "files"), file, is_file=True):
-                content = parse_text(checkout.read(file))
+                documents = map(parse_text, split_texts(checkout.read(file)))
+                content = next(filter(None, documents), None)  # Argo CD reads only the first
                 place = self._describe_path(settings, *posixpath.split(file)[:1], file=posixpath.basename(file))
                 items = content if isinstance(content, list) else [content or EMPTY]
                 rows += [{**self._shape(item), **place} for item in items if isinstance(item, Mapping)]

@@ -133,6 +133,18 @@ def test_a_set_is_evaluated_from_the_checkout(bench: MigrationBench, is_go: bool
     assert list_places(migration, "blocked") == {find_line(bench, "set.yaml", "clusters: {}")}
 
 
+def test_a_generator_of_files_reads_the_first_document_of_each(bench: MigrationBench) -> None:
+    git = {"repoURL": URL, "files": [{"path": "apps/*/all.yaml"}]}
+    template = {"metadata": {"name": "{{metadata.name}}"}, "spec": build_application("", {"path": "{{path}}"})["spec"]}
+    spec = {"generators": [{"git": git}], "template": template}
+    bench.write({"apps/web/all.yaml": [build_config_map("first"), build_config_map("second")]})
+    bench.write({"set.yaml": build_object(API, "ApplicationSet", "apps", spec=spec)})
+
+    bench.migrate()
+
+    assert set(bench.read_specs()) == {"first"}
+
+
 @pytest.mark.parametrize(
     "source",
     [
