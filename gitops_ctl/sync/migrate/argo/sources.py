@@ -96,7 +96,7 @@ def _copy_kustomization(source: SourceObject, at: str, location: Location, outpu
     files, directory = location
     file = files.find_kustomization(directory)
     content = {key: value for key, value in files.read_mapping(file).items() if key not in ("apiVersion", "kind")}
-    options = {key: content.pop(key) for key in _COPIED_FIELDS if key in content}
+    options: dict[str, JsonValue] = {key: content.pop(key) for key in _COPIED_FIELDS if key in content}
     patches = [
         *({"path": name} for name in get_list(content, "patchesStrategicMerge")),
         *get_objects(content, "patches"),
