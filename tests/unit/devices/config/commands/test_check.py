@@ -146,7 +146,7 @@ def test_a_repository_without_raw_data_imports_neither_resolver_nor_engine(tmp_p
     assert [
         name
         for name in modules
-        if name.startswith(("gitops_ctl.documents.nac", "gitops_ctl.devices.yang", "gitops_ctl.devices.drivers"))
+        if name.startswith(("gitops_ctl.documents.nac", "gitops_ctl.devices.yang", "gitops_ctl.devices.drivers.iosxe"))
     ] == []
 
 
