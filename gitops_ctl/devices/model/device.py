@@ -29,12 +29,11 @@ JOURNAL_READY: Final = "Ready"
 
 
 class DeviceCondition(Record, frozen=True):
-    """A stored condition. `last_transition` stays a string because it is hashed."""
+    """A stored condition."""
 
     type: str
     status: str
     observed_generation: int
-    last_transition: str = field(name="lastTransitionTime")
     reason: str
     message: str
 
@@ -52,7 +51,6 @@ class ProjectionStatus(Record, frozen=True):
     """The last label projection that was applied to the Node."""
 
     label_hash: str = field(name="effectiveLabelHash")
-    source_resource_version: str
     last_successful: datetime | None = field(name="lastSuccessfulTime")
 
 
@@ -124,7 +122,6 @@ class MaintenanceSession(Record, frozen=True):
     node_name: str
     node_uid: str
     requested_at: datetime | None
-    acknowledged_at: datetime | None
     control_revision: int
     message: str
 
@@ -143,7 +140,6 @@ class WorkerRevision(Record, frozen=True):
     desired: str = field(name="desiredRevision")
     observed: str = field(name="observedRevision")
     deployment_uid: str
-    deployment_generation: int
     pod_uid: str
     pod_started: datetime | None = field(name="podStartTime")
     ready_at: datetime | None = field(name="readyHeartbeatTime")
@@ -169,9 +165,6 @@ class WorkerReport(Record, frozen=True):
     """The network worker's report of what it loaded for the device."""
 
     pod_uid: str
-    observed_revision: str
-    loaded_at: datetime | None
-    material_valid: bool
     message: str
     image_source_allow: tuple[str, ...]
     journal: JournalStatus | None

@@ -100,17 +100,14 @@ def decode_list(record: type[_R], parent: JsonObject, name: str) -> tuple[_R, ..
 @cache
 def _build_decoder(record: type[Record]) -> Any:
     """Compile one expression for the record, as `dataclasses` does. A loop over the fields takes a third longer."""
+    kinds, arguments = inspect.get_annotations(record).values(), []
     scope: dict[str, Any] = {"record": record}
-    arguments = []
-    for (attribute, kind), name in zip(
-        inspect.get_annotations(record).items(), record.__struct_encode_fields__, strict=True
-    ):
-        scope[f"read_{attribute}"] = _READERS.get(kind) or _build_reader(kind)
-        # Most values already have the field's type, and then need no call.
-        shortcut = (
-            f"value if type(value := obj.get({name!r})) is {kind.__name__} else " if kind in (str, int, bool) else ""
-        )
-        arguments.append(f"{shortcut}read_{attribute}(obj, {name!r})")
+    for index, (name, kind) in enumerate(zip(record.__struct_encode_fields__, kinds, strict=True)):
+        scope[f"read_{index}"] = _READERS.get(kind) or _build_reader(kind)
+        argument = f"read_{index}(obj, {name!r})"
+        if kind in (str, int, bool):  # most values already have the field's type, and then need no call
+            argument = f"value if type(value := obj.get({name!r})) is {kind.__name__} else {argument}"
+        arguments.append(argument)
     return eval(f"lambda obj: record({', '.join(arguments)})", scope)  # noqa: S307  made of the class alone
 
 

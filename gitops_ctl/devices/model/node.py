@@ -15,7 +15,7 @@ from gitops_ctl.devices.model.json_fields import (
     get_str_map,
     get_time,
 )
-from gitops_ctl.devices.model.names import APP_INVENTORY, MANAGED_WRITER, NO_SCHEDULE, UNINITIALIZED
+from gitops_ctl.devices.model.names import MANAGED_WRITER, NO_SCHEDULE, UNINITIALIZED
 
 
 def _read_time(obj: JsonObject, name: str) -> datetime | None:
@@ -53,7 +53,6 @@ class DeviceNode(Struct, frozen=True):
     unschedulable: bool
     ready: NodeCondition | None
     managed_writer: NodeCondition | None
-    app_inventory: NodeCondition | None
     machine_id: str
     system_uuid: str
     kernel_version: str
@@ -84,7 +83,6 @@ def decode_node(obj: JsonObject) -> DeviceNode:
         unschedulable=get_bool(spec, "unschedulable"),
         ready=decode_optional(NodeCondition, conditions, "Ready"),
         managed_writer=decode_optional(NodeCondition, conditions, MANAGED_WRITER),
-        app_inventory=decode_optional(NodeCondition, conditions, APP_INVENTORY),
         machine_id=get_str_field(info, "machineID"),
         system_uuid=get_str_field(info, "systemUUID"),
         kernel_version=get_str_field(info, "kernelVersion"),

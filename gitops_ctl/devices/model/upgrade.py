@@ -68,15 +68,10 @@ class UpgradeBinding(Record, frozen=True):
     network_worker_username: str = field(name=names.NETWORK_WORKER_USERNAME)
     worker_protocol: str = field(name=names.WORKER_PROTOCOL)
     source_secret_uid: str = field(name=names.SOURCE_SECRET_UID)
-    app_worker_username: str = field(name=names.APP_WORKER_USERNAME)
-    app_worker_pod_name: str = field(name=names.APP_WORKER_POD_NAME)
-    app_worker_pod_uid: str = field(name=names.APP_WORKER_POD_UID)
-    app_worker_config_revision: str = field(name=names.APP_WORKER_CONFIG_REVISION)
     network_worker_pod_name: str = field(name=names.NETWORK_WORKER_POD_NAME)
     network_worker_pod_uid: str = field(name=names.NETWORK_WORKER_POD_UID)
     prepared_upgrade_uid: str = field(name=names.PREPARED_UPGRADE_UID)
     prepared_receipt_hash: str = field(name=names.PREPARED_RECEIPT_HASH)
-    activation_hash: str = field(name=names.ACTIVATION_HASH)
 
     @property
     def is_complete(self) -> bool:
@@ -189,7 +184,6 @@ class ManagerRecovery(Record, frozen=True):
     claims: tuple[RecoveredClaim, ...]
     persons: tuple[str, ...]
     commit: str
-    recorded_at: datetime | None
 
 
 @dataclass(frozen=True, slots=True)

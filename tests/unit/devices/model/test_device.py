@@ -68,7 +68,7 @@ def test_the_published_device_is_read():
     assert (device.phase, device.generation, len(device.conditions)) == ("Ready", 7, 6)
     result = device.condition(names.MAINTENANCE_READY)
     assert result is not None
-    assert (result.reason, result.last_transition) == ("Idle", "2026-10-01T23:42:35Z")
+    assert result.reason == "Idle"
     assert device.condition("Other") is None
 
 
@@ -162,7 +162,7 @@ def test_a_lock_is_read_and_an_empty_one_is_none():
     assert decode_device({"status": {"topologyLock": None}}).lock is None
 
 
-PROVEN = WorkerRevision(REVISION, REVISION, "d", 1, POD_UID, NOW, NOW, NOW)
+PROVEN = WorkerRevision(REVISION, REVISION, "d", POD_UID, NOW, NOW, NOW)
 
 
 @pytest.mark.parametrize(
@@ -199,7 +199,6 @@ def test_a_node_is_read_whole():
     assert (node.ready.status, node.ready.heartbeat) == ("True", datetime(2026, 10, 2, 11, 59, tzinfo=UTC))
     assert node.managed_writer is not None
     assert node.managed_writer.reason == names.MANAGED_WRITER_REASON
-    assert node.app_inventory is None
     assert node.has_initialization_guard
     taint = node.taint(names.DEVICE_MAINTENANCE)
     assert taint is not None
