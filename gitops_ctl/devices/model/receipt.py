@@ -4,7 +4,6 @@ The worker writes the receipt and the manager validates it. It proves that an im
 """
 
 from collections.abc import Iterator
-from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
@@ -35,10 +34,10 @@ _ALWAYS_HASHED: Final = (
 )
 """Hashed even when empty or false."""
 _CLAIM_FIELDS: Final = ("stage", "reservationID", "policyEpoch", "controlRevision", "claimedAt")
-_REQUIRED: Final = ("upgradeUID", "deviceUID", "sourceDigest", "sourceIdentityHash", "targetVersion", "runningVersion")
-_REQUIRED_IF_MANAGED: Final = (
-    *("nodeUID", "physicalIdentity", "managedProtocolVersion", "policyUID", "policyResourceVersion"),
-    *("workerRevision", "trustIdentityHash"),
+_REQUIRED: Final = (
+    *("upgradeUID", "deviceUID", "sourceDigest", "sourceIdentityHash", "targetVersion", "runningVersion", "nodeUID"),
+    *("physicalIdentity", "managedProtocolVersion", "policyUID", "policyResourceVersion", "workerRevision"),
+    "trustIdentityHash",
 )
 
 
@@ -90,38 +89,29 @@ def matches_target(version: str, target: str) -> bool:
     return bool(target) and (version == target or version.startswith(f"{target}."))
 
 
-def validate_receipt(receipt: JsonObject, *, managed: bool = True) -> str:
-    """Return the receipt's first problem, or "" if it proves a prepared device.
-
-    Args:
-        managed: the upgrade belongs to a rollout, which requires additional fields.
-    """
-    return next(_iter_problems(receipt, managed), "")
+def validate_receipt(receipt: JsonObject) -> str:
+    """Return the receipt's first problem, or "" if it proves a prepared device."""
+    return next(_iter_problems(receipt), "")
 
 
-def _iter_problems(receipt: JsonObject, managed: bool) -> Iterator[str]:
-    needed = (*_REQUIRED, *(_REQUIRED_IF_MANAGED if managed else ()))
-    missing = [name for name in needed if not get_str(receipt, name)]
+def _iter_problems(receipt: JsonObject) -> Iterator[str]:
+    missing = [name for name in _REQUIRED if not get_str(receipt, name)]
     if missing:
         yield f"the receipt lacks {', '.join(missing)}"
     if get_str(receipt, "protocolVersion") != PREPARE_PROTOCOL or get_str(receipt, "contentBinding") != CONTENT_BINDING:
         yield "the receipt uses an unsupported protocol"
     if not is_hash(get_str(receipt, "receiptHash")) or get_str(receipt, "receiptHash") != receipt_hash(receipt):
         yield "the receipt was modified: its hash does not match"
-    yield from _check_times(get_time(receipt, "installStartedAt"), get_time(receipt, "preparedAt"))
+    started, prepared = get_time(receipt, "installStartedAt"), get_time(receipt, "preparedAt")
+    if started is None or prepared is None or prepared < started:
+        yield "the receipt is dated before the installation started"
     target, validated = get_str(receipt, "targetVersion"), get_str(receipt, "validatedVersion")
     if not matches_target(validated, target):
         yield f"{validated or 'nothing'} was validated, but the target is {target}"
     if matches_target(get_str(receipt, "runningVersion"), target):
         yield f"the device already runs {target}"
     yield from _check_supervisors(receipt)
-    if managed:
-        yield from _check_managed(receipt)
-
-
-def _check_times(started: datetime | None, prepared: datetime | None) -> Iterator[str]:
-    if started is None or prepared is None or prepared < started:
-        yield "the receipt is dated before the installation started"
+    yield from _check_managed(receipt)
 
 
 def _check_supervisors(receipt: JsonObject) -> Iterator[str]:

@@ -178,8 +178,7 @@ def test_the_order_of_claims_is_not_part_of_a_receipt():
     assert validate_receipt(one) == ""
 
 
-def test_a_receipt_outside_a_rollout_needs_less():
+def test_a_receipt_needs_the_fields_of_its_rollout():
     target = build_prepared_rollout()["status"]["frozenPlan"]["targets"][0]
     bare = a_receipt(target, None, nodeUID=None, policyUID=None, policyEpoch=None, managedMutationClaims=[])
-    assert validate_receipt(bare, managed=False) == ""
     assert "the receipt lacks nodeUID, policyUID" in validate_receipt(bare)
