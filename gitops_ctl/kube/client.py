@@ -10,7 +10,6 @@ import random
 from collections import Counter
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Sequence
 from dataclasses import dataclass
-from types import TracebackType
 from typing import Any, Final, Generic, Literal, Self, TypeVar
 
 import aiohttp
@@ -124,10 +123,8 @@ class KubeClient:
         await self._transport.__aenter__()
         return self
 
-    async def __aexit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
-    ) -> None:
-        await self._transport.__aexit__(kind, error, trace)
+    async def __aexit__(self, *_: object) -> None:
+        await self._transport.__aexit__()
 
     @property
     def calls(self) -> Counter[tuple[str, str]]:
@@ -349,11 +346,9 @@ class KubeClient:
             FieldConflict: other managers own some of the fields and `force` is False.
             ServerRefused: the content is invalid; see `fields` and `immutable_fields`.
         """
-        target = f"{path}/{subresource}" if subresource else path
         query = build_write_query(manager, force=force, dry_run=dry_run)
-        verb = "dry-run" if dry_run else "apply"
-        request = ApiRequest(verb, "PATCH", target, query, escape_for_yaml(_encode_body(body)), APPLY, account=account)
-        return await self._write(request, manager)
+        request = ApiRequest("apply", "PATCH", path, query, escape_for_yaml(_encode_body(body)), APPLY, account=account)
+        return await self._write(request, manager, subresource, dry_run=dry_run)
 
     async def patch_json(
         self,
@@ -370,8 +365,10 @@ class KubeClient:
         Raises:
             Conflict: a `test` operation failed.
         """
+        query = build_write_query(manager, dry_run=dry_run)
+        request = ApiRequest("patch", "PATCH", path, query, _encode(ops), JSON_PATCH, account=account)
         try:
-            return await self._patch(path, _encode(ops), JSON_PATCH, (manager, dry_run, account, subresource))
+            return await self._write(request, manager, subresource, dry_run=dry_run)
         except ServerRefused as error:
             if error.status == 422 and not error.fields:  # a failed `test`; a validation error would name its field
                 raise Conflict(error.message, subject=error.subject) from error
@@ -388,16 +385,9 @@ class KubeClient:
         subresource: str = "",
     ) -> JsonObject:
         """Apply a JSON merge patch: null removes a field, and lists are replaced."""
-        return await self._patch(path, _encode_body(body), MERGE_PATCH, (manager, dry_run, account, subresource))
-
-    async def _patch(
-        self, path: str, body: bytes, content_type: str, options: tuple[str, bool, str | None, str]
-    ) -> JsonObject:
-        manager, dry_run, account, subresource = options
-        target = f"{path}/{subresource}" if subresource else path
         query = build_write_query(manager, dry_run=dry_run)
-        verb = "dry-run" if dry_run else "patch"
-        return await self._write(ApiRequest(verb, "PATCH", target, query, body, content_type, account=account), manager)
+        request = ApiRequest("patch", "PATCH", path, query, _encode_body(body), MERGE_PATCH, account=account)
+        return await self._write(request, manager, subresource, dry_run=dry_run)
 
     async def replace(
         self,
@@ -414,12 +404,15 @@ class KubeClient:
         Raises:
             Conflict: the object changed since it was read.
         """
-        target = f"{path}/{subresource}" if subresource else path
-        verb = "dry-run" if dry_run else "update"
         query = build_write_query(manager, dry_run=dry_run)
-        return await self._write(ApiRequest(verb, "PUT", target, query, _encode_body(body), account=account), manager)
+        request = ApiRequest("update", "PUT", path, query, _encode_body(body), account=account)
+        return await self._write(request, manager, subresource, dry_run=dry_run)
 
-    async def _write(self, request: ApiRequest, manager: str) -> JsonObject:
+    async def _write(self, request: ApiRequest, manager: str, subresource: str, *, dry_run: bool) -> JsonObject:
+        if subresource:
+            request.path += f"/{subresource}"
+        if dry_run:
+            request.verb = "dry-run"
         if manager and is_own_status_write(request):
             return self._decode(await self._status_guard.perform(self._transport, request, manager=manager))
         return self._decode(await self._transport.perform(request))

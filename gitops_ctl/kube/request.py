@@ -13,7 +13,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import lru_cache
-from types import TracebackType
 from typing import Final, Self
 from urllib.parse import urlencode
 
@@ -155,9 +154,7 @@ class HttpTransport:
         self._watches = self._create_session(total_s=None)
         return self
 
-    async def __aexit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
-    ) -> None:
+    async def __aexit__(self, *_: object) -> None:
         for session in (self._requests, self._watches):
             if session is not None:
                 await session.close()

@@ -112,13 +112,15 @@ def diff_trees(
         Refused: TREE_LIMIT, MALFORMED_OBJECT or REPOSITORY_DAMAGED.
     """
     changes: list[PathChange] = []
-    _compare(store, (old or EMPTY_TREE, new or EMPTY_TREE), "", changes, _Budget(limits))
+    _compare(store, old, new, "", changes, _Budget(limits))
     changes.sort(key=lambda change: change.path)
     return tuple(changes)
 
 
-def _compare(store: TreeReader, pair: tuple[str, str], prefix: str, changes: list[PathChange], budget: _Budget) -> None:
-    before, after = store.tree(pair[0]), store.tree(pair[1])
+def _compare(
+    store: TreeReader, old_id: str | None, new_id: str | None, prefix: str, changes: list[PathChange], budget: _Budget
+) -> None:
+    before, after = store.tree(old_id or EMPTY_TREE), store.tree(new_id or EMPTY_TREE)
     if len(before) == len(after):  # usually the same names, so drop equal pairs before building sets
         unequal = [both for both in zip(before, after, strict=True) if both[0] != both[1]]
         before, after = tuple(item for item, _ in unequal), tuple(item for _, item in unequal)
@@ -132,7 +134,7 @@ def _compare(store: TreeReader, pair: tuple[str, str], prefix: str, changes: lis
         left_tree = left.id if left is not None and left.mode == DIRECTORY else None
         right_tree = right.id if right is not None and right.mode == DIRECTORY else None
         if left_tree or right_tree:
-            _compare(store, (left_tree or EMPTY_TREE, right_tree or EMPTY_TREE), f"{path}/", changes, budget)
+            _compare(store, left_tree, right_tree, f"{path}/", changes, budget)
         left_file = None if left_tree else left
         right_file = None if right_tree else right
         if left_file or right_file:

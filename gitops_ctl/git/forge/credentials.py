@@ -6,13 +6,14 @@ missing object or key raises an error that names it; it never becomes an empty v
 
 from base64 import b64decode
 from collections.abc import Mapping
+from dataclasses import dataclass, field
 from typing import Final
 from urllib.parse import urlsplit
 
 from gitops_ctl.api.gitops.kinds import GitSource
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused
-from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.repository.remote.transport import Credentials
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.git.forge.github_app import AppLogin, GithubAppTokens
@@ -24,6 +25,28 @@ TOKEN_USER: Final = "x-access-token"  # noqa: S105  a user name
 """The user name sent with a token over https. Forges ignore it."""
 APP_ID, APP_INSTALLATION, APP_KEY = "githubAppID", "githubAppInstallationID", "githubAppPrivateKey"
 """The keys of a GitHub App's Secret, named as in Flux and Argo CD."""
+
+
+@dataclass(frozen=True, slots=True)
+class SecretData:
+    """The keys of one Secret. `subject` names it in errors."""
+
+    data: Mapping[str, bytes] = field(repr=False)
+    subject: str
+
+    @property
+    def is_app(self) -> bool:
+        return APP_ID in self.data or APP_KEY in self.data
+
+    def decode(self, key: str, *, default: str = "", strip: bool = True) -> str:
+        if key not in self.data:
+            return default
+        try:
+            text = self.data[key].decode()
+        except UnicodeDecodeError:
+            # The cause would show bytes of the secret.
+            raise _build_error(f"the key {key} is not valid UTF-8", self.subject, "store it as text") from None
+        return text.strip() if strip else text
 
 
 async def read_credentials(
@@ -38,46 +61,35 @@ async def read_credentials(
     reference = source.spec.credentials_secret_ref
     if reference is None:
         return None
-    data = await _read_secret(client, namespace=source.metadata.namespace, name=reference.name)
-    subject = f"Secret/{source.metadata.namespace}/{reference.name}"
-    if "bearerToken" in data:
-        return Credentials(bearer_token=_decode_bearer_token(data, subject=subject))
-    if "identity" in data:
-        passphrase = _decode(data, "password", subject=subject) if "password" in data else ""
-        key = _decode(data, "identity", subject=subject, strip=False)
-        return Credentials(ssh_private_key=key, passphrase=passphrase)
-    if "username" in data and "password" in data:
-        username, password = (_decode(data, key, subject=subject) for key in ("username", "password"))
-        return Credentials(username=username, password=password)
-    if _is_app(data):
+    secret = await _read_secret(client, source, reference.name)
+    if "bearerToken" in secret.data:
+        token = secret.decode("bearerToken")
+        if not (token.isascii() and token.isprintable()):
+            message = "the key bearerToken contains a line break or a character other than printable ASCII"
+            raise _build_error(message, secret.subject, "store only the token")
+        return Credentials(bearer_token=token)
+    if "identity" in secret.data:
+        return _decode_identity(secret)
+    if "username" in secret.data and "password" in secret.data:
+        return Credentials(username=secret.decode("username"), password=secret.decode("password"))
+    if secret.is_app:
         if source.spec.url.startswith("ssh://"):
-            message, hint = "a GitHub App cannot log in over ssh", "use the repository's https URL"
-            raise BlockedError(message, code=ErrorCode.CREDENTIALS_MISSING, subject=subject, hint=hint)
-        return Credentials(TOKEN_USER, await _log_in_as_app(client, data, source=source, apps=apps, subject=subject))
-    raise BlockedError(
-        f"the Secret has none of: username and password; bearerToken; identity; {APP_ID} and {APP_KEY}",
-        code=ErrorCode.CREDENTIALS_MISSING,
-        subject=subject,
-        hint="add the keys that the server requires",
-    )
+            raise _build_error("a GitHub App cannot log in over ssh", secret.subject, "use the repository's https URL")
+        return Credentials(TOKEN_USER, await _log_in_as_app(client, secret, source=source, apps=apps))
+    message = f"the Secret has none of: username and password; bearerToken; identity; {APP_ID} and {APP_KEY}"
+    raise _build_error(message, secret.subject, "add the keys that the server requires")
 
 
 async def read_ca_bundle(client: KubeClient, *, source: GitSource) -> bytes | None:
     """Return the GitSource's PEM CA bundle, or None to use the system CAs."""
     reference = source.spec.ca_config_map_ref
-    if reference is None:
-        return None
-    return await _read_config_map_key(client, namespace=source.metadata.namespace, name=reference.name, key="ca.crt")
+    return None if reference is None else await _read_config_map_key(client, source, reference.name, "ca.crt")
 
 
 async def read_known_hosts(client: KubeClient, *, source: GitSource) -> bytes | None:
     """Return the GitSource's known_hosts data, or None if it has none."""
     reference = source.spec.known_hosts_config_map_ref
-    if reference is None:
-        return None
-    return await _read_config_map_key(
-        client, namespace=source.metadata.namespace, name=reference.name, key="known_hosts"
-    )
+    return None if reference is None else await _read_config_map_key(client, source, reference.name, "known_hosts")
 
 
 async def read_webhook_secret(client: KubeClient, *, source: GitSource) -> bytes | None:
@@ -85,11 +97,10 @@ async def read_webhook_secret(client: KubeClient, *, source: GitSource) -> bytes
     forge = source.spec.forge
     if forge is None or forge.webhook_secret_ref is None:
         return None
-    name = forge.webhook_secret_ref.name
-    data = await _read_secret(client, namespace=source.metadata.namespace, name=name)
-    if WEBHOOK_KEY not in data:
-        raise _missing_key_error(f"Secret/{source.metadata.namespace}/{name}", key=WEBHOOK_KEY)
-    return data[WEBHOOK_KEY].strip()
+    secret = await _read_secret(client, source, forge.webhook_secret_ref.name)
+    if WEBHOOK_KEY not in secret.data:
+        raise _missing_key_error(secret.subject, key=WEBHOOK_KEY)
+    return secret.data[WEBHOOK_KEY].strip()
 
 
 async def read_forge_token(client: KubeClient, *, source: GitSource, apps: GithubAppTokens | None = None) -> str:
@@ -101,10 +112,8 @@ async def read_forge_token(client: KubeClient, *, source: GitSource, apps: Githu
     forge = source.spec.forge
     if forge is None or forge.credentials_secret_ref is None:
         return ""
-    name = forge.credentials_secret_ref.name
-    data = await _read_secret(client, namespace=source.metadata.namespace, name=name)
-    subject = f"Secret/{source.metadata.namespace}/{name}"
-    return await _read_token(client, data, source=source, apps=apps, subject=subject)
+    secret = await _read_secret(client, source, forge.credentials_secret_ref.name)
+    return await _read_token(client, secret, source=source, apps=apps)
 
 
 async def read_push_credentials(
@@ -121,21 +130,17 @@ async def read_push_credentials(
     forge = source.spec.forge
     if forge is None or forge.credentials_secret_ref is None:
         return await read_credentials(client, source=source, apps=apps)
-    name = forge.credentials_secret_ref.name
-    data = await _read_secret(client, namespace=source.metadata.namespace, name=name)
-    subject = f"Secret/{source.metadata.namespace}/{name}"
+    secret = await _read_secret(client, source, forge.credentials_secret_ref.name)
     if not source.spec.url.startswith("ssh://"):
-        token = await _read_token(client, data, source=source, apps=apps, subject=subject)
-        username = _decode(data, "username", subject=subject) if "username" in data else TOKEN_USER
-        return Credentials(username=username, password=token)
-    if "identity" not in data:
+        token = await _read_token(client, secret, source=source, apps=apps)
+        return Credentials(username=secret.decode("username", default=TOKEN_USER), password=token)
+    if "identity" not in secret.data:
         return await read_credentials(client, source=source, apps=apps)
-    passphrase = _decode(data, "password", subject=subject) if "password" in data else ""
-    return Credentials(ssh_private_key=_decode(data, "identity", subject=subject, strip=False), passphrase=passphrase)
+    return _decode_identity(secret)
 
 
-async def read_signing_key(client: KubeClient, *, source: GitSource) -> tuple[Mapping[str, bytes], str]:
-    """Return the data and name of the proposer's key Secret. Nothing else reads this Secret.
+async def read_signing_key(client: KubeClient, *, source: GitSource) -> SecretData:
+    """Return the proposer's key Secret. Nothing else reads this Secret.
 
     Raises:
         BlockedError: the GitSource has no proposer, or the Secret does not exist.
@@ -147,36 +152,34 @@ async def read_signing_key(client: KubeClient, *, source: GitSource) -> tuple[Ma
             code=ErrorCode.PROPOSER_MISSING,
             subject=f"GitSource/{source.metadata.namespace}/{source.metadata.name}",
         )
-    name = proposer.signing_key_secret_ref.name
-    data = await _read_secret(client, namespace=source.metadata.namespace, name=name)
-    return data, f"Secret/{source.metadata.namespace}/{name}"
+    return await _read_secret(client, source, proposer.signing_key_secret_ref.name)
+
+
+def _decode_identity(secret: SecretData) -> Credentials:
+    return Credentials(passphrase=secret.decode("password"), ssh_private_key=secret.decode("identity", strip=False))
 
 
 async def _read_token(
-    client: KubeClient, data: Mapping[str, bytes], *, source: GitSource, apps: GithubAppTokens | None, subject: str
+    client: KubeClient, secret: SecretData, *, source: GitSource, apps: GithubAppTokens | None
 ) -> str:
-    if "token" in data:
-        return _decode(data, "token", subject=subject)
-    if not _is_app(data):
-        raise _missing_key_error(subject, key="token")
-    return await _log_in_as_app(client, data, source=source, apps=apps, subject=subject)
-
-
-def _is_app(data: Mapping[str, bytes]) -> bool:
-    return APP_ID in data or APP_KEY in data
+    if "token" in secret.data:
+        return secret.decode("token")
+    if not secret.is_app:
+        raise _missing_key_error(secret.subject, key="token")
+    return await _log_in_as_app(client, secret, source=source, apps=apps)
 
 
 async def _log_in_as_app(
-    client: KubeClient, data: Mapping[str, bytes], *, source: GitSource, apps: GithubAppTokens | None, subject: str
+    client: KubeClient, secret: SecretData, *, source: GitSource, apps: GithubAppTokens | None
 ) -> str:
     """Return an installation token for the repository in `spec.forge`, or else for that in `spec.url`."""
     for key in (APP_ID, APP_KEY):
-        if not data.get(key, b"").strip():
-            raise _missing_key_error(subject, key=key)
+        if not secret.data.get(key, b"").strip():
+            raise _missing_key_error(secret.subject, key=key)
     forge = source.spec.forge
     if apps is None or (forge is not None and forge.provider not in ("github", "plain")):
-        message, hint = "a GitHub App cannot log in here", "store a token, or set spec.forge.provider to github"
-        raise BlockedError(message, code=ErrorCode.CREDENTIALS_MISSING, subject=subject, hint=hint)
+        hint = "store a token, or set spec.forge.provider to github"
+        raise _build_error("a GitHub App cannot log in here", secret.subject, hint)
     if forge is not None and forge.provider == "github":
         base_url, project = forge.base_url, forge.project
     else:
@@ -185,75 +188,43 @@ async def _log_in_as_app(
     login = AppLogin(
         api_url=get_api_url("github", base_url),
         project=project,
-        app_id=_decode(data, APP_ID, subject=subject),
-        installation_id=_decode(data, APP_INSTALLATION, subject=subject) if APP_INSTALLATION in data else "",
-        private_key=data[APP_KEY],
+        app_id=secret.decode(APP_ID),
+        installation_id=secret.decode(APP_INSTALLATION),
+        private_key=secret.data[APP_KEY],
         ca=await read_ca_bundle(client, source=source),
-        subject=subject,
+        subject=secret.subject,
     )
     return await apps.get(login)
 
 
-async def _read_secret(client: KubeClient, *, namespace: str, name: str) -> Mapping[str, bytes]:
-    path = f"/api/v1/namespaces/{namespace}/secrets/{name}"
+async def _read_secret(client: KubeClient, source: GitSource, name: str) -> SecretData:
+    data, subject = await _read_data(client, source, "Secret", name)
     try:
-        obj = await client.get(path)
-    except NotFound as error:
-        raise BlockedError(
-            "the Secret does not exist",
-            code=ErrorCode.CREDENTIALS_MISSING,
-            subject=f"Secret/{namespace}/{name}",
-        ) from error
-    try:
-        return {key: b64decode(str(value), validate=True) for key, value in get_object(obj, "data").items()}
+        return SecretData({key: b64decode(str(value), validate=True) for key, value in data.items()}, subject)
     except ValueError as error:
-        raise Refused("the Secret's data is not base64", subject=f"Secret/{namespace}/{name}") from error
+        raise Refused("the Secret's data is not base64", subject=subject) from error
 
 
-async def _read_config_map_key(client: KubeClient, *, namespace: str, name: str, key: str) -> bytes:
-    subject = f"ConfigMap/{namespace}/{name}"
-    try:
-        obj = await client.get(f"/api/v1/namespaces/{namespace}/configmaps/{name}")
-    except NotFound as error:
-        raise BlockedError(
-            "the ConfigMap does not exist", code=ErrorCode.CREDENTIALS_MISSING, subject=subject
-        ) from error
-    text = get_str(obj, "data", key)
-    if not text.strip():
+async def _read_config_map_key(client: KubeClient, source: GitSource, name: str, key: str) -> bytes:
+    data, subject = await _read_data(client, source, "ConfigMap", name)
+    if not get_str(data, key).strip():
         raise _missing_key_error(subject, key=key)
-    return text.encode()
+    return get_str(data, key).encode()
+
+
+async def _read_data(client: KubeClient, source: GitSource, kind: str, name: str) -> tuple[JsonObject, str]:
+    """Return the data of a Secret or ConfigMap, and its name for errors."""
+    namespace = source.metadata.namespace
+    subject = f"{kind}/{namespace}/{name}"
+    try:
+        return get_object(await client.get(f"/api/v1/namespaces/{namespace}/{kind.lower()}s/{name}"), "data"), subject
+    except NotFound as error:
+        raise _build_error(f"the {kind} does not exist", subject) from error
 
 
 def _missing_key_error(subject: str, *, key: str) -> BlockedError:
-    return BlockedError(
-        f"the key {key} is missing or empty",
-        code=ErrorCode.CREDENTIALS_MISSING,
-        subject=subject,
-        hint=f"add the key {key}",
-    )
+    return _build_error(f"the key {key} is missing or empty", subject, f"add the key {key}")
 
 
-def _decode_bearer_token(data: Mapping[str, bytes], *, subject: str) -> str:
-    """Return the token, which must be valid in a header without escaping."""
-    token = _decode(data, "bearerToken", subject=subject)
-    if not (token.isascii() and token.isprintable()):
-        raise BlockedError(
-            "the key bearerToken contains a line break or a character other than printable ASCII",
-            code=ErrorCode.CREDENTIALS_MISSING,
-            subject=subject,
-            hint="store only the token",
-        )
-    return token
-
-
-def _decode(data: Mapping[str, bytes], key: str, *, subject: str, strip: bool = True) -> str:
-    try:
-        text = data[key].decode()
-    except UnicodeDecodeError:
-        raise BlockedError(
-            f"the key {key} is not valid UTF-8",
-            code=ErrorCode.CREDENTIALS_MISSING,
-            subject=subject,
-            hint="store it as text",
-        ) from None  # the cause would show bytes of the secret
-    return text.strip() if strip else text
+def _build_error(message: str, subject: str, hint: str = "") -> BlockedError:
+    return BlockedError(message, code=ErrorCode.CREDENTIALS_MISSING, subject=subject, hint=hint)

@@ -273,7 +273,7 @@ class ProposalBranch:
                 ours=True,
                 is_current=same and parent == base.commit,
                 same_edit=same,
-                conflicts=any(_has_conflict(store, path, (parent, commit, base.commit)) for path in result.changed),
+                conflicts=any(_has_conflict(store, path, parent, commit, base.commit) for path in result.changed),
                 parent=parent,
             )
 
@@ -296,10 +296,10 @@ def _has_files(store: ObjectStore, tree: str, result: EditedFiles) -> bool:
     return all(read_file(store, tree, path) == file for path, file in result.files.items())
 
 
-def _has_conflict(store: ObjectStore, path: str, commits: tuple[str, str, str]) -> bool:
-    """Return True if the file conflicts with the base. `commits` is (parent, proposal, current base)."""
+def _has_conflict(store: ObjectStore, path: str, parent: str, proposal: str, base: str) -> bool:
+    """Return True if the change of the file from `parent` to `proposal` conflicts with the commit `base`."""
     sides = []
-    for commit in commits:
+    for commit in (parent, proposal, base):
         try:
             file = read_file(store, store.links(commit).tree, path)
         except (Refused, NotFound):

@@ -65,9 +65,9 @@ async def open_branch(deps: ProposalDependencies, source: GitSource, *, allow_fi
 
 async def load_authorship(deps: ProposalDependencies, source: GitSource, proposal: Proposal) -> Authorship:
     """Return the GitSource's proposer identity and key, dated at the Proposal's creation."""
-    data, subject = await credentials.read_signing_key(deps.client, source=source)
+    secret = await credentials.read_signing_key(deps.client, source=source)
     proposer = source.spec.proposer
     assert proposer is not None
-    signer = load_signer(data, subject=subject, clock=deps.clock)
+    signer = load_signer(secret.data, subject=secret.subject, clock=deps.clock)
     created = proposal.metadata.creation_timestamp or ""
     return Authorship(GitIdentity(proposer.name, proposer.email), from_rfc3339(created), signer)

@@ -349,8 +349,7 @@ class ProposalExecutor:
     async def _move_to_next_branch(self, observed: _Observation) -> PullRequest | None:
         """Continue under the next branch name and close the old pull request, without a force push."""
         old = observed.pull
-        first = self._request.first_branch
-        branch = add_suffix(first, parse_suffix(observed.inputs.branch, first=first) + 1)
+        branch = self._get_next_branch(observed.inputs.branch)
         existing = await self._find_open(branch)
         tip = await self._observe_tip(branch, pull=existing, view=observed.view)
         if tip is not None and not tip.ours:

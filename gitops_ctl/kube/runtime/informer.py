@@ -157,7 +157,7 @@ class Informer(Generic[T]):
         """
         self._handlers.append((handler, on_error))
         for key, entry in list(self.cache.entries().items()):
-            self._call_handler(CacheChange("added", key, None, entry), (handler, on_error))
+            self._call_handler(CacheChange("added", key, None, entry), handler, on_error)
 
     def relist(self) -> None:
         """Force a full list when the current watch ends."""
@@ -351,13 +351,12 @@ class Informer(Generic[T]):
 
     def _apply_change(self, change: CacheChange[T]) -> None:
         self.cache.apply_change(change)
-        for registered in self._handlers:
-            self._call_handler(change, registered)
+        for handler, on_error in self._handlers:
+            self._call_handler(change, handler, on_error)
 
     def _call_handler(
-        self, change: CacheChange[T], registered: tuple[Handler[T], Callable[[NamespacedName], None] | None]
+        self, change: CacheChange[T], handler: Handler[T], on_error: Callable[[NamespacedName], None] | None
     ) -> None:
-        handler, on_error = registered
         try:
             handler(change)
         except Exception:  # a failing handler must not stop the cache; `on_error` still enqueues the key

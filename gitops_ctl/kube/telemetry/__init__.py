@@ -1,1 +1,4 @@
-"""Logs and metrics. Every layer may import this package."""
+"""Logs, metrics, and the HTTP endpoints for probes and scrapes.
+
+Start at `metrics`: each kind of process has one subclass of `ProcessMetrics`, from which the reference page is generated.
+"""

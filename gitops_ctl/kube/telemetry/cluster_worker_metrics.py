@@ -1,49 +1,29 @@
 """Metrics of the cluster worker. Labels are bounded, as in the manager."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from typing import Final
 
-from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, generate_latest
-
-from gitops_ctl.kube.telemetry.controller_metrics import SECONDS
-from gitops_ctl.kube.telemetry.metrics import RequestCollector
+from gitops_ctl.kube.telemetry.metrics import ProcessMetrics, RequestCounts
 
 MACHINE_STATES: Final = ("reachable", "unreachable", "unseen")
 
 
-class ClusterWorkerMetrics:
+class ClusterWorkerMetrics(ProcessMetrics):
     """The cluster worker's metrics registry."""
 
-    def __init__(self, *, requests: Callable[[], Mapping[tuple[str, str], int]] = dict) -> None:
-        """`requests` returns the cumulative request counts to the worker's own API server."""
-        self.registry = CollectorRegistry()
-        self.registry.register(RequestCollector(requests))
-        self.clusters = Gauge(
-            "gitops_ctl_worker_clusters", "TalosClusters that this worker serves.", registry=self.registry
+    def __init__(self, *, requests: RequestCounts = dict) -> None:
+        super().__init__(requests=requests)
+        self.clusters = self._gauge("gitops_ctl_worker_clusters", "TalosClusters that this worker serves.")
+        self.machines = self._gauge("gitops_ctl_worker_machines", "Machines by their last observed state.", ["state"])
+        self.effects_running = self._gauge(
+            "gitops_ctl_worker_effects_running", "Requests that this worker is executing."
         )
-        self.machines = Gauge(
-            "gitops_ctl_worker_machines",
-            "Machines by their last observed state.",
-            ["state"],
-            registry=self.registry,
-        )
-        self.effects_running = Gauge(
-            "gitops_ctl_worker_effects_running",
-            "Requests that this worker is executing.",
-            registry=self.registry,
-        )
-        self.effects = Counter(
+        self.effects = self._counter(
             "gitops_ctl_worker_effects",
             "Requests that this worker completed, by action and result.",
             ["action", "result"],
-            registry=self.registry,
         )
-        self.loop_lag_seconds = Histogram(
-            "gitops_ctl_event_loop_lag_seconds",
-            "Scheduling delay of the event loop.",
-            buckets=SECONDS,
-            registry=self.registry,
-        )
+        self.loop_lag_seconds = self._add_loop_lag()
 
     def set_gauges(self, *, clusters: int, machines: Mapping[str, int], running: int) -> None:
         """Set the gauges before a scrape. `machines` holds counts by state."""
@@ -51,7 +31,3 @@ class ClusterWorkerMetrics:
         self.effects_running.set(running)
         for state in MACHINE_STATES:
             self.machines.labels(state).set(machines.get(state, 0))
-
-    def render(self) -> bytes:
-        """Return all metrics in the Prometheus text format."""
-        return generate_latest(self.registry)

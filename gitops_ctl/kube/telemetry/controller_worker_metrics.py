@@ -1,44 +1,36 @@
 """Metrics of a network controller's worker. Labels are bounded: methods, results and phases, never names."""
 
 import collections
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Final
 
-from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, generate_latest
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
-from gitops_ctl.kube.telemetry.controller_metrics import SECONDS, ControllerMetrics
-from gitops_ctl.kube.telemetry.metrics import RequestCollector
+from gitops_ctl.kube.telemetry.controller_metrics import ControllerMetrics
+from gitops_ctl.kube.telemetry.metrics import ProcessMetrics, RequestCounts
 
 _PREFIX: Final = "gitops_ctl_network_controller"
 
 
-class ControllerWorkerMetrics(Collector):
+class ControllerWorkerMetrics(ProcessMetrics, Collector):
     """The controller worker's metrics registry.
 
     Attributes:
         endpoint_requests: the requests to the network controller so far, by method and status class.
     """
 
-    def __init__(self, *, requests: Callable[[], Mapping[tuple[str, str], int]] = dict) -> None:
-        """`requests` returns the cumulative request counts to the Kubernetes API server."""
+    def __init__(self, *, requests: RequestCounts = dict) -> None:
+        super().__init__(requests=requests)
         self.endpoint_requests: Mapping[tuple[str, str], int] = {}
         self._configs: dict[str, tuple[str, int]] = {}
-        self.registry = CollectorRegistry()
-        self.registry.register(RequestCollector(requests))
         self.registry.register(self)
         self.controllers = ControllerMetrics(self.registry)
-        self.loop_lag_seconds = Histogram(
-            "gitops_ctl_event_loop_lag_seconds",
-            "Scheduling delay of the event loop.",
-            buckets=SECONDS,
-            registry=self.registry,
-        )
-        self.up = Gauge(f"{_PREFIX}_up", "1 if the last health probe succeeded.", registry=self.registry)
-        self.operations = Counter(
-            f"{_PREFIX}_operations", "Writes by change and first result.", ["change", "result"], registry=self.registry
+        self.loop_lag_seconds = self._add_loop_lag()
+        self.up = self._gauge(f"{_PREFIX}_up", "1 if the last health probe succeeded.")
+        self.operations = self._counter(
+            f"{_PREFIX}_operations", "Writes by change and first result.", ["change", "result"]
         )
 
     def observe_config(self, name: str, status: JsonObject) -> None:
@@ -56,7 +48,3 @@ class ControllerWorkerMetrics(Collector):
             configs.add_metric([phase], count)
         drift = sum(count for _, count in self._configs.values())
         yield from (requests, configs, GaugeMetricFamily(f"{_PREFIX}_drift", "Differences of all configs.", drift))
-
-    def render(self) -> bytes:
-        """Return the Prometheus text format."""
-        return generate_latest(self.registry)

@@ -3,54 +3,38 @@
 from collections.abc import Callable, Mapping
 from typing import Final
 
-from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, generate_latest
-
-from gitops_ctl.kube.telemetry.controller_metrics import SECONDS, ControllerMetrics
-from gitops_ctl.kube.telemetry.metrics import RequestCollector
+from gitops_ctl.kube.telemetry.controller_metrics import ControllerMetrics
+from gitops_ctl.kube.telemetry.metrics import ProcessMetrics, RequestCounts
 
 DEVICE_STATES: Final = ("loaded", "unusable", "unseen")
 
 
-class DeviceMetrics:
+class DeviceMetrics(ProcessMetrics):
     """The metrics registry of one device worker plane."""
 
-    def __init__(self, *, requests: Callable[[], Mapping[tuple[str, str], int]] = dict) -> None:
-        """`requests` returns the cumulative API request counts by verb and resource."""
+    def __init__(self, *, requests: RequestCounts = dict) -> None:
+        super().__init__(requests=requests)
         self.count_configs: Callable[[], Mapping[str, int]] = dict
-        self.registry = CollectorRegistry()
-        self.registry.register(RequestCollector(requests))
         self.controllers = ControllerMetrics(self.registry)
-        self.devices = Gauge(
+        self.devices = self._gauge(
             "gitops_ctl_device_worker_devices",
             "CiscoDevices of the namespace, by whether their Secrets are loaded and usable.",
             ["state"],
-            registry=self.registry,
         )
-        self.observations = Counter(
+        self.observations = self._counter(
             "gitops_ctl_device_worker_looks",
             "Device observations by task (sample, preflight, node, config) and result.",
             ["duty", "result"],
-            registry=self.registry,
         )
-        self.configs = Gauge(
-            "gitops_ctl_device_worker_configs",
-            "IOSXEConfigs of the namespace, by phase.",
-            ["phase"],
-            registry=self.registry,
+        self.configs = self._gauge(
+            "gitops_ctl_device_worker_configs", "IOSXEConfigs of the namespace, by phase.", ["phase"]
         )
-        self.config_write_seconds = Histogram(
+        self.config_write_seconds = self._histogram(
             "gitops_ctl_device_worker_config_write_seconds",
             "Duration of configuration transactions, by trigger and result.",
             ["trigger", "result"],
-            buckets=SECONDS,
-            registry=self.registry,
         )
-        self.loop_lag_seconds = Histogram(
-            "gitops_ctl_event_loop_lag_seconds",
-            "Scheduling delay of the event loop.",
-            buckets=SECONDS,
-            registry=self.registry,
-        )
+        self.loop_lag_seconds = self._add_loop_lag()
 
     def count(self, task: str, succeeded: bool) -> None:
         """Count one finished observation."""
@@ -70,7 +54,3 @@ class DeviceMetrics:
     def observe_config_write(self, trigger: str, result: str, seconds: float) -> None:
         """Count one configuration transaction."""
         self.config_write_seconds.labels(trigger, result).observe(seconds)
-
-    def render(self) -> bytes:
-        """Return all metrics in the Prometheus text format."""
-        return generate_latest(self.registry)
