@@ -115,6 +115,7 @@ nav:
       - glossary.md
   - Develop:
       - explanation/architecture.md
+      - explanation/hand-written-code.md
       - explanation/drivers.md
       - Mapping tables: reference/mapping-tables.md
       - howto/conformance.md
