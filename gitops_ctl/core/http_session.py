@@ -108,7 +108,8 @@ class _Connector(aiohttp.TCPConnector):
     def __init__(self) -> None:
         # The limit is per server, so that one that hangs cannot use up the connections of the others.
         super().__init__(limit=0, limit_per_host=100, keepalive_timeout=_KEEPALIVE_S, use_dns_cache=False)
-        self._factory = partial(_LenientResponseHandler, loop=self._loop)
+        handler: type[ResponseHandler] = _LenientResponseHandler
+        self._factory = partial(handler, loop=self._loop)
 
 
 class HttpSession:

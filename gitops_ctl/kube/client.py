@@ -123,8 +123,8 @@ class KubeClient:
         await self._transport.__aenter__()
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        await self._transport.__aexit__()
+    async def __aexit__(self, *exception: object) -> None:
+        await self._transport.__aexit__(*exception)
 
     @property
     def calls(self) -> Counter[tuple[str, str]]:

@@ -296,10 +296,10 @@ def _has_files(store: ObjectStore, tree: str, result: EditedFiles) -> bool:
     return all(read_file(store, tree, path) == file for path, file in result.files.items())
 
 
-def _has_conflict(store: ObjectStore, path: str, parent: str, proposal: str, base: str) -> bool:
-    """Return True if the change of the file from `parent` to `proposal` conflicts with the commit `base`."""
+def _has_conflict(store: ObjectStore, path: str, parent: str, proposal: str, base_tip: str) -> bool:
+    """Return True if the change of the file from `parent` to `proposal` conflicts with `base_tip`."""
     sides = []
-    for commit in (parent, proposal, base):
+    for commit in (parent, proposal, base_tip):
         try:
             file = read_file(store, store.links(commit).tree, path)
         except (Refused, NotFound):
@@ -311,7 +311,7 @@ def _has_conflict(store: ObjectStore, path: str, parent: str, proposal: str, bas
     if sides[0].id == sides[2].id:
         return False
     try:
-        parent, ours, theirs = sides
-        return not store.repository.merge_file_from_index(parent, ours, theirs).automergeable
+        ancestor, ours, theirs = sides
+        return not store.repository.merge_file_from_index(ancestor, ours, theirs).automergeable
     except UnicodeDecodeError:
         return True
