@@ -39,7 +39,7 @@ class ProcessMetrics:
 class Metrics(ProcessMetrics):
     """The metrics of the manager."""
 
-    def __init__(self, *, requests: RequestCounts = dict) -> None:
+    def __init__(self, *, requests: RequestCounts = dict) -> None:  # whole: one list of metrics
         super().__init__(requests=requests)
         gauge = self._gauge
         counts = partial(CallbackCollector, self.registry, CounterMetricFamily)
