@@ -18,7 +18,7 @@ from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.api.schemas.generate import to_yaml
 from gitops_ctl.lab.demo.chart_objects import DRAIN_FILE, DRAIN_VALUES, MODEL_FILE, MODEL_VALUES
-from gitops_ctl.server.managed_topology import TOPOLOGY_FILE, TOPOLOGY_VALUES
+from gitops_ctl.server.managed_topology import QUARANTINE_FILE, QUARANTINE_VALUES, TOPOLOGY_FILE, TOPOLOGY_VALUES
 from gitops_ctl.server.network_controllers import CONTROLLER_FILE, CONTROLLER_VALUES
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -94,10 +94,11 @@ def render_topology_text() -> str:
     return _HEADER + "---\n".join(map(to_yaml, added))
 
 
-def render_drain_text() -> str:
-    """What a drain namespace adds to managed topology."""
+def render_topology_option_text(values: dict[str, Any]) -> str:
+    """What a further option adds to managed topology."""
     before = chart_objects(TOPOLOGY_VALUES)
-    return _HEADER + "---\n".join(to_yaml(tree) for tree in chart_objects(DRAIN_VALUES) if tree not in before)
+    added = [tree for tree in chart_objects(values) if tree not in before and tree["kind"] != "Deployment"]
+    return _HEADER + "---\n".join(map(to_yaml, added))
 
 
 def render_added_text(values: dict[str, Any]) -> str:
@@ -119,7 +120,8 @@ def main(arguments: Sequence[str]) -> int:
         TOPOLOGY_FILE: render_topology_text(),
         CONTROLLER_FILE: render_added_text(CONTROLLER_VALUES),
     }
-    texts[DRAIN_FILE] = render_drain_text()
+    texts[DRAIN_FILE] = render_topology_option_text(DRAIN_VALUES)
+    texts[QUARANTINE_FILE] = render_topology_option_text(QUARANTINE_VALUES)
     texts[MODEL_FILE] = render_added_text(MODEL_VALUES)
     stale = [path for path, text in texts.items() if not path.exists() or path.read_text() != text]
     for path in stale:

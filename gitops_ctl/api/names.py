@@ -158,6 +158,9 @@ RESTORE_HOLDER: Final = "gitops-ctl-restore/"
 MOVED_HOLDER: Final = "gitops-ctl-moved"
 """The holder of the manager's Lease after `backup --move`."""
 
+ADMISSION: Final = "gitops-ctl-admission"
+"""Name of the ConfigMap with the account lists of the admission policies."""
+
 MANAGER_ACCOUNT: Final = "gitops-ctl-manager"
 """Name of the manager's ServiceAccount."""
 

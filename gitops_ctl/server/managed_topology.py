@@ -1,6 +1,7 @@
 """Install managed topology into a local system from pre-rendered chart objects, without Helm."""
 
 import json
+from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
 from typing import Final
@@ -26,10 +27,12 @@ TOPOLOGY_VALUES: Final = {
         "namespaces": [PLACEHOLDER],
         "createFleetPolicy": True,
         "appHosting": True,
-        "quarantine": True,
+        "quarantine": False,
     }
 }
 TOPOLOGY_FILE: Final = Path(__file__).with_name("managed-topology.yaml")
+QUARANTINE_VALUES: Final = {"managedTopology": {**TOPOLOGY_VALUES["managedTopology"], "quarantine": True}}
+QUARANTINE_FILE: Final = Path(__file__).with_name("quarantine.yaml")
 
 
 def load_topology_objects(namespace: str) -> list[JsonObject]:
@@ -46,31 +49,32 @@ def load_rendered_objects(path: Path, namespace: str) -> list[JsonObject]:
 
 async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:
     """Apply a volume in place of a storage class, the chart's objects, and the local form of its fleet policy."""
-    await force_apply(client, RestMapper(client), obj=_build_journal_volume(namespace), manager=PRODUCT_MANAGER)
-    await apply_topology_objects(client, namespace, create_fleet_policy=False)
-    if create_fleet_policy:
-        await _create_fleet_policy(
-            client, build_local_policy(next(filter(_is_policy, load_topology_objects(namespace))))
-        )
+    objects = [
+        build_local_policy(obj) if _is_policy(obj) else obj
+        for obj in load_topology_objects(namespace)
+        if create_fleet_policy or not _is_policy(obj)
+    ]
+    await _apply_objects(client, namespace, (_build_journal_volume(namespace), *objects))
 
 
-async def apply_topology_objects(
-    client: KubeClient, namespace: str, *, create_fleet_policy: bool, quarantine: bool = False
-) -> None:
-    """Apply the device namespace and the chart's objects, those for `--worker-quarantine` only with `quarantine`.
+async def install_cluster_topology(client: KubeClient, namespace: str) -> None:
+    """Apply the chart's objects for a cluster with real Pods, which include those of `--worker-quarantine`.
 
     Raises:
         GitopsError: the server rejects an object.
     """
+    objects = (*load_topology_objects(namespace), *load_rendered_objects(QUARANTINE_FILE, namespace))
+    await _apply_objects(client, namespace, objects)
+
+
+async def _apply_objects(client: KubeClient, namespace: str, objects: Iterable[JsonObject]) -> None:
     mapper = RestMapper(client)
     namespace_object: JsonObject = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}
-    for obj in (namespace_object, *load_topology_objects(namespace)):
-        if not quarantine and get_str(obj, "metadata", "name") == "gitops-ctl-quarantine":
-            continue
-        if not _is_policy(obj):
-            await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
-        elif create_fleet_policy:
+    for obj in (namespace_object, *objects):
+        if _is_policy(obj):
             await _create_fleet_policy(client, obj)
+        else:
+            await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
 
 
 def _is_policy(obj: JsonObject) -> bool:

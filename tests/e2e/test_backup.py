@@ -10,6 +10,7 @@ import yaml
 
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
 from gitops_ctl.api.names import (
+    ADMISSION,
     ANNOTATION_ALLOW_HALTED_CHANGE,
     ANNOTATION_ALLOW_MASS_REMOVAL,
     SYSTEM_NAMESPACE,
@@ -17,7 +18,7 @@ from gitops_ctl.api.names import (
 from gitops_ctl.app.backup import restore
 from gitops_ctl.app.backup.archive import decrypt_backup, read_identities
 from gitops_ctl.app.backup.lease import FIELD_MANAGER
-from gitops_ctl.app.backup.model import ADMISSION, OWN_RESOURCES, RESOURCES, format_name
+from gitops_ctl.app.backup.model import OWN_RESOURCES, RESOURCES, format_name
 from gitops_ctl.app.bootstrap.rbac import ServiceAccountRef, build_grant
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.codes import ErrorCode

@@ -4,8 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.api.names import MANAGER_LEASE, SYSTEM_NAMESPACE
-from gitops_ctl.app.backup.model import ADMISSION
+from gitops_ctl.api.names import ADMISSION, MANAGER_LEASE, SYSTEM_NAMESPACE
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
@@ -32,7 +31,12 @@ class Installation:
 
     @property
     def sync_accounts(self) -> frozenset[str]:
-        return frozenset(line for key in _ACCOUNT_LISTS for line in get_str(self.admission, "data", key).split())
+        return get_sync_accounts(self.admission)
+
+
+def get_sync_accounts(admission: JsonObject) -> frozenset[str]:
+    """Return the accounts that the admission policies accept for a Sync, given their ConfigMap."""
+    return frozenset(line for key in _ACCOUNT_LISTS for line in get_str(admission, "data", key).splitlines() if line)
 
 
 async def fetch_installation(client: KubeClient) -> Installation:

@@ -16,8 +16,6 @@ from gitops_ctl.kube.resources import Resource
 FORMAT: Final = 1
 """Raise it when an earlier release would restore a new file wrongly."""
 
-ADMISSION: Final = "gitops-ctl-admission"
-"""The ConfigMap with the account lists of the admission policies."""
 CLUSTER_ROLE: Final = Resource(GroupVersionKind(RBAC_GROUP, "v1", "ClusterRole"), "clusterroles", namespaced=False)
 
 MODELS: Final[dict[str, type[Model]]] = {get_custom_kind(model).kind: model for model in ALL_KINDS}

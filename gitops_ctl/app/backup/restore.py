@@ -10,10 +10,10 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_FIRST_UID, GROUP, LABEL_OWNER, RESTORE_HOLDER
+from gitops_ctl.api.names import ADMISSION, ANNOTATION_FIRST_UID, GROUP, LABEL_OWNER, RESTORE_HOLDER
 from gitops_ctl.app.backup.installation import WORKER_ROLES, Installation, fetch_installation, list_objects
 from gitops_ctl.app.backup.lease import FIELD_MANAGER, start_manager, stop_manager
-from gitops_ctl.app.backup.model import ADMISSION, MODELS, OWN_RESOURCES, Backup, format_name, get_label, get_path
+from gitops_ctl.app.backup.model import MODELS, OWN_RESOURCES, Backup, format_name, get_label, get_path
 from gitops_ctl.app.backup.plan import (
     RestoreStep,
     build_manifest,
@@ -178,8 +178,10 @@ async def _retry_denied(client: KubeClient, write: Callable[[], Awaitable[JsonOb
     while True:
         try:
             return await write()
-        except (Forbidden, ServerRefused):  # an admission policy gives the second
-            if client.clock.boot_s() > deadline_s:
+        except (Forbidden, ServerRefused) as error:
+            # A policy's denial is a 422 too, but unlike the rejection of an invalid object it names no field.
+            is_invalid = isinstance(error, ServerRefused) and (error.fields or error.status != 422)
+            if is_invalid or client.clock.boot_s() > deadline_s:
                 raise
             await client.clock.sleep(_POLL_S)
 

@@ -8,7 +8,15 @@ from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from gitops_ctl.api.names import API_VERSION, GROUP, MANAGER_ACCOUNT, POLICY_PATH, RBAC_GROUP, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import (
+    ADMISSION,
+    API_VERSION,
+    GROUP,
+    MANAGER_ACCOUNT,
+    POLICY_PATH,
+    RBAC_GROUP,
+    SYSTEM_NAMESPACE,
+)
 from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.errors import Conflict, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
@@ -25,7 +33,6 @@ TENANT_MANAGER = "gitops-ctl-bootstrap"
 It differs from that of the installation, because both write the ConfigMap of the admission policies.
 """
 
-ADMISSION = "gitops-ctl-admission"
 _ADMISSION_PATH = f"/api/v1/namespaces/{SYSTEM_NAMESPACE}/configmaps/{ADMISSION}"
 _ADMISSION_ID = ObjectId("", "ConfigMap", SYSTEM_NAMESPACE, ADMISSION)
 _MANAGER_PATH = f"/apis/apps/v1/namespaces/{SYSTEM_NAMESPACE}/deployments/gitops-ctl-manager"

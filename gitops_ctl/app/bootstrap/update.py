@@ -6,8 +6,8 @@ Option defaults only fill in missing values. They never replace what a user or G
 from collections.abc import Iterator, Set
 from dataclasses import dataclass, replace
 
-from gitops_ctl.api.names import API_VERSION
-from gitops_ctl.app.bootstrap.install import ADMISSION, Tenant, build_tenant_objects
+from gitops_ctl.api.names import ADMISSION, API_VERSION
+from gitops_ctl.app.bootstrap.install import Tenant, build_tenant_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_bool, get_object, get_objects, get_str

@@ -9,16 +9,19 @@ from typing import Any, Final
 
 import click
 
+from gitops_ctl.api.names import MOVED_HOLDER, RESTORE_HOLDER
+from gitops_ctl.app.backup.installation import fetch_installation
 from gitops_ctl.cli.connection import connect, run_async
+from gitops_ctl.cli.manager_hint import describe_manager_absence
 from gitops_ctl.cli.onboard.layout import DEFAULT_NAMESPACE
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
 from gitops_ctl.cli.system_options import DEFAULT_PORT, override_options, system_options, validate_optional_namespace
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, Refused
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.errors import BlockedError, Refused, TerminalError
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.name_formats import is_dns_label
-from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.server.certificates import MAX_ACCESS_DAYS, build_kubeconfig
@@ -29,6 +32,8 @@ from gitops_ctl.server.service.people import Person, Role, grant_access, list_pe
 from gitops_ctl.server.state import SERVER_DIRECTORY, SystemDirectory, SystemState, find_system
 
 _DEFAULTS: Final = {"devices": DEFAULT_NAMESPACE, "controllers": DEFAULT_NAMESPACE, "port": DEFAULT_PORT}
+_LEAD_TIMEOUT_S: Final = 120.0
+_POLL_S: Final = 0.25
 
 _dry_run = click.option("--dry-run", is_flag=True, help="Show all that would be done and written; change nothing.")
 _yes = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
@@ -85,13 +90,37 @@ def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
         return
     require_installable(options)
     _run_steps(steps, confirmed=yes)
+    absence = run_async(wait_for_manager(SystemDirectory(SERVER_DIRECTORY)))
     echo(
-        "The server is running, and starts at each boot.",
+        f"The server is running, and starts at each boot{f', but {absence}' if absence else ''}.",
         "",
         "next:",
         "  sudo gitops-ctl server grant YOUR-NAME --role admin",
         f"  gitops-ctl onboard --kubeconfig YOUR-NAME.kubeconfig -n {options.devices} --url REPOSITORY NAME=ADDRESS",
     )
+
+
+async def wait_for_manager(system: SystemDirectory) -> str:
+    """Wait until the manager leads. If a move or a restore has stopped it, return that as the reason why it does not.
+
+    The service itself is ready earlier, because `restore` needs it while no manager may lead.
+
+    Raises:
+        TerminalError: LOCAL_SYSTEM, it did not take the lead in time.
+    """
+    async with _connect(system) as client:
+        clock, since = client.clock, client.clock.wall()
+        deadline_s = clock.boot_s() + _LEAD_TIMEOUT_S
+        while clock.boot_s() < deadline_s:
+            lease = (await fetch_installation(client)).lease
+            holder, renewed = get_str(lease, "spec", "holderIdentity"), get_str(lease, "spec", "renewTime")
+            if holder == MOVED_HOLDER or holder.startswith(RESTORE_HOLDER):
+                return describe_manager_absence(lease, now=since)
+            if holder and renewed and from_rfc3339(renewed) >= since:  # a killed manager leaves its name there
+                return ""
+            await clock.sleep(_POLL_S)
+    message = f"the service is running, but its manager did not start within {_LEAD_TIMEOUT_S:g} s"
+    raise TerminalError(message, code=ErrorCode.LOCAL_SYSTEM, hint=f"see {system.logs / 'manager.log'}")
 
 
 @server.command()

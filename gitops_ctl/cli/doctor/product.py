@@ -4,9 +4,8 @@ import re
 from collections.abc import AsyncIterator, Iterator
 from typing import Final
 
-from gitops_ctl.api.names import MANAGER_LEASE
+from gitops_ctl.api.names import ADMISSION, MANAGER_LEASE
 from gitops_ctl.api.schemas.compat import require_fields
-from gitops_ctl.app.bootstrap.install import ADMISSION
 from gitops_ctl.app.bootstrap.manifests import load_product_objects
 from gitops_ctl.app.crds import REQUIRED_CRDS
 from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation, format_subject

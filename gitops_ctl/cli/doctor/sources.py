@@ -2,16 +2,14 @@
 
 from collections.abc import AsyncIterator
 
-from gitops_ctl.api.names import MANAGER_ACCOUNT
-from gitops_ctl.app.bootstrap.install import ADMISSION
+from gitops_ctl.api.names import ADMISSION, MANAGER_ACCOUNT
+from gitops_ctl.app.backup.installation import get_sync_accounts
 from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation, format_subject
 from gitops_ctl.cli.kinds import get_ready_condition
 from gitops_ctl.cli.reasons.catalog import find_action
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.reviews import is_allowed
-
-_ACCOUNT_LISTS = ("syncAccounts", "tenantAccounts", "inheritedAccounts")
 
 
 async def check_sources(installation: Installation) -> AsyncIterator[Finding]:
@@ -29,7 +27,7 @@ async def check_syncs(installation: Installation) -> AsyncIterator[Finding]:
     """Check the ServiceAccount of each Sync, and then its result."""
     client = installation.client
     admission = await client.find(resources.CONFIG_MAP.path(installation.system_namespace, ADMISSION)) or EMPTY
-    listed = {line for key in _ACCOUNT_LISTS for line in get_str(admission, "data", key).splitlines()}
+    listed = get_sync_accounts(admission)
     manager = f"system:serviceaccount:{installation.system_namespace}:{MANAGER_ACCOUNT}"
     for sync in await installation.list_objects(resources.SYNC):
         subject = format_subject(sync)

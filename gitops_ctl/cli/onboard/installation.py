@@ -21,7 +21,7 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG
-from gitops_ctl.server.managed_topology import apply_topology_objects
+from gitops_ctl.server.managed_topology import install_cluster_topology
 
 _TOPOLOGY_ARGUMENTS: Final = (
     "--managed-topology",
@@ -75,7 +75,7 @@ async def install_product(client: KubeClient, *, image: str, namespace: str) -> 
     for obj in (obj for obj in objects if obj["kind"] != "Deployment"):
         await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
     await wait_until_established(client, mapper)
-    await apply_topology_objects(client, namespace, create_fleet_policy=True, quarantine=True)
+    await install_cluster_topology(client, namespace)
     for obj in (obj for obj in objects if obj["kind"] == "Deployment"):
         await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
 

@@ -16,7 +16,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
-from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.core.timestamps import format_micro_time, to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.resources import NODE, POD
@@ -71,7 +71,7 @@ class SimulatedKubelet:
     async def _reconcile_node(self, name: str, node: JsonObject) -> None:
         clock = self._client.clock
         if name not in self._renewed_s or clock.boot_s() - self._renewed_s[name] >= _HEARTBEAT_S:
-            renewed = clock.wall().strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+            renewed = format_micro_time(clock.wall())
             spec: JsonObject = {"holderIdentity": name, "leaseDurationSeconds": _LEASE_S, "renewTime": renewed}
             lease: JsonObject = {
                 "apiVersion": "coordination.k8s.io/v1",

@@ -11,16 +11,19 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, FIELD_MANAGER
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, FIELD_MANAGER, MANAGER_LEASE, MOVED_HOLDER, SYSTEM_NAMESPACE
+from gitops_ctl.app.backup.lease import start_manager
 from gitops_ctl.cli.commands.control import set_suspend
+from gitops_ctl.cli.commands.server import wait_for_manager
 from gitops_ctl.cli.connection import ClusterTarget, connect
 from gitops_ctl.cli.kinds import parse_object_ref
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Forbidden, GitopsError
 from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.core.system.ports import pick_ports
+from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.kube.errors import Unauthenticated
-from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, GIT_SOURCE, IOSXE_CONFIG, SECRET, SYNC
+from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, GIT_SOURCE, IOSXE_CONFIG, LEASE, SECRET, SYNC
 from gitops_ctl.server.certificates import CertificateAuthority, read_validity
 from gitops_ctl.server.cluster.control_plane import ControlPlane, ControlPlaneOptions
 from gitops_ctl.server.cluster.store import open_store
@@ -247,3 +250,17 @@ async def test_an_operator_suspends_and_reconciles_and_changes_nothing_that_git_
         ):
             with pytest.raises(Forbidden):
                 await attempt
+
+
+async def test_an_installation_waits_for_the_manager_unless_a_move_has_stopped_it(team):
+    path = LEASE.path(SYSTEM_NAMESPACE, MANAGER_LEASE)
+    async with connect_as_admin(team, team.state().url) as client:
+        before = client.clock.wall()
+        assert await wait_for_manager(team) == ""
+        assert from_rfc3339((await client.get(path))["spec"]["renewTime"]) >= before
+
+        await client.patch_merge(path, {"spec": {"holderIdentity": MOVED_HOLDER}}, manager="test")
+        try:
+            assert "--move" in await wait_for_manager(team)
+        finally:
+            await start_manager(client, SYSTEM_NAMESPACE)

@@ -5,8 +5,7 @@ The API server and the DaemonSets of kube-proxy and Cilium are real. Nodes and m
 
 from typing import Final
 
-from gitops_ctl.api.names import ICHOR_GROUP, SYSTEM_NAMESPACE, VERSION
-from gitops_ctl.app.bootstrap.install import ADMISSION
+from gitops_ctl.api.names import ADMISSION, ICHOR_GROUP, SYSTEM_NAMESPACE, VERSION
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.lab.demo.cni.repository import (
     CLUSTER,

@@ -1,6 +1,7 @@
 """A restore waits until the admission policies know its account."""
 
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 
@@ -20,3 +21,11 @@ async def test_a_denied_write_is_repeated(error):
         return {"kind": "Sync"}
 
     assert await _retry_denied(SimpleNamespace(clock=SystemClock()), write) == {"kind": "Sync"}
+
+
+@pytest.mark.parametrize("details", [{"status": 422, "fields": ("spec.path",)}, {"status": 400}])
+async def test_an_invalid_object_is_not_sent_again(details):
+    write = AsyncMock(side_effect=[ServerRefused("invalid", **details), {"kind": "Sync"}])
+
+    with pytest.raises(ServerRefused):
+        await _retry_denied(SimpleNamespace(clock=SystemClock()), write)

@@ -15,7 +15,7 @@ from gitops_ctl.cli.onboard.system import LiveState, TargetSystem
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.host_key import HostKey
 from gitops_ctl.devices.access.credentials import Login, SshEndpoint
-from gitops_ctl.server.managed_topology import TOPOLOGY_VALUES
+from gitops_ctl.server.managed_topology import QUARANTINE_VALUES
 from tools.render_install import chart_objects
 
 TENANT = Tenant("net", "main", "main", "https://git.example.net/net.git", "main", "site", "sync", "", "")
@@ -71,5 +71,5 @@ def test_the_installed_manager_is_that_of_the_chart_with_device_workers():
         (pod,) = (obj["spec"]["template"]["spec"] for obj in objects if obj["kind"] == "Deployment")
         return {**pod, "containers": [{**item, "args": sorted(item["args"])} for item in pod["containers"]]}
 
-    values = {**TOPOLOGY_VALUES, "image": {"repository": "registry.example.net/gitops-ctl", "tag": "1"}}
+    values = {**QUARANTINE_VALUES, "image": {"repository": "registry.example.net/gitops-ctl", "tag": "1"}}
     assert get_pod(build_manager_objects("registry.example.net/gitops-ctl:1")) == get_pod(chart_objects(values))
