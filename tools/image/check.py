@@ -8,6 +8,7 @@ import json
 import subprocess
 import sys
 import tempfile
+import zoneinfo
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
@@ -102,6 +103,13 @@ def check_chat_services() -> None:
     assert import_module("apprise").Apprise().add("ntfys://example.net/topic")
 
 
+def check_archived_data() -> None:
+    """These load files and modules by name, from the archive that `shrink.py` makes."""
+    zoneinfo.reset_tzpath(())
+    assert zoneinfo.ZoneInfo("Europe/Rome").key in zoneinfo.available_timezones()
+    assert import_module("dns.rdata").from_text("IN", "A", "192.0.2.1").address == "192.0.2.1"
+
+
 def check_command_line(examples: Path, directory: Path) -> None:
     """`check` reads the schemas, the CEL rules and the mapping tables."""
     command = [sys.executable, "-B", "-m", "gitops_ctl", "check", "-C", examples]
@@ -113,6 +121,7 @@ def main() -> None:
     check_imports(_SOURCE)
     check_files_of_source(package)
     check_chat_services()
+    check_archived_data()
     check_progress_bar()
     with tempfile.TemporaryDirectory() as name:
         check_logins(Path(name))

@@ -2,11 +2,11 @@
 
 import ast
 import marshal
-import os
 import shutil
 import struct
 import sys
 import sysconfig
+import zipfile
 from importlib.util import MAGIC_NUMBER, cache_from_source
 from pathlib import Path
 
@@ -33,6 +33,8 @@ UNUSED = (
     "apprise/assets/**/*.ico",  # for the desktop of Windows
     "*/tests",
     "*.dist-info/RECORD",  # no longer true
+    "*.dist-info/INSTALLER",
+    "*.dist-info/WHEEL",
     "**/*.pyi",
     "**/*.pyx",
     "**/*.pxi",
@@ -46,6 +48,11 @@ WITH_SOURCE = (
 )
 WITH_DOCSTRINGS = ("gitops_ctl/api", "gitops_ctl/cli")  # descriptions in schemas, and help texts
 WITH_EMPTY_SOURCE = ("apprise",)  # finds its services by the names of their source files
+ARCHIVED = (
+    *("dateutil", "dns", "jinja2", "kubernetes", "markdown", "oauthlib"),
+    *("packaging", "pynetbox", "requests", "rich", "tzdata"),
+)
+"""Packages of many small files that load on demand, have no extension, and open no file by its path."""
 
 _UNCHECKED_HEADER = MAGIC_NUMBER + struct.pack("<I8x", 1)
 """Bytecode that is used without a look at its source (PEP 552), whose time stamp an image builder may change."""
@@ -116,13 +123,16 @@ def compile_modules(packages: Path) -> None:
             source.touch()
 
 
-def link_duplicates(directory: Path) -> None:
-    """Replace each file that equals an earlier one with a link to it."""
-    first: dict[bytes, Path] = {}
-    for path in sorted(path for path in directory.rglob("*") if path.is_file()):
-        if (original := first.setdefault(path.read_bytes(), path)) != path:
-            path.unlink()
-            path.symlink_to(os.path.relpath(original, path.parent))
+def archive_packages(packages: Path, names: tuple[str, ...]) -> None:
+    """Move packages into one compressed archive on the import path. As a file, each module takes whole disk blocks."""
+    with zipfile.ZipFile(packages / "archived.zip", "w") as archive:
+        for name in names:
+            for path in sorted(path for path in (packages / name).rglob("*") if path.is_file()):
+                # Without the file's time, so that two builds are equal.
+                entry = zipfile.ZipInfo(str(path.relative_to(packages)))
+                archive.writestr(entry, path.read_bytes(), zipfile.ZIP_DEFLATED)
+            shutil.rmtree(packages / name)
+    (packages / "archived.pth").write_text("archived.zip\n")
 
 
 def main() -> None:
@@ -136,7 +146,7 @@ def main() -> None:
         path.write_bytes(content)
         path.chmod(mode)
     compile_modules(packages)
-    link_duplicates(packages / "tzdata")  # many time zones have several names
+    archive_packages(packages, ARCHIVED)
 
 
 if __name__ == "__main__":

@@ -82,14 +82,19 @@ def test_modules_load_from_bytecode_and_only_help_texts_and_descriptions_stay(tm
     }
 
 
-def test_equal_files_become_links_and_read_as_before(tmp_path: Path) -> None:
-    files = {"Etc/UTC": "0", "Europe/Rome": "1", "Zulu": "0"}
-    for name, text in files.items():
+def test_an_archived_package_keeps_its_modules_and_data(tmp_path: Path) -> None:
+    for name, text in {"zones/__init__.py": "COUNT = 1", "zones/Etc/UTC": "0"}.items():
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(text)
-    shrink.link_duplicates(tmp_path)
-    assert {name: (tmp_path / name).read_text() for name in files} == files
-    assert (tmp_path / "Zulu").readlink() == Path("Etc/UTC")
+    shrink.compile_modules(tmp_path)
+    shrink.archive_packages(tmp_path, ("zones",))
+    assert not (tmp_path / "zones").exists()
+
+    script = (
+        "import site; site.addsitedir('.'); import zones, importlib.resources as resources;"
+        "print(zones.COUNT, (resources.files(zones) / 'Etc/UTC').read_text())"
+    )
+    assert subprocess.check_output([sys.executable, "-S", "-c", script], cwd=tmp_path, text=True) == "1 0\n"
 
 
 def test_a_pattern_that_a_newer_package_outdates_fails_the_build(tmp_path: Path) -> None:
