@@ -12,9 +12,8 @@ from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.discovery import RestMapper
-from gitops_ctl.server.cluster.control_plane import build_client_context, issue_kubeconfig
+from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.server.processes import (
     PYTHON_MALLOC_ENVIRONMENT,
     ProcessSpec,
@@ -33,12 +32,6 @@ async def install_product(client: KubeClient) -> None:
         if get_str(obj, "kind") != "Deployment":
             await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
     await wait_until_established(client, mapper)
-
-
-def build_client(directory: SystemDirectory, kubeconfig: Path, *, url: str, clock: Clock) -> KubeClient:
-    """Return a client for a kubeconfig that was issued in `directory`."""
-    # Bypass the kubeconfig loader: the official client takes half a second to import.
-    return KubeClient(ClusterConfig(url, tls=build_client_context(directory, kubeconfig)), component="up", clock=clock)
 
 
 def build_manager_process(directory: SystemDirectory, *, url: str, clock: Clock) -> ProcessSpec:

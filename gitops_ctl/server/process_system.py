@@ -87,7 +87,9 @@ class ProcessSystem:
 
     async def _run_until_renewal(self) -> None:
         upkeep = Upkeep(self._directory, url=self.url, clock=self._clock, log=self._log)
-        duties = [self._plane.keep_running(self._log_restart), self._keep_recording(), upkeep.rotate_logs()]
+        is_server = self._job.manager and self._job.options.durable
+        plane = self._plane.keep_running(self._log_restart, scheduler_on_demand=is_server)
+        duties = [plane, self._keep_recording(), upkeep.rotate_logs()]
         duties += [self._forge.keep_running(self._log_restart)] if self._forge else []
         duties += [upkeep.maintain_store()] if self._job.options.durable else []
         async with asyncio.TaskGroup() as group:

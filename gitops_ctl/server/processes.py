@@ -13,8 +13,9 @@ import os
 import shutil
 import signal
 import sys
+import traceback
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -27,6 +28,7 @@ _SHIM = Path(__file__).with_name("child.py")
 _TAIL_BYTES = 4096
 _RESTART_S = 1.0
 _RESTART_CAP_S = 30.0
+_TASK_RESTART_S = 5.0
 LOG_LIMIT_BYTES = 10 * 1024**2
 
 GO_GC_ENVIRONMENT: Mapping[str, str] = {"GOGC": "400", "GOMEMLIMIT": "1500MiB"}
@@ -105,6 +107,17 @@ async def cancel_task(task: "asyncio.Task[None] | None") -> None:
     if task is not None:
         task.cancel()
         await asyncio.wait([task])
+
+
+async def keep_task(run: Callable[[], Awaitable[None]], *, clock: Clock) -> None:
+    """Call `run` again after each failure, as a process would be restarted, until cancelled."""
+    while True:
+        try:
+            await run()
+        except Exception:  # noqa: BLE001 - no task is worth stopping the system for
+            with suppress(OSError):  # a full disk may be the cause
+                traceback.print_exc()
+        await clock.sleep(_TASK_RESTART_S)
 
 
 def signal_group(pid: int, number: signal.Signals) -> None:

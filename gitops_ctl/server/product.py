@@ -5,8 +5,9 @@ from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING
 
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.server.cluster.control_plane import build_client
 from gitops_ctl.server.managed_topology import enable_topology, install_topology
-from gitops_ctl.server.manager import build_client, build_manager_process, install_product
+from gitops_ctl.server.manager import build_manager_process, install_product
 from gitops_ctl.server.network_controllers import enable_controllers, install_controllers
 from gitops_ctl.server.processes import ProcessExit, ProcessStatus, RestartingProcess
 from gitops_ctl.server.service.people import install_roles

@@ -5,6 +5,7 @@ from typing import Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.server.certificates import is_renewal_due
+from gitops_ctl.server.cluster.control_plane import build_client
 from gitops_ctl.server.cluster.encryption import encrypt_stored_secrets
 from gitops_ctl.server.cluster.store import open_store
 from gitops_ctl.server.processes import rotate_log
@@ -51,8 +52,6 @@ class Upkeep:
                 await store.shrink(drop_history=status.is_full)
                 self._log(f"etcd shrank from {status.size} to {(await store.fetch_status()).size} bytes")
             if not directory.encryption_marker.exists():
-                from gitops_ctl.server.manager import build_client  # noqa: PLC0415 - slow to import, and rarely needed
-
                 async with build_client(directory, directory.admin_kubeconfig, url=self._url, clock=self._clock) as api:
                     await encrypt_stored_secrets(directory, api, store)
                 self._log("all stored Secrets are encrypted now")

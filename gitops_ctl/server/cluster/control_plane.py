@@ -9,12 +9,13 @@ its ServiceAccount. Before that, a new namespace cannot run or terminate anythin
 
 import asyncio
 import ssl
-import sys
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from ipaddress import ip_address
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import yaml
 
@@ -35,10 +36,15 @@ from gitops_ctl.server.processes import (
     ProcessGroup,
     ProcessSpec,
     ProcessStatus,
+    cancel_task,
     get_timer_slack_environment,
+    keep_task,
 )
 from gitops_ctl.server.programs.binaries import Binaries
 from gitops_ctl.server.state import SystemDirectory
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
 
 _START_ATTEMPTS = 5
 _PROBE_INTERVAL_S = 0.1
@@ -108,15 +114,18 @@ class ControlPlane:
         self._kwok = kwok
         self._clock = clock or SystemClock()
         self._processes = ProcessGroup()
+        self._scheduler = ProcessGroup()
+        self._scheduler_spec: ProcessSpec | None = None
+        self._kubelet: asyncio.Task[None] | None = None
 
     @property
     def pids(self) -> Mapping[str, int]:
         """Process ids by component name."""
-        return self._processes.pids
+        return {**self._processes.pids, **self._scheduler.pids}
 
     @property
     def statuses(self) -> Mapping[str, ProcessStatus]:
-        return self._processes.statuses
+        return {**self._processes.statuses, **self._scheduler.statuses}
 
     async def start(self) -> Path:
         """Start all components, wait until they are ready, and return the administrator's kubeconfig.
@@ -143,12 +152,20 @@ class ControlPlane:
             raise
         return self.directory.admin_kubeconfig
 
-    async def keep_running(self, on_restart: Callable[[ProcessExit], None]) -> None:
+    async def keep_running(self, on_restart: Callable[[ProcessExit], None], *, scheduler_on_demand: bool) -> None:
         """Restart each component that exits, on the same ports, until cancelled."""
-        await self._processes.keep_running(clock=self._clock, on_restart=on_restart)
+        async with asyncio.TaskGroup() as tasks:
+            tasks.create_task(self._processes.keep_running(clock=self._clock, on_restart=on_restart))
+            if scheduler_on_demand and self._scheduler_spec:
+                run = partial(self._run_scheduler_on_demand, self._scheduler_spec, on_restart)
+                await keep_task(run, clock=self._clock)
+            else:
+                await self._scheduler.keep_running(clock=self._clock, on_restart=on_restart)
 
     async def stop(self, *, graceful: bool = True) -> None:
         """Stop all components, the API server before etcd. See `ProcessGroup.stop`."""
+        await cancel_task(self._kubelet)
+        await self._scheduler.stop(graceful=graceful)
         await self._processes.stop(graceful=graceful)
 
     def kubeconfig_for(self, name: str, *, user: str, groups: tuple[str, ...] = ()) -> Path:
@@ -181,7 +198,8 @@ class ControlPlane:
 
     async def _start_controllers(self) -> None:
         await self._processes.spawn(self._build_controller_manager())
-        await self._processes.spawn(self._build_scheduler())
+        self._scheduler_spec = self._build_scheduler()
+        await self._scheduler.spawn(self._scheduler_spec)
         path = "/api/v1/namespaces/default/serviceaccounts/default"
         ended = await self._wait_ready_or_exit(path, self.directory.admin_kubeconfig)
         if ended is not None:
@@ -191,15 +209,28 @@ class ControlPlane:
         # Full access: it acts as the kubelet of every Node and is not under test.
         kubeconfig = self.kubeconfig_for("nodes", user="gitops-ctl:kwok", groups=("system:masters",))
         if self._kwok is None:
-            name, module = "kubelet", "gitops_ctl.server.cluster.kubelet"
-            argv: tuple[str, ...] = (sys.executable, "-P", "-m", module, str(self.directory.path), self.url)
+            self._kubelet = asyncio.create_task(keep_task(partial(self._run_kubelet, kubeconfig), clock=self._clock))
         else:
-            name = "kwok"
             argv = build_kwok_argv(self._kwok, kubeconfig=kubeconfig, config=self.directory.path / "kwok-stages.yaml")
-        await self._processes.spawn(ProcessSpec(name, argv, self.directory.logs / f"{name}.log"))
+            await self._processes.spawn(ProcessSpec("kwok", argv, self.directory.logs / "kwok.log"))
         names = (*self._options.node_names, *(f"node-{number}" for number in range(self._options.nodes)))
         for name in names[: self._options.nodes]:
             await self._create("/api/v1/nodes", build_node(name))
+
+    async def _run_kubelet(self, kubeconfig: Path) -> None:
+        from gitops_ctl.server.cluster.kubelet import SimulatedKubelet  # noqa: PLC0415 - keeps --help fast
+
+        async with self._connect(kubeconfig, "simulated-kubelet") as client:
+            await SimulatedKubelet(client).run()
+
+    async def _run_scheduler_on_demand(self, spec: ProcessSpec, on_restart: Callable[[ProcessExit], None]) -> None:
+        from gitops_ctl.server.cluster.scheduler import run_on_demand  # noqa: PLC0415 - keeps --help fast
+
+        async with self._connect(self.directory.admin_kubeconfig, "up") as client:
+            await run_on_demand(client, self._scheduler, spec=spec, on_restart=on_restart)
+
+    def _connect(self, kubeconfig: Path, component: str) -> "KubeClient":
+        return build_client(self.directory, kubeconfig, url=self.url, clock=self._clock, component=component)
 
     async def _read_version(self) -> str:
         import aiohttp  # noqa: PLC0415 - keeps --help fast
@@ -220,14 +251,14 @@ class ControlPlane:
     async def _wait_ready_or_exit(self, path: str, kubeconfig: Path) -> ProcessExit | None:
         """Return None once `path` responds with 200, or else the first component that exits."""
         probe = asyncio.create_task(self._wait_for_ok(path, build_client_context(self.directory, kubeconfig)))
-        exit_ = asyncio.create_task(self._processes.first_exit())
+        exits = [asyncio.create_task(group.first_exit()) for group in (self._processes, self._scheduler) if group.pids]
         try:
-            await asyncio.wait([probe, exit_], return_when=asyncio.FIRST_COMPLETED)
-            return exit_.result() if exit_.done() else None
+            await asyncio.wait([probe, *exits], return_when=asyncio.FIRST_COMPLETED)
+            return next((task.result() for task in exits if task.done()), None)
         finally:
-            probe.cancel()
-            exit_.cancel()
-            await asyncio.gather(probe, exit_, return_exceptions=True)
+            for task in (probe, *exits):
+                task.cancel()
+            await asyncio.gather(probe, *exits, return_exceptions=True)
 
     async def _wait_for_ok(self, path: str, context: ssl.SSLContext) -> None:
         import aiohttp  # noqa: PLC0415 - keeps --help fast
@@ -383,6 +414,18 @@ def issue_kubeconfig(
     path = directory.path / f"{name}.kubeconfig"
     write_kubeconfig(path, server=server, ca=ca.certificate_path, certificate=certificate, key=key)
     return path
+
+
+def build_client(
+    directory: SystemDirectory, kubeconfig: Path, *, url: str, clock: Clock, component: str = "up"
+) -> "KubeClient":
+    """Return a client for a kubeconfig that was issued in `directory`."""
+    from gitops_ctl.kube.client import KubeClient  # noqa: PLC0415 - keeps --help fast
+    from gitops_ctl.kube.config import ClusterConfig  # noqa: PLC0415
+
+    # Bypass the kubeconfig loader: the official client takes half a second to import.
+    config = ClusterConfig(url, tls=build_client_context(directory, kubeconfig))
+    return KubeClient(config, component=component, clock=clock)
 
 
 def build_client_context(directory: SystemDirectory, kubeconfig: Path) -> ssl.SSLContext:

@@ -1,4 +1,4 @@
-"""A simulated kubelet for a handful of Nodes, run as a module with the arguments DIRECTORY and URL.
+"""A simulated kubelet for a handful of Nodes, which runs as a task of the supervisor.
 
 It reports the Nodes that carry kwok's annotation as Ready and their Pods as Running, completes the Pods of Jobs and
 finishes deletions. No container runs. Small systems use it in place of kwok, which has to be compiled.
@@ -9,21 +9,16 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from ipaddress import IPv4Network
-from pathlib import Path
 from typing import Final
 
-from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import Conflict, GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import format_micro_time, to_rfc3339
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.resources import NODE, POD
 from gitops_ctl.kube.runtime.informer import Informer
-from gitops_ctl.server.cluster.control_plane import build_client_context
 from gitops_ctl.server.cluster.kwok import is_simulated_node
-from gitops_ctl.server.state import SystemDirectory
 
 _LEASES: Final = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 _MANAGER: Final = "simulated-kubelet"
@@ -157,15 +152,7 @@ def _logging_errors() -> Iterator[None]:
     """Log a failed write, which is retried at the next change or heartbeat."""
     try:
         yield
+    except Conflict:
+        pass  # the newer object is on its way
     except GitopsError as error:
         print(error.message, file=sys.stderr, flush=True)
-
-
-async def _serve(directory: SystemDirectory, url: str) -> None:
-    config = ClusterConfig(url, tls=build_client_context(directory, directory.path / "nodes.kubeconfig"))
-    async with KubeClient(config, component=_MANAGER, clock=SystemClock()) as client:
-        await SimulatedKubelet(client).run()
-
-
-if __name__ == "__main__":
-    asyncio.run(_serve(SystemDirectory(Path(sys.argv[1])), sys.argv[2]))

@@ -14,7 +14,7 @@ from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
 from gitops_ctl.server.programs.recipes import KWOK
 
 MAX_NODES_WITHOUT_KWOK = 16
-"""Up to this many Nodes `simulators.kubelet` is enough, and kwok need not be compiled."""
+"""Up to this many Nodes the simulated kubelet is enough, and kwok need not be compiled."""
 
 _ANNOTATION, _VALUE = "kwok.x-k8s.io/node", "fake"
 

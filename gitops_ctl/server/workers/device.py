@@ -19,8 +19,7 @@ from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.devices.model.names import WORKER_TEMPLATE_DIGEST
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.server.certificates import build_kubeconfig
-from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
-from gitops_ctl.server.manager import build_client
+from gitops_ctl.server.cluster.control_plane import build_client, issue_kubeconfig
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.tokens import request_token

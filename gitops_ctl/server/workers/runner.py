@@ -11,7 +11,7 @@ from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import POD
 from gitops_ctl.kube.runtime.informer import Informer, run_informers
-from gitops_ctl.server.manager import build_client
+from gitops_ctl.server.cluster.control_plane import build_client
 from gitops_ctl.server.processes import ProcessExit, ProcessSpec, ProcessStatus, RestartingProcess, cancel_task
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.workers.device import TOKEN_LIFETIME_S, WorkerPod

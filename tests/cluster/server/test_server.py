@@ -25,10 +25,9 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.kube.errors import Unauthenticated
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, GIT_SOURCE, IOSXE_CONFIG, LEASE, SECRET, SYNC
 from gitops_ctl.server.certificates import CertificateAuthority, read_validity
-from gitops_ctl.server.cluster.control_plane import ControlPlane, ControlPlaneOptions
+from gitops_ctl.server.cluster.control_plane import ControlPlane, ControlPlaneOptions, build_client
 from gitops_ctl.server.cluster.store import open_store
 from gitops_ctl.server.health import find_problems
-from gitops_ctl.server.manager import build_client
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.process_system import ProcessSystem
 from gitops_ctl.server.processes import cancel_task
