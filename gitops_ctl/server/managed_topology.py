@@ -8,14 +8,14 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.api.names import FIELD_MANAGER, PRODUCT_MANAGER
-from gitops_ctl.app.bootstrap.manifests import force_apply
+from gitops_ctl.api.names import FIELD_MANAGER
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY
 from gitops_ctl.devices.model.policy.local_default import build_local_policy
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.server.manager import install_object
 from gitops_ctl.server.processes import ProcessSpec
 
 PLACEHOLDER: Final = "namespace-placeholder"
@@ -74,7 +74,7 @@ async def _apply_objects(client: KubeClient, namespace: str, objects: Iterable[J
         if _is_policy(obj):
             await _create_fleet_policy(client, obj)
         else:
-            await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
+            await install_object(client, mapper, obj)
 
 
 def _is_policy(obj: JsonObject) -> bool:

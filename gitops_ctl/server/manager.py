@@ -6,19 +6,26 @@ works in a cluster. If it exits, it is restarted as a kubelet would do; the cont
 
 import sys
 from pathlib import Path
+from typing import Final
 
-from gitops_ctl.api.names import MANAGER_ACCOUNT, PRODUCT_MANAGER, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import GROUP, MANAGER_ACCOUNT, PRODUCT_MANAGER, SYSTEM_NAMESPACE
 from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects, wait_until_established
+from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.ids import GroupVersionKind
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
+from gitops_ctl.kube.merge_patch import covers
 from gitops_ctl.server.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.server.processes import (
     PYTHON_MALLOC_ENVIRONMENT,
     ProcessSpec,
 )
 from gitops_ctl.server.state import SystemDirectory
+
+_COMPILED_KINDS: Final = ("CustomResourceDefinition", "ValidatingAdmissionPolicy")
+_DIGEST: Final = f"{GROUP}/manifest-digest"
 
 
 async def install_product(client: KubeClient) -> None:
@@ -30,8 +37,28 @@ async def install_product(client: KubeClient) -> None:
     mapper = RestMapper(client)
     for obj in load_product_objects():
         if get_str(obj, "kind") != "Deployment":
-            await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
+            await install_object(client, mapper, obj)
     await wait_until_established(client, mapper)
+
+
+async def install_object(client: KubeClient, mapper: RestMapper, obj: JsonObject) -> None:
+    """Apply one manifest, unless it is a CRD or an admission policy that is installed unchanged.
+
+    Each start applies all manifests, which upgrades and repairs them. For these two kinds the API server compiles every
+    rule again even if nothing changes, and that was half of the CPU time of a start.
+    """
+    if get_str(obj, "kind") in _COMPILED_KINDS:
+        # Without the digest, a field that a later release drops would stay.
+        annotations = {**get_object(obj, "metadata", "annotations"), _DIGEST: digest(obj)}
+        obj = {**obj, "metadata": {**get_object(obj, "metadata"), "annotations": annotations}}
+        resource = await mapper.get_resource(GroupVersionKind.from_object(obj))
+        live = await client.find(resource.path(name=get_str(obj, "metadata", "name"))) or EMPTY
+        # `covers` overlooks what was added to the object, but whoever added it is a field manager.
+        entries = get_objects(live, "metadata", "managedFields")
+        writers = {get_str(entry, "manager") for entry in entries if not get_str(entry, "subresource")}
+        if writers == {PRODUCT_MANAGER} and covers(live, obj):
+            return
+    await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
 
 
 def build_manager_process(directory: SystemDirectory, *, url: str, clock: Clock) -> ProcessSpec:

@@ -4,12 +4,11 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.api.names import PRODUCT_MANAGER
-from gitops_ctl.app.bootstrap.manifests import force_apply
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.server.managed_topology import LOCAL_IMAGE_OPTION, PLACEHOLDER, load_rendered_objects
+from gitops_ctl.server.manager import install_object
 from gitops_ctl.server.processes import ProcessSpec
 
 CONTROLLER_VALUES: Final = {"networkControllers": {"namespaces": [PLACEHOLDER]}}
@@ -25,7 +24,7 @@ async def install_controllers(client: KubeClient, namespace: str) -> None:
     mapper = RestMapper(client)
     namespace_object: JsonObject = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}
     for obj in (namespace_object, *load_rendered_objects(CONTROLLER_FILE, namespace)):
-        await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
+        await install_object(client, mapper, obj)
 
 
 def enable_controllers(manager: ProcessSpec, namespace: str) -> ProcessSpec:

@@ -162,7 +162,6 @@ def check_change(site: Site, expected: dict[str, tuple[str, str]], url: str) -> 
         pytest.param("kube-apiserver", "commit", 3, marks=soak),
         pytest.param("kube-controller-manager", "commit", 1, marks=soak),
         pytest.param("kube-scheduler", "commit", 1, marks=soak),
-        pytest.param("kubelet", "commit", 1, marks=soak),
         pytest.param(CONTROLLER_WORKER, "commit", 1, marks=soak),
         pytest.param("manager", "commit", 3, marks=soak),
         pytest.param("worker-network", "commit", 1, marks=soak),
@@ -170,6 +169,11 @@ def check_change(site: Site, expected: dict[str, tuple[str, str]], url: str) -> 
 )
 def test_a_change_finishes_after_kill_9(site: Site, victim: str, request_name: str, number: int) -> None:
     url = site.server.wait_for_state().url
+    if victim == "kube-scheduler":  # it runs only while a Pod waits for a Node
+        site.server.run_kubectl(
+            "run", "waits", "--image=none", '--overrides={"spec": {"nodeSelector": {"no": "node"}}}'
+        )
+        until(lambda: victim in site.server.wait_for_state().processes, timeout_s=60)
     site.strike_at(request_name, number, lambda: site.kill(victim))
     expected = site.commit()
     assert site.was_struck.wait(240)

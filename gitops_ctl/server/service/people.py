@@ -11,14 +11,14 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.api.names import GROUP, PRODUCT_MANAGER, RBAC_GROUP
-from gitops_ctl.app.bootstrap.manifests import force_apply
+from gitops_ctl.api.names import GROUP, RBAC_GROUP
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, SERVICE_ACCOUNT
+from gitops_ctl.server.manager import install_object
 from gitops_ctl.server.tokens import request_token
 
 PEOPLE_NAMESPACE: Final = "gitops-ctl-people"
@@ -55,7 +55,7 @@ async def install_roles(client: KubeClient) -> None:
     """Apply the roles, and the policy that limits an operator."""
     mapper = RestMapper(client)
     for obj in yaml.load_all(Path(__file__).with_name("roles.yaml").read_bytes(), Loader=yaml.CSafeLoader):
-        await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
+        await install_object(client, mapper, obj)
 
 
 async def grant_access(client: KubeClient, name: str, role: Role, *, days: int) -> str:

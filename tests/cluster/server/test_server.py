@@ -8,11 +8,13 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from datetime import timedelta
 from pathlib import Path
+from unittest.mock import AsyncMock
 
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, FIELD_MANAGER, MANAGER_LEASE, MOVED_HOLDER, SYSTEM_NAMESPACE
 from gitops_ctl.app.backup.lease import start_manager
+from gitops_ctl.app.bootstrap.manifests import force_apply, load_product_objects
 from gitops_ctl.cli.commands.control import set_suspend
 from gitops_ctl.cli.commands.server import wait_for_manager
 from gitops_ctl.cli.connection import ClusterTarget, connect
@@ -22,15 +24,18 @@ from gitops_ctl.core.errors import Forbidden, GitopsError
 from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.core.system.ports import pick_ports
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import Unauthenticated
-from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, GIT_SOURCE, IOSXE_CONFIG, LEASE, SECRET, SYNC
+from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, GIT_SOURCE, IOSXE_CONFIG, LEASE, POD, SECRET, SYNC
 from gitops_ctl.server.certificates import CertificateAuthority, read_validity
+from gitops_ctl.server.cluster import scheduler
 from gitops_ctl.server.cluster.control_plane import ControlPlane, ControlPlaneOptions, build_client
 from gitops_ctl.server.cluster.store import open_store
 from gitops_ctl.server.health import find_problems
+from gitops_ctl.server.manager import install_object
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.process_system import ProcessSystem
-from gitops_ctl.server.processes import cancel_task
+from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, cancel_task
 from gitops_ctl.server.programs.binaries import Binaries, find_binaries
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import SupervisorJob
@@ -263,3 +268,38 @@ async def test_an_installation_waits_for_the_manager_unless_a_move_has_stopped_i
             assert "--move" in await wait_for_manager(team)
         finally:
             await start_manager(client, SYSTEM_NAMESPACE)
+
+
+async def test_a_start_repairs_a_changed_policy_and_leaves_the_others_alone(team, monkeypatch):
+    name = "gitops-ctl-status-writers"
+    path = f"/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies/{name}"
+    apply = AsyncMock(wraps=force_apply)
+    monkeypatch.setattr("gitops_ctl.server.manager.force_apply", apply)
+    compiled = [obj for obj in load_product_objects() if obj["kind"].endswith(("Definition", "Policy"))]
+    async with connect_as_admin(team, team.state().url) as client:
+        spec = (await client.get(path))["spec"]
+        rules = [{**rule, "resourceNames": ["none"]} for rule in spec["matchConstraints"]["resourceRules"]]
+        await client.patch_merge(path, {"spec": {"matchConstraints": {"resourceRules": rules}}}, manager="test")
+        mapper = RestMapper(client)
+        for obj in compiled:
+            await install_object(client, mapper, obj)
+        assert (await client.get(path))["spec"] == spec
+    assert [call.kwargs["obj"]["metadata"]["name"] for call in apply.call_args_list] == [name]
+
+
+async def test_the_scheduler_runs_only_while_a_pod_waits(team, tmp_path, monkeypatch):
+    monkeypatch.setattr(scheduler, "IDLE_S", 0.2)
+    group, spec = ProcessGroup(), ProcessSpec("scheduler", ("/bin/sleep", "400"), tmp_path / "log")
+    pod = {"schedulerName": "none", "containers": [{"name": "a", "image": "a"}]}
+    async with connect_as_admin(team, team.state().url) as client:
+        running = asyncio.create_task(scheduler.run_on_demand(client, group, spec=spec, on_restart=print))
+        try:
+            await until(lambda: spec.log.exists() and not group.pids, what="it stops after the start")
+            await client.create(POD.path("default"), {"metadata": {"name": "waits"}, "spec": pod})
+            await until(lambda: group.pids, what="it starts for the Pod")
+            binding = {"metadata": {"name": "waits"}, "target": {"name": "node-0"}}
+            await client.create(POD.path("default", "waits") + "/binding", binding)
+            await until(lambda: not group.pids, what="it stops once the Pod has a Node")
+        finally:
+            await cancel_task(running)
+            await group.stop()
