@@ -7,6 +7,7 @@ partial value still identifies the object.
 
 import re
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Any, Final, cast
 
 import yaml
@@ -44,6 +45,10 @@ _FLAT_DEPTH_BOUND: Final = 100
 
 MAX_PARSE_DIAGNOSTICS: Final = 100
 """Maximum number of diagnostics per document. Each one has to be located."""
+
+_MAX_SHARED_LENGTH: Final = 64
+_share: Final = lru_cache(maxsize=4096)(str)
+"""Returns one object for equal keys, which are half of a parsed fleet. Python 3.12 never frees what `intern` keeps."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -310,7 +315,7 @@ class _Converter:
             if name in keys:
                 is_same = _are_equal(value, fields[name])
                 self._report_duplicate(key, name=name, first_line=keys[name].start_mark.line + 1, is_same=is_same)
-            keys[name], fields[name] = key, value
+            keys[name], fields[_share(name) if len(name) <= _MAX_SHARED_LENGTH else name] = key, value
             if value is None:
                 self.has_nulls = True
         if merges:
