@@ -111,7 +111,7 @@ class ConfigAdapter(Adapter):
         """Validate a document and turn it into entries, without I/O.
 
         Args:
-            sections: the value of the stripe. A secret is a string for which `nac.secrets.contains_secret` is true;
+            sections: the value of the stripe. A secret is a string for which `documents.nac.secrets.contains_secret` is true;
                 copy it unchanged into the values of an entry.
             managed: the sections to parse. Read others only to resolve references. The engine drops their entries and
                 unsupported keys, but not their problems. It also finds repeated keys and cycles.

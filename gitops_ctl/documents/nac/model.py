@@ -40,7 +40,7 @@ class Node:
         variables: the variables that a template read to produce the value.
         is_block: the text is a YAML block scalar, so it starts on the line after `origin`.
         spelling: the text of an unquoted scalar whose meaning depends on the type of its key, such as `010`, `2.100`,
-            `Null` or `no`. `value` is what YAML makes of it. `nac.scalars` decides between the two.
+            `Null` or `no`. `value` is what YAML makes of it. `scalars` decides between the two.
         needs_model: on a loaded document: it holds a spelling or a null.
     """
 

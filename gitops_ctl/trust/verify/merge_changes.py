@@ -16,7 +16,7 @@ def list_merge_changes(
     """Return how `tree` differs from the merge of two parents; nothing if it is their clean merge.
 
     Raises:
-        NotFound, Refused: as for `git.merge.replay_merge`.
+        NotFound, Refused: as for `core.repository.merge.replay_merge`.
     """
     texts: dict[str, bytes] = {}
     auto_merged: list[AutoMergedFile] = []

@@ -54,7 +54,7 @@ class MergeGraph:
         """The index of each first-parent commit, from the root (0) to the tip.
 
         Raises:
-            NotFound, Refused: as for `git.history.list_first_parents`.
+            NotFound, Refused: as for `core.repository.history.list_first_parents`.
         """
         line = list_first_parents(self._store, self.tip, stop=self.root)
         return {commit: index for index, commit in enumerate((self.root, *line))}
