@@ -48,7 +48,7 @@ def parse_objects(text: str) -> list[Tree]:
     return [
         obj
         for item in documents
-        for obj in (item.get("items") or () if item["kind"].endswith("List") and "items" in item else [item])
+        for obj in (item.get("items") or () if str(item["kind"]).endswith("List") and "items" in item else [item])
     ]
 
 

@@ -23,7 +23,9 @@ from gitops_ctl.documents.shape import is_encrypted
 from gitops_ctl.sync.migrate.model import (
     APPLICATION,
     APPLICATION_SET,
+    ARTIFACT_GENERATOR,
     CONVERTED_KINDS,
+    FLUX_NAMESPACE,
     KUSTOMIZATION,
     ClusterEntry,
     drop_empty,
@@ -219,6 +221,17 @@ class Checkout(RepositoryFiles):
                     found.update(get_object(obj, "data"), get_object(obj, "stringData"))
         return keys
 
+    @cached_property
+    def artifact_root(self) -> str | None:
+        """The directory that is pushed as the OCIRepository `flux-system`, which a FluxInstance creates outside Git.
+
+        It is the outermost one that has the paths of all Kustomizations of that source. None if there is no such one.
+        """
+        readers = [doc for doc in self.list_converted() if _reads_own_artifact(doc)]
+        paths = {get_str(doc.tree, "spec", "path") for doc in readers}
+        roots = list_parents(readers[0].file) if readers else ()
+        return next((root for root in roots if all(self.has_directory(f"./{root}/{path}") for path in paths)), None)
+
     def list_unreadable(self) -> list[Diagnostic]:
         """Return the first error of each tool file that is neither a chart template nor readable."""
         charts = {posixpath.dirname(file) for file in self.files if posixpath.basename(file) == "Chart.yaml"}
@@ -229,6 +242,11 @@ class Checkout(RepositoryFiles):
     def list_converted(self) -> list[Document]:
         """Return the documents of the kinds that become Syncs."""
         return [doc for (kind, _), docs in self.tool_documents.items() if kind in CONVERTED_KINDS for doc in docs]
+
+
+def _reads_own_artifact(document: Document) -> bool:
+    source = get_object(document.tree, "spec", "sourceRef")
+    return (source.get("kind"), source.get("name")) == ("OCIRepository", FLUX_NAMESPACE)
 
 
 def _list_references(kustomization: JsonObject) -> list[str]:
@@ -250,12 +268,22 @@ def find_entries(checkout: Checkout) -> list[ClusterEntry]:
     reaches = {file: _close(file, reads) for file in files}
     # A file is at the top unless another one reaches it that it does not reach in turn.
     top = {file for file in files if all(file not in reaches[other] or other in reaches[file] for other in files)}
-    flux = sorted({_get_flux_directory(doc) for doc in seeds if doc.file in top and doc.id.group_kind == KUSTOMIZATION})
+    starts = [doc for doc in seeds if doc.file in top and doc.id.group_kind == KUSTOMIZATION]
+    flux = sorted({_get_flux_directory(doc) for doc in [doc for doc in starts if _can_start(checkout, doc)] or starts})
     outermost = [path for path in flux if not set(flux).intersection(list_parents(path))]
     tops = {doc.file for doc in seeds if doc.file in top and doc.id.group_kind != KUSTOMIZATION}
     unused = _find_unlisted(checkout, {file for file in tops if reaches[file] == {file}}, seeds=files)
     argo = tuple(sorted(tops - unused)) or _list_charts_of_applications(checkout)
     return [*name_flux_entries(outermost), *([ClusterEntry("argocd", files=argo)] if argo else [])]
+
+
+def _can_start(checkout: Checkout, document: Document) -> bool:
+    """An ExternalArtifact exists only once its generator is applied, so that has to lie in the same directory."""
+    generators = (
+        doc for (kind, _), docs in checkout.tool_documents.items() if kind == ARTIFACT_GENERATOR for doc in docs
+    )
+    is_generated = get_str(document.tree, "spec", "sourceRef", "kind") == "ExternalArtifact"
+    return not is_generated or any(posixpath.dirname(document.file) in list_parents(doc.file) for doc in generators)
 
 
 def _find_unlisted(checkout: Checkout, files: set[str], *, seeds: set[str]) -> set[str]:
@@ -303,7 +331,8 @@ def _get_flux_directory(document: Document) -> str:
 def _list_paths(checkout: Checkout, document: Document) -> list[str]:
     """Return the directories of this checkout that an object may read."""
     spec = get_object(document.tree, "spec")
-    if get_str(spec, "sourceRef", "kind") not in ("", "GitRepository"):
+    is_pushed = _reads_own_artifact(document) and checkout.artifact_root is not None
+    if get_str(spec, "sourceRef", "kind") not in ("", "GitRepository") and not is_pushed:
         return []
     paths = [get_str(part, "path") for part in (spec, get_object(spec, "source"), *get_objects(spec, "sources"))]
     for generator in get_objects(spec, "generators"):
@@ -311,7 +340,8 @@ def _list_paths(checkout: Checkout, document: Document) -> list[str]:
             paths += [path for path in checkout.all_paths[0] if match_glob(get_str(entry, "path"), path)]
     if document.id.group_kind == KUSTOMIZATION:
         paths += [posixpath.join(paths[0], str(name)) for name in get_list(spec, "components")]
-    joined = (join_path("", path) for path in paths if path)
+    root = checkout.artifact_root if is_pushed else ""
+    joined = (join_path("", f"{root}/{path}") for path in paths if path)
     return [path for path in joined if path is not None and checkout.has_directory(path)]
 
 

@@ -16,6 +16,7 @@ APPLICATION_SET: Final = GroupKind("argoproj.io", "ApplicationSet")
 PROJECT: Final = GroupKind("argoproj.io", "AppProject")
 RESOURCE_SET: Final = GroupKind("fluxcd.controlplane.io", "ResourceSet")
 INPUT_PROVIDER: Final = GroupKind(RESOURCE_SET.group, "ResourceSetInputProvider")
+ARTIFACT_GENERATOR: Final = GroupKind("source.extensions.fluxcd.io", "ArtifactGenerator")
 CONVERTED_KINDS: Final = frozenset({KUSTOMIZATION, HELM_RELEASE, RESOURCE_SET, APPLICATION, APPLICATION_SET})
 FLUX_NAMESPACE: Final = "flux-system"
 

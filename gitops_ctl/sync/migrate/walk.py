@@ -23,6 +23,7 @@ from gitops_ctl.sync.migrate.flux.shared_fields import take_reference
 from gitops_ctl.sync.migrate.model import (
     APPLICATION,
     APPLICATION_SET,
+    ARTIFACT_GENERATOR,
     CONVERTED_KINDS,
     FLUX_NAMESPACE,
     HELM_RELEASE,
@@ -114,10 +115,12 @@ class ClusterWalk:
             own = next(
                 (item for item in declared if item.file.startswith(posixpath.join(directory, FLUX_NAMESPACE))), None
             )
+            is_encrypted = any(b"ENC[" in checkout.read(file) for file in checkout.walk_inputs(directory))
             spec: JsonObject = {
                 "path": directory,
                 "prune": True,
                 "sourceRef": {"kind": "GitRepository", "name": FLUX_NAMESPACE},
+                "decryption": {"provider": "sops"} if is_encrypted else None,
             }
             tree = own.tree if own is not None else _build_object(KUSTOMIZATION, FLUX_NAMESPACE, spec)
             self._add(tree, namespace=FLUX_NAMESPACE, declarations=[own] if own else [], fallback=directory)
@@ -171,6 +174,8 @@ class ClusterWalk:
         if source.id.group_kind != KUSTOMIZATION:
             return 0
         reference = take_reference(source, "sourceRef")
+        if reference.kind == "ExternalArtifact" and not self._context.list_known(ARTIFACT_GENERATOR):
+            return 2
         has_source = self._context.find(reference) or reference.name == FLUX_NAMESPACE
         return int(not has_source or any(item not in self._context.known for item in list_variable_sources(source)))
 

@@ -2,22 +2,28 @@
 
 import posixpath
 import re
-from collections.abc import Mapping
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.duration import format_duration, to_seconds
 from gitops_ctl.core.errors import GitopsError, Refused
-from gitops_ctl.core.ids import GroupKind, GroupVersionKind, ObjectId
+from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
 from gitops_ctl.documents.files.ignore import parse_ignore
 from gitops_ctl.documents.files.renderers import list_parents
 from gitops_ctl.sync.migrate.checkout import Location, RepositoryFiles, join_path
 from gitops_ctl.sync.migrate.context import ClusterContext
 from gitops_ctl.sync.migrate.files import build_ignore_patterns
-from gitops_ctl.sync.migrate.model import FLUX_NAMESPACE, Severity, SourceReference, SyncDraft, drop_empty
+from gitops_ctl.sync.migrate.model import (
+    ARTIFACT_GENERATOR,
+    FLUX_NAMESPACE,
+    Finding,
+    Severity,
+    SourceReference,
+    SyncDraft,
+    drop_empty,
+)
 from gitops_ctl.sync.migrate.source_object import SourceObject
 
-_ARTIFACT_GENERATOR: Final = GroupKind("source.extensions.fluxcd.io", "ArtifactGenerator")
 _CONTROLLER_ACCOUNTS: Final = ("", "kustomize-controller", "helm-controller", "flux-operator")
 _DURATIONS: Final = {"interval": (30, 86400), "timeout": (1, 3600)}
 _REVISIONS: Final = {
@@ -25,7 +31,7 @@ _REVISIONS: Final = {
     "OCIRepository": ("digest", "semver", "tag"),
 }
 """The fields of `ref`, in Flux's order of precedence."""
-_COPY: Final = re.compile(r"@([^/]+)/(?:([^*?]*)/)?\*\*")
+_COPY: Final = re.compile(r"@([^/]+)/(?:([^*?]*)/)?(\*\*)?")
 
 
 def get_base_name(item: ObjectId) -> str:
@@ -106,12 +112,17 @@ def take_reference(source: SourceObject, path: str) -> SourceReference:
 def resolve_path(context: ClusterContext, source: SourceObject, *, reference: str, path: str) -> Location | None:
     """Return the directory that a path in a source stands for, or report why there is none."""
     target = take_reference(source, reference)
-    if target.kind == "ExternalArtifact":
-        target, path = _resolve_artifact(context, target, path) or (target, path)
+    target, path, child = _resolve_artifact(context, target, path) or (target, path, "")
     (kind, namespace, name), repository = target, context.find(target)
     files: RepositoryFiles | None = context.checkout
     if repository is not None and kind in _REVISIONS:
         files = _open_repository(context, source, reference, repository)
+    elif (kind, name) == ("OCIRepository", FLUX_NAMESPACE) and (root := context.checkout.artifact_root) is not None:
+        path, text = (
+            f"{root}/{path}",
+            f"the OCIRepository {name} is not in Git; make sure that it is pushed from ./{root}",
+        )
+        context.findings.append(Finding(Severity.TODO, text, root or ".", 1, ""))
     elif kind != "GitRepository":
         problem = "is not in Git" if kind in _REVISIONS else "can be neither signed nor pinned"
         source.report(Severity.BLOCKED, reference, f"the {kind} {name} {problem}: commit it, or its manifests")
@@ -119,7 +130,11 @@ def resolve_path(context: ClusterContext, source: SourceObject, *, reference: st
     elif name != FLUX_NAMESPACE:
         text = f"the GitRepository {namespace}/{name} is not in Git; make sure that it is this repository"
         source.report(Severity.TODO, reference, text)
-    return None if files is None else context.resolve_directory(source, reference, files, path)
+    location = None if files is None else context.resolve_directory(source, reference, files, path)
+    if location is not None and child and location.files.find_kustomization(location.directory):
+        text = f"the artifact lacks the kustomization of {location.directory}: end its copy with /{child}/**"
+        source.report(Severity.BLOCKED, reference, text)
+    return location
 
 
 def _open_repository(
@@ -173,9 +188,12 @@ def convert_access(context: ClusterContext, repository: SourceObject) -> dict[st
 
 
 def list_ignored(context: ClusterContext, source: SourceObject, location: Location) -> list[str]:
-    """Return patterns for the documents that Flux leaves out of a remote directory. The last matching rule decides."""
-    files, directory = location
-    repository = context.find(take_reference(source, "sourceRef"))
+    """Return patterns for the documents that Flux leaves out of a directory. The last matching rule decides."""
+    (files, directory), reference = location, take_reference(source, "sourceRef")
+    below = {file.removeprefix(f"{directory}/"): file for file in files.list_below(directory)}
+    if (copy := _resolve_artifact(context, reference, source.take_text("path"))) and copy.child:
+        return build_ignore_patterns((name for name in below if not name.startswith(f"{copy.child}/")), visible=())
+    repository = context.find(reference)
     if not files.remote or repository is None or files.find_kustomization(directory):
         return []
     texts = [(path, files.read(posixpath.join(path, ".sourceignore"))) for path in list_parents(f"{directory}/")]
@@ -187,28 +205,40 @@ def list_ignored(context: ClusterContext, source: SourceObject, location: Locati
     rules = [
         (line.startswith(b"!"), parse_ignore(line.removeprefix(b"!"), directory=path)) for path, line in lines[::-1]
     ]
-    below = {file.removeprefix(f"{directory}/"): file for file in files.list_below(directory)}
     kept = [
         name for name, file in below.items() if next((keeps for keeps, rule in rules if rule.is_ignored(file)), True)
     ]
     return build_ignore_patterns(below, visible={*kept, *(path for name in kept for path in list_parents(name))})
 
 
-def _resolve_artifact(
-    context: ClusterContext, artifact: SourceReference, path: str
-) -> tuple[SourceReference, str] | None:
-    """Follow an ArtifactGenerator that only copies directories. Return the original source and path."""
-    wanted, (_, namespace, name) = f"{join_path('', path)}/", artifact
-    for generator in context.list_known(_ARTIFACT_GENERATOR):
+class _ArtifactCopy(NamedTuple):
+    """Where a directory of a generated artifact comes from. If `child` is set, the directory holds only that."""
+
+    source: SourceReference
+    path: str
+    child: str = ""
+
+
+def _resolve_artifact(context: ClusterContext, artifact: SourceReference, path: str) -> _ArtifactCopy | None:
+    """Follow an ArtifactGenerator that only copies directories. As with `cp -r`, `a/` is copied into its target."""
+    wanted = f"{join_path('', path)}/".lstrip("/")
+    for generator in context.list_known(ARTIFACT_GENERATOR) if artifact.kind == "ExternalArtifact" else ():
         aliases = {get_str(item, "alias"): item for item in get_objects(generator.tree, "spec", "sources")}
-        artifacts = get_objects(generator.tree, "spec", "artifacts") if generator.id.namespace == namespace else ()
-        copies = [copy for item in artifacts if get_str(item, "name") == name for copy in get_objects(item, "copy")]
+        artifacts = (
+            get_objects(generator.tree, "spec", "artifacts") if generator.id.namespace == artifact.namespace else ()
+        )
+        copies = [copy for item in artifacts if item.get("name") == artifact.name for copy in get_objects(item, "copy")]
         if any(copy.keys() != {"from", "to"} for copy in copies):
             return None  # excludes and merges change the content
         for copy in reversed(copies):
             match, target = _COPY.fullmatch(get_str(copy, "from")), get_str(copy, "to").removeprefix("@artifact/")
-            origin = aliases.get(match[1]) if match else None
-            if match and isinstance(origin, Mapping) and wanted.startswith(target):
-                copied = posixpath.join(match[2] or "", wanted.removeprefix(target).strip("/"))
-                return SourceReference(get_str(origin, "kind"), namespace, get_str(origin, "name")), copied
+            if not match or match[1] not in aliases or not wanted.startswith(target):
+                continue
+            kind, namespace, name = (get_str(aliases[match[1]], key) for key in SourceReference._fields)
+            origin, rest = SourceReference(kind, namespace or artifact.namespace, name), wanted.removeprefix(target)
+            parent, child = posixpath.split(match[2] or "") if not match[3] else (match[2] or "", "")
+            if not child or rest.startswith(f"{child}/"):
+                return _ArtifactCopy(origin, posixpath.join(parent, rest.strip("/")))
+            if not rest and len(copies) == 1:
+                return _ArtifactCopy(origin, parent, child)
     return None

@@ -231,6 +231,38 @@ def test_an_encrypted_secret_is_carried_over_but_its_values_are_no_variables(ben
     assert {draft.name: draft.is_blocked for draft in migration.clusters[0].drafts} == {"apps": True, "secrets": False}
 
 
+@pytest.mark.slow
+def test_an_artifact_that_is_pushed_from_a_directory_and_split_by_a_generator_is_followed(
+    bench: MigrationBench,
+) -> None:
+    pushed = {"kind": "OCIRepository", "name": "flux-system"}
+    artifacts = [
+        {"name": name, "copy": [{"from": f"@repo/{name}/app/{suffix}", "to": "@artifact/app/"}]}
+        for name, suffix in (("whole", ""), ("content", "**"))
+    ]
+    spec = {"sources": [{"alias": "repo", **pushed}], "artifacts": artifacts}
+    for name in ("whole", "content", "unused"):
+        reader = build_kustomization(name, "./app", sourceRef={"kind": "ExternalArtifact", "name": name})
+        bench.write({f"k8s/{name}/ks.yaml": reader, f"k8s/{name}/app/map.yaml": build_config_map(name)})
+    bench.write(
+        {
+            f"k8s/{ENTRY}": build_kustomization("all", "./all", sourceRef=pushed),
+            "k8s/all/kustomization.yaml": {"resources": ["../whole/ks.yaml", "../content/ks.yaml", "split.yaml"]},
+            "k8s/all/split.yaml": build_object(
+                "source.extensions.fluxcd.io/v1beta1", "ArtifactGenerator", "split", spec=spec
+            ),
+        }
+    )
+
+    migration = bench.migrate()
+
+    assert {name: (spec["path"], spec["render"].get("ignore")) for name, spec in bench.read_specs().items()} == {
+        "whole": ("k8s/whole", ["/ks.yaml"]),
+        "content": ("k8s/content/app", None),
+    }
+    assert (list_places(migration, "blocked"), list_places(migration, "todo")) == (set(), {("k8s", 1)})
+
+
 def test_a_sync_that_waits_for_a_blocked_one_is_reported(bench: MigrationBench) -> None:
     later = build_kustomization("later", "later", dependsOn=[{"name": "base"}])
     bench.write(
