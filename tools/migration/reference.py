@@ -11,7 +11,7 @@ import shutil
 import subprocess
 import tarfile
 import tempfile
-from base64 import b64decode
+from base64 import b64decode, b64encode
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
@@ -20,7 +20,7 @@ from typing import Any
 import yaml
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.core.json_value import get_list, get_object, get_str
 from gitops_ctl.server.programs.renderers import locate_renderer
 from gitops_ctl.sync.migrate.argo.sources import match_braces
 from gitops_ctl.sync.migrate.model import SyncDraft
@@ -126,7 +126,11 @@ class ReferenceBuilder:
                 lambda match: match[1] or str(variables.get(match[2]) or substitute(match[3] or "")), part
             )
 
-        return _add_metadata(parse_objects("\n---\n".join(map(substitute, text.split("\n---\n")))), spec)
+        objects = parse_objects("\n---\n".join(map(substitute, text.split("\n---\n"))))
+        for obj in objects:  # without a key, a ciphertext stands for its value
+            if obj.pop("sops", None) and "data" in obj:
+                obj["data"] = {key: b64encode(value.encode()).decode() for key, value in obj["data"].items()}
+        return _add_metadata(objects, spec)
 
     def _build_release(self, draft: SyncDraft, spec: Tree) -> list[Tree]:
         origin, target = draft.origin, spec.get("targetNamespace")
@@ -221,6 +225,9 @@ class ReferenceBuilder:
         file = next((directory / name for name in _NAMES if (directory / name).exists()), directory / _NAMES[0])
         before = file.read_text() if file.exists() else None
         content = yaml.load(before, _Loader) if before else {"resources": list(_list_resources(directory, directory))}
+        if before is None:  # a generated artifact may hold only a part of the directory
+            hidden = [str(line).strip("/") for line in get_list(draft.spec, "render", "ignore")]
+            content["resources"] = [name for name in content["resources"] if name.partition("/")[0] not in hidden]
         for name, value in edits.items():
             content[name] = [*(content.get(name) or ()), *value] if isinstance(value, list) else value
         with self._unpack_charts(directory, content, draft):
