@@ -6,6 +6,9 @@ import click
 
 from gitops_ctl.api.names import POLICY_PATH
 
+checkout_option = click.option(
+    "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
+)
 directory_option = click.option(
     "-C",
     "directory",

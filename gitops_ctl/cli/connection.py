@@ -1,13 +1,14 @@
 """Cluster options shared by commands, and a client that lives as long as one command."""
 
 import asyncio
+import functools
 import os
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 from click.core import ParameterSource
@@ -76,11 +77,17 @@ def validate_namespace(namespace: str) -> str:
     return namespace
 
 
-def cluster_options(function: _FunctionT) -> _FunctionT:
-    """Add `--kubeconfig`, `--context` and `-n/--namespace` to a command."""
+def cluster_options(function: Callable[..., T]) -> Callable[..., T]:
+    """Add `--kubeconfig`, `--context` and `-n/--namespace` to a command, which receives them as `target`."""
     help_text = "Namespace. Default: the one that `onboard` used here; otherwise lists cover all namespaces."
-    option = click.option("-n", "--namespace", default="", help=help_text, callback=_choose_namespace)
-    return kubeconfig_options(option(function))
+
+    @kubeconfig_options
+    @click.option("-n", "--namespace", default="", help=help_text, callback=_choose_namespace)
+    @functools.wraps(function)
+    def run(*, kubeconfig: Path | None, context: str | None, namespace: str, **given: Any) -> T:
+        return function(target=ClusterTarget(kubeconfig, context, namespace), **given)
+
+    return run
 
 
 def _choose_namespace(context: click.Context, _option: click.Parameter, value: str) -> str:
@@ -168,6 +175,16 @@ def suggest_offline_option(option: str) -> Iterator[None]:
         if error.code is ErrorCode.CLUSTER_UNREACHABLE:
             error.hint = f"{error.hint}; to work without a cluster, pass {option}"
         raise
+
+
+def run_with_client(target: ClusterTarget, job: Callable[["KubeClient"], Awaitable[T]]) -> T:
+    """Connect, and run one job with the client."""
+
+    async def run() -> T:
+        async with connect(target) as client:
+            return await job(client)
+
+    return asyncio.run(run())
 
 
 def run_async(awaitable: Awaitable[T]) -> T:

@@ -5,23 +5,20 @@ from typing import Final
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE, IOSXEConfig
-from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.connection import (
     ClusterTarget,
-    connect,
     is_cluster_named,
-    run_async,
+    run_with_client,
     validate_name,
     validate_namespace,
 )
 from gitops_ctl.cli.draft_commit import find_draft_refusal
-from gitops_ctl.cli.history import RevisionRange, open_checkout
+from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import DocumentLocation
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.repository.checkout import find_repository
 from gitops_ctl.core.repository.commit_builder import write_tree
 from gitops_ctl.kube.resources import IOSXE_CONFIG
@@ -35,8 +32,7 @@ def require_authorized(file: Path, content: bytes) -> None:
         return
     with open_checkout(file.parent) as checkout:
         try:
-            revisions = RevisionRange("HEAD..HEAD")
-            request = checkout.build_range_request(revisions, policy_path=POLICY_PATH, now=SystemClock().wall())
+            request = checkout.build_range_request("HEAD..HEAD")
         except NotFound:
             return  # no commit has a policy at the usual path
         path = file.resolve().relative_to(checkout.path.resolve()).as_posix()
@@ -62,15 +58,11 @@ def require_effective(document: DocumentLocation, annotation: str, digest: str, 
 
 
 def _fetch_config(document: DocumentLocation, target: ClusterTarget) -> IOSXEConfig | None:
-    async def fetch(path: str) -> JsonObject:
-        async with connect(target) as client:
-            return await client.get(path)
-
     namespace, cause = document.id.namespace or target.namespace, "pass --kubeconfig or --context, and --namespace"
     if namespace and is_cluster_named(target):
         try:
             path = IOSXE_CONFIG.path(validate_namespace(namespace), validate_name(document.id.name))
-            return parse(IOSXEConfig, run_async(fetch(path)))
+            return parse(IOSXEConfig, run_with_client(target, lambda client: client.get(path)))
         except GitopsError as error:
             cause = error.message
     echo(f"note: the digest was not checked against the cluster: {cause}", err=True)

@@ -7,6 +7,7 @@ class DefaultGroup(click.Group):
     """Passes arguments that name no subcommand to the subcommand `default`."""
 
     default = ""
+    runs_without_arguments = True
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         return super().get_command(ctx, cmd_name) or self.commands[self.default]
@@ -18,5 +19,5 @@ class DefaultGroup(click.Group):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         own = {"-h", "--help"}
-        is_short = not args or (args[0][:1] == "-" and not own & set(args))
+        is_short = args[0][:1] == "-" and not own & set(args) if args else self.runs_without_arguments
         return super().parse_args(ctx, [self.default, *args] if is_short else args)

@@ -13,7 +13,6 @@ from gitops_ctl.core.repository.git_cli import read_git_config, run_git
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.history_report import report_history
 from gitops_ctl.trust.policy.model import TrustPolicy
-from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.signatures.ssh_key import parse_key_line
 from gitops_ctl.trust.verdict import CommitRefused
@@ -37,7 +36,7 @@ def find_draft_refusal(
         first_seen: as for `report_history`.
     """
     base = request.accepted or request.root.commit
-    policy = load_policy(checkout.read_policy(base, request.policy_path), path=request.policy_path)
+    policy = checkout.load_policy(base, request.policy_path)
     try:
         signer = find_local_signer(checkout, policy)
     except CommitRefused as error:

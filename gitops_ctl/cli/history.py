@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pygit2
 
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.repository.checkout import find_repository
@@ -15,16 +17,9 @@ from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import find_entry
 from gitops_ctl.trust.chain import RangeRequest, Root
-from gitops_ctl.trust.policy.parser import policy_digest
+from gitops_ctl.trust.policy.model import TrustPolicy
+from gitops_ctl.trust.policy.parser import load_policy, policy_digest
 from gitops_ctl.trust.verify.first_seen import FirstSeen
-
-
-@dataclass(frozen=True, slots=True)
-class RevisionRange:
-    """A range from the command line, `A..B` or `B`, and the optional trust root."""
-
-    text: str | None
-    root: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,8 +43,15 @@ class Checkout:
             raise NotFound(f"commit {text!r} not found in {self.path}", subject=str(self.path), hint=hint) from None
         return str(result.id)
 
-    def build_range_request(self, revisions: RevisionRange, *, policy_path: str, now: datetime) -> RangeRequest:
-        """Build the request to verify a range.
+    def build_range_request(
+        self,
+        revisions: str | None,
+        *,
+        root: str | None = None,
+        policy_path: str = POLICY_PATH,
+        now: datetime | None = None,
+    ) -> RangeRequest:
+        """Build the request to verify `A..B` or `B`, or else what HEAD has above its upstream branch.
 
         The default root is the oldest first-parent commit that has a trust policy.
 
@@ -57,18 +59,12 @@ class Checkout:
             NotFound: a revision is missing, no commit has a policy, or the clone is too shallow to find the root.
             Refused: USAGE, the range is invalid.
         """
-        before, dots, after = (revisions.text or "").partition("..")
+        before, dots, after = (revisions or "").partition("..")
         if after.startswith("."):
-            raise Refused(
-                f"{revisions.text} is not a supported range", code=ErrorCode.USAGE, hint="use A..B, with two dots"
-            )
+            raise Refused(f"{revisions} is not a supported range", code=ErrorCode.USAGE, hint="use A..B, with two dots")
         tip = self.commit((after if dots else before) or "HEAD")
-        base = self.commit(before) if dots and before else (None if revisions.text else self._find_upstream(tip))
-        root = (
-            self.commit(revisions.root)
-            if revisions.root
-            else self._find_root(base or tip, policy_path, is_base=base is not None)
-        )
+        base = self.commit(before) if dots and before else (None if revisions else self._find_upstream(tip))
+        root = self.commit(root) if root else self._find_root(base or tip, policy_path, is_base=base is not None)
         if base is not None and not is_ancestor(self.store, root, base):
             base = None
         return RangeRequest(
@@ -78,7 +74,7 @@ class Checkout:
             accepted=base,
             tip=tip,
             first_seen=FirstSeen(),
-            now=now,
+            now=now or SystemClock().wall(),
             policy_path=policy_path,
         )
 
@@ -96,6 +92,10 @@ class Checkout:
                 hint="create one with `gitops-ctl trust init`",
             )
         return self.store.blob(entry.id)
+
+    def load_policy(self, commit: str, policy_path: str) -> TrustPolicy:
+        """Parse the trust policy of a commit."""
+        return load_policy(self.read_policy(commit, policy_path), path=policy_path)
 
     def read_policy_digest(self, commit: str, policy_path: str) -> str:
         """Return the digest that pins the trust policy of a commit."""

@@ -9,6 +9,7 @@ import importlib
 import os
 import sys
 from collections.abc import Mapping, Sequence
+from importlib.util import resolve_name
 from types import ModuleType
 
 import click
@@ -22,93 +23,51 @@ PROGRAM = "gitops-ctl"
 EXIT_ERROR = 1
 EXIT_INTERRUPTED = 130
 
-# Import path and summary of each command. The summaries are here so that `--help` imports no command.
+# Import path (from this package) and summary of each command. Summaries are here so that `--help` imports no command.
 COMMANDS: Mapping[str, tuple[str, str]] = {
-    "approve": ("gitops_ctl.cli.commands.approve:approve", "Write an approval into a checkout, for you to sign."),
-    "backup": ("gitops_ctl.cli.backup.save:backup", "Save everything that is not in Git to one encrypted file."),
-    "bootstrap": (
-        "gitops_ctl.cli.commands.bootstrap:bootstrap",
-        "Tell the controller which repository to follow and trust.",
-    ),
-    "check": ("gitops_ctl.cli.commands.check:check", "Validate the data and documents of a checkout, offline."),
-    "cni": (
-        "gitops_ctl.cli.commands.cni:cni",
-        "Prepare a migration between kube-proxy and Cilium.",
-    ),
-    "commit": ("gitops_ctl.cli.commit.command:commit", "Resolve, check and show edited data, and sign a commit."),
-    "completion": ("gitops_ctl.cli.commands.completion:completion", "Print a shell completion script."),
-    "consent": ("gitops_ctl.cli.commands.consent:consent", "Agree to a risky change that waits, for you to sign."),
+    "approve": (".commands.approve:approve", "Write an approval into a checkout, for you to sign."),
+    "backup": (".backup.save:backup", "Save everything that is not in Git to one encrypted file."),
+    "bootstrap": (".commands.bootstrap:bootstrap", "Tell the controller which repository to follow and trust."),
+    "check": (".commands.check:check", "Validate the data and documents of a checkout, offline."),
+    "cni": (".commands.cni:cni", "Prepare a migration between kube-proxy and Cilium."),
+    "commit": (".commit.command:commit", "Resolve, check and show edited data, and sign a commit."),
+    "completion": (".commands.completion:completion", "Print a shell completion script."),
+    "consent": (".commands.consent:consent", "Agree to a risky change that waits, for you to sign."),
     "demo": ("gitops_ctl.lab.demo.command:demo", "Run a demo on this machine."),
-    "diff": ("gitops_ctl.cli.commands.diff:diff", "Show what a checkout would change in the cluster."),
-    "doctor": ("gitops_ctl.cli.doctor.command:doctor", "Check an installation, and name the fix of each problem."),
-    "down": ("gitops_ctl.cli.commands.up:down", "Stop the local system that `up` started."),
-    "events": (
-        "gitops_ctl.cli.commands.events:events",
-        "Show the Events of the controllers.",
-    ),
-    "explain": (
-        "gitops_ctl.cli.commands.explain:explain",
-        "Explain an object, an error code, a scheduling decision or a rollout.",
-    ),
-    "follow": ("gitops_ctl.cli.follow.command:follow", "Follow a commit device by device until it has landed."),
-    "init": ("gitops_ctl.cli.setup.init:init", "Create a repository with a trust policy and a signed first commit."),
+    "diff": (".commands.diff:diff", "Show what a checkout would change in the cluster."),
+    "doctor": (".doctor.command:doctor", "Check an installation, and name the fix of each problem."),
+    "down": (".commands.up:down", "Stop the local system that `up` started."),
+    "events": (".commands.events:events", "Show the Events of the controllers."),
+    "explain": (".commands.explain:explain", "Explain an object, an error code, a scheduling decision or a rollout."),
+    "follow": (".follow.command:follow", "Follow a commit device by device until it has landed."),
+    "init": (".setup.init:init", "Create a repository with a trust policy and a signed first commit."),
     "lab": ("gitops_ctl.lab.cli.command:lab", "Start simulated switches, to try or rehearse without hardware."),
-    "manager": ("gitops_ctl.cli.run.manager:manager", "Run the controllers."),
-    "migrate": (
-        "gitops_ctl.cli.migrate.command:migrate",
-        "Write Syncs for the Flux and Argo CD objects of a checkout.",
-    ),
-    "nac": ("gitops_ctl.cli.nac.command:nac", "Compare, resolve and import Network as Code data."),
-    "notify-test": (
-        "gitops_ctl.cli.commands.notify_test:notify_test",
-        "Send a test message to notification endpoints.",
-    ),
-    "onboard": (
-        "gitops_ctl.cli.onboard.command:onboard",
-        "Read existing switches into a repository, and compare them with it.",
-    ),
-    "plan": (
-        "gitops_ctl.cli.scheduling.plan_command:plan",
-        "Preview a scheduling change or a software rollout.",
-    ),
-    "propose": (
-        "gitops_ctl.cli.commands.propose:propose",
-        "Reopen a pull request that was declined or reverted.",
-    ),
-    "reconcile": (
-        "gitops_ctl.cli.commands.control:reconcile",
-        "Fetch a repository, apply a Sync or compare a switch now.",
-    ),
-    "recover": ("gitops_ctl.cli.recover.command:recover", "Revert or ratify rejected commits, without a force push."),
-    "render": ("gitops_ctl.cli.render.command:render", "Print the objects that Kustomize or Helm build for a Sync."),
-    "report": ("gitops_ctl.cli.commands.report:report", "Write the current state as a self-contained HTML page."),
-    "restore": ("gitops_ctl.cli.backup.restore:restore", "Restore a backup into a new installation."),
-    "resume": ("gitops_ctl.cli.commands.control:resume", "Resume a suspended GitSource or Sync."),
-    "rights": ("gitops_ctl.cli.commands.rights:rights", "Print the minimal RBAC objects for a Sync's ServiceAccount."),
-    "rollout": (
-        "gitops_ctl.cli.rollout.command:rollout",
-        "Prepare a signed change that controls a software rollout.",
-    ),
-    "schema": ("gitops_ctl.cli.commands.schema:schema", "Print the JSON Schema of the documents, for an editor."),
-    "secret": ("gitops_ctl.cli.commands.secret:secret", "Store the value of a password that the data refers to."),
-    "server": ("gitops_ctl.cli.commands.server:server", "Run the controller as a service, and give people access."),
-    "status": (
-        "gitops_ctl.cli.commands.status:status",
-        "Show the state of repositories, switches and rollouts.",
-    ),
-    "suspend": ("gitops_ctl.cli.commands.control:suspend", "Suspend a GitSource or Sync."),
-    "trust": ("gitops_ctl.cli.commands.trust:trust", "Add people, keys and rules; show and test the trust policy."),
-    "ui": ("gitops_ctl.cli.ui.command:ui", "Serve a live, read-only web view, to you or to a team."),
-    "up": ("gitops_ctl.cli.commands.up:up", "Run the controller on this machine, without a cluster."),
-    "verify": (
-        "gitops_ctl.cli.commands.verify:verify",
-        "Verify the commits of a checkout, or the hashes of a rollout plan.",
-    ),
-    "version": ("gitops_ctl.cli.commands.version:version", "Print the version."),
-    "worker": (
-        "gitops_ctl.cli.run.cluster_worker:worker",
-        "Run a worker, which holds device or cluster credentials.",
-    ),
+    "manager": (".run.manager:manager", "Run the controllers."),
+    "migrate": (".migrate.command:migrate", "Write Syncs for the Flux and Argo CD objects of a checkout."),
+    "nac": (".nac.command:nac", "Compare, resolve and import Network as Code data."),
+    "notify-test": (".commands.notify_test:notify_test", "Send a test message to notification endpoints."),
+    "onboard": (".onboard.command:onboard", "Read existing switches into a repository, and compare them with it."),
+    "plan": (".scheduling.plan_command:plan", "Preview a scheduling change or a software rollout."),
+    "propose": (".commands.propose:propose", "Reopen a pull request that was declined or reverted."),
+    "reconcile": (".commands.control:reconcile", "Fetch a repository, apply a Sync or compare a switch now."),
+    "recover": (".recover.command:recover", "Revert or ratify rejected commits, without a force push."),
+    "render": (".render.command:render", "Print the objects that Kustomize or Helm build for a Sync."),
+    "report": (".commands.report:report", "Write the current state as a self-contained HTML page."),
+    "restore": (".backup.restore:restore", "Restore a backup into a new installation."),
+    "resume": (".commands.control:resume", "Resume a suspended GitSource or Sync."),
+    "rights": (".commands.rights:rights", "Print the minimal RBAC objects for a Sync's ServiceAccount."),
+    "rollout": (".rollout.command:rollout", "Prepare a signed change that controls a software rollout."),
+    "schema": (".commands.schema:schema", "Print the JSON Schema of the documents, for an editor."),
+    "secret": (".commands.secret:secret", "Store the value of a password that the data refers to."),
+    "server": (".commands.server:server", "Run the controller as a service, and give people access."),
+    "status": (".commands.status:status", "Show the state of repositories, switches and rollouts."),
+    "suspend": (".commands.control:suspend", "Suspend a GitSource or Sync."),
+    "trust": (".commands.trust:trust", "Add people, keys and rules; show and test the trust policy."),
+    "ui": (".ui.command:ui", "Serve a live, read-only web view, to you or to a team."),
+    "up": (".commands.up:up", "Run the controller on this machine, without a cluster."),
+    "verify": (".commands.verify:verify", "Verify the commits of a checkout, or the hashes of a rollout plan."),
+    "version": (".commands.version:version", "Print the version."),
+    "worker": (".run.cluster_worker:worker", "Run a worker, which holds device or cluster credentials."),
 }
 
 # The sections of `--help`, with their commands in the order of use.
@@ -200,6 +159,7 @@ def _import_command_module(module: str) -> ModuleType:
 
     Imported objects are long-lived, and scanning them would take a third of the manager's startup time.
     """
+    module = resolve_name(module, __package__)
     if module in sys.modules:
         return sys.modules[module]
     gc.disable()

@@ -41,6 +41,11 @@ class OutputFormat(enum.Enum):
     YAML = "yaml"
     NAME = "name"
 
+    @property
+    def is_table(self) -> bool:
+        """True if the output is for people, so that more text may follow it."""
+        return self in (OutputFormat.TABLE, OutputFormat.WIDE)
+
 
 @dataclass(frozen=True, slots=True)
 class Table:
@@ -70,17 +75,13 @@ class CommandResult:
 
 def output_option(function: _FunctionT) -> _FunctionT:
     """Add `-o/--output`, which the command receives as an OutputFormat."""
-
-    def parsed(_context: click.Context, _parameter: click.Parameter, value: str) -> OutputFormat:
-        return OutputFormat(value)
-
     choices = click.Choice([form.value for form in OutputFormat])
     option = click.option(
         "-o",
         "--output",
         type=choices,
         default=OutputFormat.TABLE.value,
-        callback=parsed,
+        callback=lambda _context, _parameter, value: OutputFormat(value),
         show_default=True,
         help="Output format.",
     )
@@ -99,7 +100,8 @@ def write_result(result: CommandResult, *, form: OutputFormat, stream: TextIO | 
         case OutputFormat.NAME:
             out.writelines(f"{sanitize(name)}\n" for name in result.names)
         case OutputFormat.TABLE | OutputFormat.WIDE:
-            out.write(format_table(result.table, wide=form is OutputFormat.WIDE, width=_get_terminal_width(out)))
+            width = shutil.get_terminal_size().columns if out.isatty() else None  # a pipe or file gets full lines
+            out.write(format_table(result.table, wide=form is OutputFormat.WIDE, width=width))
 
 
 def format_json(data: object) -> str:
@@ -190,28 +192,16 @@ def confirm(question: str, *, hint: str, err: bool = False) -> None:
     click.confirm(question, abort=True, err=err)
 
 
-def format_error(error: GitopsError, *, color: bool = False) -> str:
-    """Format an error as its code, message, location and hint."""
-    return _format_error_block(error.code, error.message, location=error.subject, hint=error.hint, color=color)
-
-
 def report_error(error: GitopsError) -> None:
     """Write a GitopsError to stderr."""
-    _write_stderr(format_error(error, color=uses_color(sys.stderr)))
+    _write_error(error.code, error.message, location=error.subject, hint=error.hint)
 
 
 def report_usage(error: click.ClickException) -> None:
     """Write a usage error to stderr."""
     context = getattr(error, "ctx", None)
     command = context.command_path if isinstance(context, click.Context) else "gitops-ctl"
-    text = _format_error_block(
-        ErrorCode.USAGE,
-        error.format_message(),
-        location="",
-        hint=f"see `{command} --help`",
-        color=uses_color(sys.stderr),
-    )
-    _write_stderr(text)
+    _write_error(ErrorCode.USAGE, error.format_message(), hint=f"see `{command} --help`")
 
 
 def report_os_error(error: OSError) -> None:
@@ -229,14 +219,9 @@ def report_os_error(error: OSError) -> None:
 def report_internal(error: Exception) -> None:
     """Report a bug on stderr, with a traceback if GITOPS_CTL_TRACEBACK is set."""
     frame = traceback.extract_tb(error.__traceback__)[-1]
-    text = _format_error_block(
-        ErrorCode.INTERNAL,
-        f"{type(error).__name__}: {error}",
-        location=f"{frame.filename}:{frame.lineno}",
-        hint="run the command again with GITOPS_CTL_TRACEBACK=1 and report the output",
-        color=uses_color(sys.stderr),
-    )
-    _write_stderr(text)
+    message, location = f"{type(error).__name__}: {error}", f"{frame.filename}:{frame.lineno}"
+    hint = "run the command again with GITOPS_CTL_TRACEBACK=1 and report the output"
+    _write_error(ErrorCode.INTERNAL, message, location=location, hint=hint)
     if os.environ.get("GITOPS_CTL_TRACEBACK"):
         traceback.print_exception(error)
 
@@ -246,25 +231,16 @@ def uses_color(stream: TextIO) -> bool:
     return stream.isatty() and not os.environ.get("NO_COLOR") and os.environ.get("TERM") != "dumb"
 
 
-def _format_error_block(code: ErrorCode, message: str, *, location: str, hint: str, color: bool) -> str:
+def _write_error(code: ErrorCode, message: str, *, location: str = "", hint: str) -> None:
     head = f"error {code.label} {code.slug}"
-    lines = [click.style(head, fg="red", bold=True) if color else head]
+    lines = [click.style(head, fg="red", bold=True) if uses_color(sys.stderr) else head]
     lines += [f"  {sanitize(line)}" for line in message.splitlines() or [""]]
     if location:
         lines.append(f"  place: {sanitize(location)}")
     if hint:
         lines.append(f"  hint:  {sanitize(hint)}")
-    return "\n".join(lines) + "\n"
-
-
-def _write_stderr(text: str) -> None:
-    sys.stderr.write(text)
+    sys.stderr.write("\n".join(lines) + "\n")
     sys.stderr.flush()
-
-
-def _get_terminal_width(stream: TextIO) -> int | None:
-    """Return the terminal width, or None for a pipe or file, which gets full lines."""
-    return shutil.get_terminal_size().columns if stream.isatty() else None
 
 
 def _format_line(cells: Sequence[str], widths: Sequence[int], limit: int | None) -> str:

@@ -19,7 +19,7 @@ import click
 from gitops_ctl.cli.output import echo, sanitize
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import GroupVersionKind, ObjectId
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, read_documents, read_value, splice
@@ -66,7 +66,8 @@ def find_document(file: Path, *, kind: str, name: str) -> DocumentLocation:
         SpliceRefused: the file is not valid YAML, or is too large.
     """
     text = read_regular_file(file)
-    matches = [document for document in _iter_documents(file, text) if _matches(document, kind=kind, name=name)]
+    objects = (document for document in _iter_documents(file, text) if document.id.kind)
+    matches = [document for document in objects if kind in ("", document.id.kind) and document.is_named(name)]
     if len(matches) == 1:
         return matches[0]
     description = " ".join(part for part in (kind or "document", name) if part)
@@ -108,13 +109,6 @@ def read_regular_file(file: Path) -> bytes:
         return file.read_bytes()
     except OSError as error:
         raise Refused(f"cannot read the file: {error.strerror}", code=ErrorCode.USAGE, subject=str(file)) from error
-
-
-def _matches(document: DocumentLocation, *, kind: str, name: str) -> bool:
-    gvk = GroupVersionKind.from_object(document.obj)
-    if not gvk.kind or (kind and gvk.kind != kind):
-        return False
-    return document.is_named(name)
 
 
 def build_annotation_edits(document: DocumentLocation, *, name: str, value: str) -> tuple[YamlEdit, ...]:

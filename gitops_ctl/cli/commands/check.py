@@ -16,7 +16,6 @@ from gitops_ctl.cli.check_target import CheckScope, build_check_scope, open_repo
 from gitops_ctl.cli.findings import OUTPUT_FORMATS, CheckResult, write_findings
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import GroupKind
@@ -177,12 +176,11 @@ def _list_unpushed_holds(target: CheckScope) -> list[Diagnostic]:
 def _list_held(target: CheckScope, against: str | None) -> list[Diagnostic]:
     """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer."""
     from gitops_ctl.cli.authority import list_held_documents  # noqa: PLC0415 - these load the cryptography
-    from gitops_ctl.cli.history import RevisionRange, open_checkout  # noqa: PLC0415
+    from gitops_ctl.cli.history import open_checkout  # noqa: PLC0415
 
     with open_checkout(target.root) as checkout:
         try:
-            revisions = RevisionRange(f"{against}..HEAD" if against else None)
-            request = checkout.build_range_request(revisions, policy_path=POLICY_PATH, now=SystemClock().wall())
+            request = checkout.build_range_request(f"{against}..HEAD" if against else None)
         except NotFound:  # without a trust policy, no commit is accepted
             return []
         held = list_held_documents(checkout.store, request) if against or request.accepted else ()

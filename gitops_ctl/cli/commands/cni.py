@@ -100,7 +100,7 @@ def values(  # noqa: PLR0913 - one parameter per option
     except ValuesRefused as error:
         raise _add_candidates(error) from None
     diff = list(_build_diff(files, plan))
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if output.is_table:
         _print_plan(plan, diff)
     else:
         write_result(_build_result(plan, target, diff), form=output)

@@ -2,10 +2,10 @@
 
 import hashlib
 import re
-from collections.abc import Sequence
+from collections.abc import Callable
 from datetime import timedelta
 from pathlib import Path
-from typing import Any, Final, get_args
+from typing import Final, get_args
 
 import click
 import yaml
@@ -43,7 +43,6 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.documents.edit.editor import YamlEdit
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.rules.annotations import list_annotations
 from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
@@ -65,88 +64,71 @@ def consent() -> None:
     """
 
 
+def _document_options(function: Callable[..., int]) -> Callable[..., int]:
+    """Add FILE, `--name` and `--no-check`."""
+    return _FILE(_NAME(_NO_CHECK(function)))
+
+
 @consent.command()
 @click.argument("mode", type=click.Choice(("enabled", "replaced")))
-@_FILE
-@_NAME
-@_NO_CHECK
+@_document_options
 def switch(mode: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to migrating the TalosCluster in FILE to the kube-proxy mode MODE."""
     document = find_document(file, kind="TalosCluster", name=name)
-    edits = build_annotation_edits(document, name=ANNOTATION_CONFIRM_SWITCH, value=mode)
-    known = (
-        f"{document.id} already consents to {mode}. To renew a consumed consent, remove it in one commit and add "
-        "it again in a later one"
-    )
     meaning = f"This consents to migrating {document.id} to the kube-proxy mode {mode}."
-    return _write(document, edits, meaning, known, no_check=no_check)
+    advice = ". To renew a consumed consent, remove it in one commit and add it again in a later one"
+    return _annotate(document, ANNOTATION_CONFIRM_SWITCH, mode, meaning, no_check=no_check, advice=advice)
 
 
 @consent.command()
 @click.argument("uid")
-@_FILE
-@_NAME
-@_NO_CHECK
+@_document_options
 def recreate(uid: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to recreating the object in FILE, whose live UID is UID."""
     document = find_document(file, kind="", name=name)
     _require_valid(ANNOTATION_RECREATE, uid, document)
-    edits = build_annotation_edits(document, name=ANNOTATION_RECREATE, value=uid)
     meaning = f"This consents to deleting {document.id} with the UID {uid} and creating it again."
-    return _write(document, edits, meaning, f"{document.id} already consents to {uid}", no_check=no_check)
+    return _annotate(document, ANNOTATION_RECREATE, uid, meaning, no_check=no_check)
 
 
 @consent.command()
 @click.argument("digest")
-@_FILE
-@_NAME
-@_NO_CHECK
+@_document_options
 def prune(digest: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to the Sync in FILE pruning exactly the set DIGEST."""
     document = find_document(file, kind="Sync", name=name)
     _require_valid(ANNOTATION_ALLOW_PRUNE, digest, document)
-    edits = build_annotation_edits(document, name=ANNOTATION_ALLOW_PRUNE, value=digest)
     meaning = f"This consents to {document.id} pruning the set {digest}."
-    return _write(document, edits, meaning, f"{document.id} already consents to {digest}", no_check=no_check)
+    return _annotate(document, ANNOTATION_ALLOW_PRUNE, digest, meaning, no_check=no_check)
 
 
 @consent.command()
 @click.argument("digest")
-@_FILE
-@_NAME
-@_NO_CHECK
+@_document_options
 def drain(digest: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to one drain of the ClusterQueue in FILE.
 
     DIGEST identifies the change; `plan topology` and `explain queue` print it.
     """
-    return _consent_to_digest(
-        find_document(file, kind="ClusterQueue", name=name),
-        ANNOTATION_ALLOW_DRAIN,
-        digest,
-        meaning="This consents to one drain of {object} for the change {digest}. Workloads that hold quota in it are "
-        "evicted.",
-        no_check=no_check,
-    )
+    document = find_document(file, kind="ClusterQueue", name=name)
+    _require_valid_for_scheduling(ANNOTATION_ALLOW_DRAIN, digest, document)
+    effect = "Workloads that hold quota in it are evicted"
+    meaning = f"This consents to one drain of {document.id} for the change {digest}. {effect}."
+    return _annotate(document, ANNOTATION_ALLOW_DRAIN, digest, meaning, no_check=no_check)
 
 
 @consent.command("node-drop")
 @click.argument("digest")
-@_FILE
-@_NAME
-@_NO_CHECK
+@_document_options
 def node_drop(digest: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to dropping the Node set DIGEST from the TopologySource in FILE.
 
     This overrides the drop guard.
     """
-    return _consent_to_digest(
-        find_document(file, kind="TopologySource", name=name),
-        ANNOTATION_ALLOW_NODE_DROP,
-        digest,
-        meaning="This consents to removing the labels of {object} from the Node set {digest}.",
-        no_check=no_check,
-    )
+    document = find_document(file, kind="TopologySource", name=name)
+    _require_valid_for_scheduling(ANNOTATION_ALLOW_NODE_DROP, digest, document)
+    meaning = f"This consents to removing the labels of {document.id} from the Node set {digest}."
+    return _annotate(document, ANNOTATION_ALLOW_NODE_DROP, digest, meaning, no_check=no_check)
 
 
 def _add_config_consent(command: str, annotation: str, *, subject: str, risk: str, help_text: str) -> None:
@@ -154,11 +136,9 @@ def _add_config_consent(command: str, annotation: str, *, subject: str, risk: st
 
     @consent.command(command, help=help_text)
     @click.argument("digest")
-    @_FILE
-    @_NAME
-    @_NO_CHECK
+    @_document_options
     @cluster_options
-    def write(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
+    def write(digest: str, file: Path, *, name: str, no_check: bool, target: ClusterTarget) -> int:
         document = find_document(file, kind="IOSXEConfig", name=name)
         if not re.fullmatch(patterns.DIGEST, digest):
             raise Refused(
@@ -167,13 +147,12 @@ def _add_config_consent(command: str, annotation: str, *, subject: str, risk: st
                 subject=str(document.file),
                 hint=f"copy it from `gitops-ctl explain iosxeconfig/{document.id.name}`",
             )
-        edits = build_annotation_edits(document, name=annotation, value=digest)
         meaning = f"This consents to the {subject} {digest} of {document.id}, which {risk}."
-        if edits and not no_check:
+        if build_annotation_edits(document, name=annotation, value=digest) and not no_check:
             from gitops_ctl.cli.consent_checks import require_effective  # noqa: PLC0415 - it loads Git and the API client
 
-            require_effective(document, annotation, digest, ClusterTarget(**cluster))
-        return _write(document, edits, meaning, f"{document.id} already consents to {digest}", no_check=no_check)
+            require_effective(document, annotation, digest, target)
+        return _annotate(document, annotation, digest, meaning, no_check=no_check)
 
 
 _PLAN_DIGEST: Final = "\n\nDIGEST identifies the plan of the IOSXEConfig in FILE."
@@ -208,25 +187,26 @@ _add_config_consent(
 )
 
 
-def _consent_to_digest(
-    document: DocumentLocation, annotation: str, digest: str, *, meaning: str, no_check: bool
-) -> int:
+def _require_valid_for_scheduling(annotation: str, value: str, document: DocumentLocation) -> None:
     from gitops_ctl.app.domains import scheduling as domain  # noqa: PLC0415 - only needed here
 
     domain.register()
-    _require_valid(annotation, digest, document)
-    edits = build_annotation_edits(document, name=annotation, value=digest)
-    known = f"{document.id} already consents to {digest}"
-    return _write(document, edits, meaning.format(object=document.id, digest=digest), known, no_check=no_check)
+    _require_valid(annotation, value, document)
 
 
-def _write(document: DocumentLocation, edits: Sequence[YamlEdit], meaning: str, known: str, *, no_check: bool) -> int:
+def _annotate(
+    document: DocumentLocation, annotation: str, value: str, meaning: str, *, no_check: bool, advice: str = ""
+) -> int:
+    """Write a consent annotation. `advice` follows the message that it is there already."""
+
     def check(content: bytes) -> None:
         if not no_check:
             from gitops_ctl.cli.consent_checks import require_authorized  # noqa: PLC0415 - it loads Git
 
             require_authorized(document.file, content)
 
+    edits = build_annotation_edits(document, name=annotation, value=value)
+    known = f"{document.id} already consents to {value}{advice}"
     return apply_edits(document, edits, meaning=meaning, unchanged_message=known, check=check)
 
 
@@ -282,10 +262,12 @@ def write_consent(root: Path, *, verb: str, path: str, blob: str, days: int) -> 
     _require_new(root, path, blob=blob)
     target = _choose_file(root / CONSENT_DIRECTORY, verb=verb, path=path, blob=blob)
     before = read_regular_file(target) if target.exists() else b""
-    if before and _is_same(before, verb=verb, path=path, blob=blob):
-        echo(f"nothing to do: {_display_path(target)} already consents to this change until {_get_expiry(before)}")
+    existing, now = _parse_document(before) if before else {}, SystemClock().wall()
+    is_same = (existing.get("verb"), existing.get("path"), existing.get("blob")) == (verb, path, blob)
+    if is_same and (expiry := get_str(existing, "notAfter")) > to_rfc3339(now):
+        echo(f"nothing to do: {_display_path(target)} already consents to this change until {expiry}")
         return EXIT_UNCHANGED
-    until = to_rfc3339(SystemClock().wall() + timedelta(days=days))
+    until = to_rfc3339(now + timedelta(days=days))
     document: JsonObject = {
         "apiVersion": API_VERSION,
         "kind": "Consent",
@@ -386,22 +368,11 @@ def _slugify(path: str) -> str:
     return "".join(character if character.isalnum() else "-" for character in path).strip("-")[-64:].strip("-")
 
 
-def _is_same(data: bytes, *, verb: str, path: str, blob: str) -> bool:
-    document = _parse_document(data)
-    return (document.get("verb"), document.get("path"), document.get("blob")) == (verb, path, blob) and _get_expiry(
-        data
-    ) > to_rfc3339(SystemClock().wall())
-
-
 def _parse_document(data: bytes) -> JsonObject:
     from gitops_ctl.documents.loader import load  # noqa: PLC0415 - only where a file is there already
 
     result = load(data, file="consent.yaml").documents
     return result[0].tree if result else {}
-
-
-def _get_expiry(data: bytes) -> str:
-    return get_str(_parse_document(data), "notAfter")
 
 
 def _display_path(file: Path) -> Path:

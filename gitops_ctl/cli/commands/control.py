@@ -5,7 +5,6 @@ from Git and its document sets the field, now or later, that value wins at the n
 about this.
 """
 
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
@@ -48,19 +47,17 @@ _WORKERS = {IOSXE_CONFIG: "network worker", NETWORK_CONTROLLER_CONFIG: "controll
 @click.command()
 @click.argument("what")
 @cluster_options
-def suspend(*, what: str, kubeconfig: Path | None, context: str | None, namespace: str) -> None:
+def suspend(*, what: str, target: ClusterTarget) -> None:
     """Suspend WHAT (gsrc/NAME or gsync/NAME), so that it fetches or applies nothing."""
-    target = ClusterTarget(kubeconfig, context, namespace)
-    run_async(_set_suspend(target, ref=parse_object_ref(what, namespace=namespace), value=True))
+    run_async(_set_suspend(target, ref=parse_object_ref(what, namespace=target.namespace), value=True))
 
 
 @click.command()
 @click.argument("what")
 @cluster_options
-def resume(*, what: str, kubeconfig: Path | None, context: str | None, namespace: str) -> None:
+def resume(*, what: str, target: ClusterTarget) -> None:
     """Resume a suspended WHAT (gsrc/NAME or gsync/NAME)."""
-    target = ClusterTarget(kubeconfig, context, namespace)
-    run_async(_set_suspend(target, ref=parse_object_ref(what, namespace=namespace), value=False))
+    run_async(_set_suspend(target, ref=parse_object_ref(what, namespace=target.namespace), value=False))
 
 
 @click.command()
@@ -71,16 +68,7 @@ def resume(*, what: str, kubeconfig: Path | None, context: str | None, namespace
 @click.option("--timeout", default=60.0, show_default=True, help="Seconds to wait.")
 @click.option("--with-source", is_flag=True, help="Fetch the GitSource first; for a config, run its Sync too.")
 @cluster_options
-def reconcile(  # noqa: PLR0913 - one parameter per option
-    *,
-    what: str,
-    wait: bool,
-    timeout: float,
-    with_source: bool,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
-) -> int:
+def reconcile(*, what: str, wait: bool, timeout: float, with_source: bool, target: ClusterTarget) -> int:
     """Reconcile WHAT (gsrc/NAME, gsync/NAME, iosxeconfig/NAME or nccfg/NAME) now.
 
     For an IOSXEConfig, the worker compares the device with Git and retries a failed write. For a
@@ -89,8 +77,9 @@ def reconcile(  # noqa: PLR0913 - one parameter per option
     Exit code: 1 if the request is not handled in time or WHAT is not Ready afterwards, for example because a commit was
     rejected.
     """
-    target = ClusterTarget(kubeconfig, context, namespace)
-    ref = parse_object_ref(what, namespace=namespace, kinds=(GIT_SOURCE, SYNC, IOSXE_CONFIG, NETWORK_CONTROLLER_CONFIG))
+    ref = parse_object_ref(
+        what, namespace=target.namespace, kinds=(GIT_SOURCE, SYNC, IOSXE_CONFIG, NETWORK_CONTROLLER_CONFIG)
+    )
     # Each step must be handled before the next is requested, even with --no-wait.
     codes = [
         run_async(_request_reconcile(target, ref=step, limit_s=timeout, clock=SystemClock()))

@@ -14,8 +14,9 @@ import click
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.app.registry import register_domains
+from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.cluster_uid import fetch_cluster_uid
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, require_namespace, run_async
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client
 from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
@@ -72,9 +73,7 @@ class DiffOptions:
 
 @click.command()
 @click.argument("sync", required=False, default="")
-@click.option(
-    "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
-)
+@checkout_option
 @click.option("--revision", default="", help="Commit to compare. Default: the work tree.")
 @click.option(
     "--as-sync", is_flag=True, help="Impersonate the Sync's ServiceAccount, which requires permission to do so."
@@ -88,9 +87,7 @@ def diff(  # noqa: PLR0913 - one parameter per option
     directory: Path,
     revision: str,
     as_sync: bool,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
+    target: ClusterTarget,
     output: OutputFormat,
     options: SchedulingOptions,
 ) -> int:
@@ -101,13 +98,13 @@ def diff(  # noqa: PLR0913 - one parameter per option
     Exit code: 2 if something would change, 1 if an object is held or could not be checked, 0 if the cluster matches the
     checkout.
     """
-    require_namespace(namespace)
+    require_namespace(target.namespace)
     name = sync.removeprefix("gsync/").removeprefix("sync/")
-    settings = DiffOptions(ClusterTarget(kubeconfig, context, namespace), name, directory, revision, as_sync, options)
+    settings = DiffOptions(target, name, directory, revision, as_sync, options)
     register_domains(options)
-    comparison = run_async(run_diff(settings))
+    comparison = run_with_client(target, partial(run_diff_with_client, settings=settings))
     write_result(build_diff_result(comparison), form=output)
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if output.is_table:
         echo(*format_details(comparison))
         if not as_sync and lacks_permissions(comparison):
             account = "use --as-sync if you may impersonate its ServiceAccount"
@@ -115,18 +112,8 @@ def diff(  # noqa: PLR0913 - one parameter per option
     return comparison.exit_code
 
 
-async def run_diff(settings: DiffOptions) -> Comparison:
-    """Connect to the cluster and compute the diff.
-
-    Raises:
-        GitopsError: the Sync, its Inventory or the documents cannot be read.
-    """
-    async with connect(settings.target) as client:
-        return await run_diff_with_client(client, settings)
-
-
 async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Comparison:
-    """Compute the diff with an existing client.
+    """Compute the diff of a checkout and the cluster.
 
     Raises:
         GitopsError: the Sync, its Inventory or the documents cannot be read.

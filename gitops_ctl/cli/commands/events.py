@@ -1,12 +1,12 @@
 """`gitops-ctl events`: list the Events of the controllers, newest last."""
 
-from pathlib import Path
+from functools import partial
 from typing import TYPE_CHECKING
 
 import click
 
 from gitops_ctl.api.kinds import OUR_GROUPS
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_client
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_option, write_result
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.kube.runtime.events import CONTROLLER
@@ -22,19 +22,14 @@ _COLUMNS = ("TIME", "TYPE", "REASON", "OBJECT", "NOTE")
 @click.option("--limit", default=50, show_default=True, help="Maximum number of Events to show.")
 @cluster_options
 @output_option
-def events(*, limit: int, kubeconfig: Path | None, context: str | None, namespace: str, output: OutputFormat) -> None:
+def events(*, limit: int, target: ClusterTarget, output: OutputFormat) -> None:
     """Show the Events of sources, Syncs, migrations, proposals, devices and scheduling."""
-    run_async(_print_events(ClusterTarget(kubeconfig, context, namespace), limit=limit, form=output))
-
-
-async def _print_events(target: ClusterTarget, *, limit: int, form: OutputFormat) -> None:
-    async with connect(target) as client:
-        summaries = await list_newest_events(client, namespace=target.namespace, limit=limit)
+    summaries = run_with_client(target, partial(list_newest_events, namespace=target.namespace, limit=limit))
     rows = tuple(
         tuple(get_str(item, name) for name in ("time", "type", "reason", "object", "note")) for item in summaries
     )
     names = tuple(get_str(item, "object") for item in summaries)
-    write_result(CommandResult("EventList", {"items": summaries}, Table(_COLUMNS, rows), names), form=form)
+    write_result(CommandResult("EventList", {"items": summaries}, Table(_COLUMNS, rows), names), form=output)
 
 
 async def list_newest_events(client: "KubeClient", *, namespace: str, limit: int) -> list[JsonObject]:

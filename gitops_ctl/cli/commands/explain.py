@@ -23,7 +23,8 @@ from gitops_ctl.cli.connection import (
     validate_namespace,
 )
 from gitops_ctl.cli.controllers.status import CONTROLLER_KINDS, explain_controller_object, format_controller_explanation
-from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
+from gitops_ctl.cli.default_group import DefaultGroup
+from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.iosxe.status import explain_config, format_config_explanation, locate_unverified
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, get_ready_condition
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_option, write_result
@@ -57,22 +58,9 @@ _RENDERING_SYNC = "renderingSync"
 _OBJECT = "object"
 
 
-class _ExplainGroup(click.Group):
-    """Treats an unknown subcommand as the argument of `explain object`."""
-
-    def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
-        return super().get_command(ctx, cmd_name) or self.commands[_OBJECT]
-
-    def resolve_command(
-        self, ctx: click.Context, args: list[str]
-    ) -> tuple[str | None, click.Command | None, list[str]]:
-        return super().resolve_command(ctx, args if args[0] in self.commands else [_OBJECT, *args])
-
-    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        own = {"-h", "--help"}
-        return super().parse_args(
-            ctx, [_OBJECT, *args] if args and args[0][:1] == "-" and not own & set(args) else args
-        )
+class _ExplainGroup(DefaultGroup):
+    default = _OBJECT
+    runs_without_arguments = False
 
 
 @click.group(cls=_ExplainGroup)
@@ -100,15 +88,8 @@ explain.add_command(rollout)
 @click.option("--policy-path", default="", help="Path of the trust policy. Default: that of the GitSource.")
 @cluster_options
 @output_option
-def explain_object(  # noqa: PLR0913 - one parameter per option
-    *,
-    what: str,
-    directory: Path,
-    policy_path: str,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
-    output: OutputFormat,
+def explain_object(
+    *, what: str, directory: Path, policy_path: str, target: ClusterTarget, output: OutputFormat
 ) -> None:
     """Explain an object, an error code or a reason.
 
@@ -132,9 +113,7 @@ def explain_object(  # noqa: PLR0913 - one parameter per option
             hint="use a form such as ConfigMap/network/site-a, or a code such as GC1003",
         ) from error
     validate_namespace(object_id.namespace)
-    details = run_async(
-        _fetch_details(ClusterTarget(kubeconfig, context, namespace), object_id=object_id, directory=directory)
-    )
+    details = run_async(_fetch_details(target, object_id=object_id, directory=directory))
     object_id = ObjectId.parse(get_str(details, "object"))
     if object_id.group_kind != OPERATION:
         details |= _describe_origin(directory, object_id=object_id, details=details, policy_path=policy_path)
@@ -310,9 +289,7 @@ def _describe_history(
 ) -> dict[str, JsonValue]:
     revision, root = get_str(details, "accepted") or "HEAD", get_str(details, "root")
     policy_path = policy_path or get_str(details, "policyPath") or POLICY_PATH
-    request = checkout.build_range_request(
-        RevisionRange(revision, root), policy_path=policy_path, now=SystemClock().wall()
-    )
+    request = checkout.build_range_request(revision, root=root, policy_path=policy_path)
     store = checkout.store
     document_set, inputs = _load_documents(checkout, request.tip, details)
     document = find_declared_document(document_set, object_id, target=get_str(details, "targetNamespace"))
@@ -334,7 +311,7 @@ def _describe_history(
     if merge in reviews:
         location["pullRequest"] = reviews[merge].number
     commit_request = checkout.build_range_request(
-        RevisionRange(f"{store.links(tip).parents[0]}..{tip}", root), policy_path=policy_path, now=SystemClock().wall()
+        f"{store.links(tip).parents[0]}..{tip}", root=root, policy_path=policy_path
     )
     commit_request = replace(commit_request, reviews=reviews)
     report = next(

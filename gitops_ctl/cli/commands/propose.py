@@ -1,7 +1,5 @@
 """`gitops-ctl propose reopen`: renew a pull request that was closed, deleted, reverted or outdated."""
 
-from pathlib import Path
-
 import click
 
 from gitops_ctl.api.names import ANNOTATION_REOPEN_AT, GROUP, VERSION
@@ -37,17 +35,14 @@ def propose() -> None:
 )
 @click.option("--timeout", default=60.0, show_default=True, help="Seconds to wait.")
 @cluster_options
-def reopen(
-    *, name: str, wait: bool, timeout: float, kubeconfig: Path | None, context: str | None, namespace: str
-) -> None:
+def reopen(*, name: str, wait: bool, timeout: float, target: ClusterTarget) -> None:
     """Propose the change of the Proposal NAME again.
 
     Use this after its pull request was declined, deleted or reverted. An open pull request is rebuilt if its base has
     moved, and the forge may then dismiss its approvals. Nothing is force-pushed over another person's changes to the
     branch.
     """
-    require_namespace(namespace)
-    target = ClusterTarget(kubeconfig, context, namespace)
+    require_namespace(target.namespace)
     run_async(_reopen(target, name=validate_name(name), limit_s=timeout if wait else 0.0, clock=SystemClock()))
 
 

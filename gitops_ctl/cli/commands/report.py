@@ -5,6 +5,7 @@ JSON in `<script id="data" type="application/json">` for other programs.
 """
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -12,7 +13,7 @@ import click
 
 from gitops_ctl.cli.cni_status import list_migration_summaries
 from gitops_ctl.cli.commands.events import list_newest_events
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_client
 from gitops_ctl.cli.iosxe.status import list_config_summaries
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import API_VERSION, echo
@@ -37,13 +38,13 @@ _PARTS: Final = ("sources", "syncs", "switches", "configurations", "rollouts", "
 @click.command()
 @click.option("--file", type=click.Path(dir_okay=False, path_type=Path), help="Output file. Default: stdout.")
 @cluster_options
-def report(*, file: Path | None, kubeconfig: Path | None, context: str | None, namespace: str) -> None:
+def report(*, file: Path | None, target: ClusterTarget) -> None:
     """Write the current state as a self-contained HTML page.
 
     The page covers sources, Syncs, rejected commits, held objects, drift, proposals, device configurations, rollouts
     with their timeline, and Events.
     """
-    page = render_report(run_async(_fetch_state(ClusterTarget(kubeconfig, context, namespace))))
+    page = render_report(run_with_client(target, partial(fetch_report_state, namespace=target.namespace)))
     if file is None:
         echo(*page.splitlines())
         return
@@ -52,11 +53,6 @@ def report(*, file: Path | None, kubeconfig: Path | None, context: str | None, n
     except OSError as error:
         raise Refused(f"cannot write the file: {error.strerror}", code=ErrorCode.USAGE, subject=str(file)) from error
     echo(f"written to {file}", err=True)
-
-
-async def _fetch_state(target: ClusterTarget) -> JsonObject:
-    async with connect(target) as client:
-        return await fetch_report_state(client, namespace=target.namespace)
 
 
 async def fetch_report_state(client: "KubeClient", *, namespace: str) -> JsonObject:

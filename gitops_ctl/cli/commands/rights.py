@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
-from pathlib import Path
 
 import click
 import yaml
@@ -51,16 +50,7 @@ _RBAC = f"/apis/{RBAC_GROUP}/v1"
 )
 @click.option("--no-watch", is_flag=True, help="Omit the manager's permission to list and watch custom kinds.")
 @cluster_options
-def rights(  # noqa: PLR0913 - one parameter per option
-    *,
-    name: str,
-    cluster_wide: bool,
-    escalate: bool,
-    no_watch: bool,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
-) -> None:
+def rights(*, name: str, cluster_wide: bool, escalate: bool, no_watch: bool, target: ClusterTarget) -> None:
     """Print minimal RBAC objects for the ServiceAccount of SYNC.
 
     Pipe the output to `kubectl apply --server-side --force-conflicts -f -`. It covers what all Syncs of that account
@@ -71,9 +61,9 @@ def rights(  # noqa: PLR0913 - one parameter per option
     Kubernetes lets an account write or bind a role only if it holds every permission of that role, or the verbs
     escalate and bind. These verbs are printed only with --escalate; applying the output without that flag revokes them.
     """
-    ref = parse_sync_name(name, namespace=namespace)
+    ref = parse_sync_name(name, namespace=target.namespace)
     options = RbacOptions(cluster_wide=cluster_wide, escalate=escalate, watch=not no_watch)
-    result = run_async(_build_rbac_objects(ClusterTarget(kubeconfig, context, namespace), ref=ref, options=options))
+    result = run_async(_build_rbac_objects(target, ref=ref, options=options))
     echo(*yaml.safe_dump_all(result, sort_keys=False).splitlines())
 
 

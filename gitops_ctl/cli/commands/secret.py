@@ -4,7 +4,6 @@ import sys
 from base64 import b64encode
 from collections.abc import Sequence
 from dataclasses import dataclass
-from pathlib import Path
 from typing import TYPE_CHECKING, BinaryIO, Final
 
 import click
@@ -40,23 +39,13 @@ class SecretUse:
 @click.option("--secret", "name", default="", help="Name of the Secret, if several have KEY.")
 @click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
 @cluster_options
-def secret(  # noqa: PLR0913 - one for each option
-    *,
-    key: str,
-    value_file: BinaryIO | None,
-    name: str,
-    yes: bool,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
-) -> None:
+def secret(*, key: str, value_file: BinaryIO | None, name: str, yes: bool, target: ClusterTarget) -> None:
     """Store the value of `!env KEY` with the controller, not in Git.
 
     Commit the data that refers to KEY first. Give the value in the form that its encryption type names: a hash for type
     9, the password for type 0. Enforced devices get the new value without another commit.
     """
-    require_namespace(namespace, subject=key)
-    target = ClusterTarget(kubeconfig, context, namespace)
+    require_namespace(target.namespace, subject=key)
     uses = select_uses(run_async(_list_uses(target)), key=key, name=name)
     echo(f"{key} is used by {format_list([use.device for use in uses])}.", err=True)
     if enforced := [use.device for use in uses if use.is_enforced]:

@@ -41,7 +41,7 @@ _COLUMNS = ("KIND", "NAMESPACE", "NAME", "READY", "REASON", "REVISION", "SINCE",
 @click.option("-w", "--watch", is_flag=True, help="Refresh when something changes, until Ctrl-C.")
 @cluster_options
 @output_option
-def status(*, watch: bool, kubeconfig: Path | None, context: str | None, namespace: str, output: OutputFormat) -> int:
+def status(*, watch: bool, target: ClusterTarget, output: OutputFormat) -> int:
     """Show the status of sources, Syncs and everything they drive.
 
     This includes kube-proxy migrations, proposals, device configurations, network controllers, rollouts and scheduling.
@@ -51,7 +51,7 @@ def status(*, watch: bool, kubeconfig: Path | None, context: str | None, namespa
     paused configuration and a waiting proposal count as Ready. A source whose resolved files are stale does not, nor
     do onboarded devices while the local system runs without their worker.
     """
-    return run_async(_run_status(ClusterTarget(kubeconfig, context, namespace), watch=watch, form=output))
+    return run_async(_run_status(target, watch=watch, form=output))
 
 
 async def show_status(client: "KubeClient", *, namespace: str) -> None:

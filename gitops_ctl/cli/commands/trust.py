@@ -85,8 +85,8 @@ def show(revision: str | None, policy_path: str, directory: Path, output: Output
     """Show the commit and digest to pin, and the people, roles and key fingerprints."""
     with open_checkout(directory) as checkout:
         commit = checkout.commit(revision or "HEAD")
-        policy = load_policy(checkout.read_policy(commit, policy_path), path=policy_path)
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+        policy = checkout.load_policy(commit, policy_path)
+    if output.is_table:
         echo(
             f"commit:         {commit}",
             f"policy digest:  {policy.digest}",

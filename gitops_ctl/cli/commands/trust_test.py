@@ -12,9 +12,8 @@ import click
 from gitops_ctl.api.gitops.trust_policy import RuleVerb
 from gitops_ctl.cli.checkout_files import normalize_repository_path
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
-from gitops_ctl.cli.history import RevisionRange, find_checkout_root, open_checkout
+from gitops_ctl.cli.history import find_checkout_root, open_checkout
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind
@@ -153,7 +152,7 @@ def _replay(policy: TrustPolicy, history: str, *, policy_path: str, directory: P
             {**to_json(item.replayed), "verdictNow": item.actual.verdict, "differs": item.differs} for item in compared
         ],
     }
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if output.is_table:
         echo(f"{len(compared)} commits, {len(different)} with a different verdict", err=True)
     names = tuple(item.actual.commit for item in different)
     write_result(CommandResult("TrustReplay", data, Table(COLUMNS, rows), names), form=output)
@@ -164,9 +163,7 @@ def _compare_verdicts(
     policy: TrustPolicy, history: str, *, policy_path: str, directory: Path
 ) -> Sequence[_VerdictPair]:
     with open_checkout(directory) as checkout:
-        request = checkout.build_range_request(
-            RevisionRange(history), policy_path=policy_path, now=SystemClock().wall()
-        )
+        request = checkout.build_range_request(history, policy_path=policy_path)
         now, then = (
             list(report_history(checkout.store, request=request, cache=VerdictCache(), policy=item))
             for item in (None, policy)

@@ -117,7 +117,7 @@ def up(  # noqa: PLR0913 - one parameter per option
     if not is_elsewhere:
         options.save(system)
     write_result(_build_result(state), form=output)
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if output.is_table:
         _print_next_steps(state, system)
 
 

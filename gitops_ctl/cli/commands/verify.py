@@ -12,15 +12,14 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.authority import list_held_documents
+from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.default_group import DefaultGroup
-from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
+from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.nac.stale import StaleDirectory, find_stale_in_commit
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.graph import graph
 from gitops_ctl.cli.rollout.verify import plan
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -52,19 +51,13 @@ verify.add_command(graph)
 @verify.command()
 @click.argument("range_text", metavar="[RANGE]", required=False)
 @click.option("--root", metavar="COMMIT", help="Trusted root commit. Default: the first commit with a trust policy.")
-@click.option("--policy-path", default=POLICY_PATH, show_default=True, help="Path of the trust policy.")
+@policy_path_option
 @click.option(
     "--commit-time",
     is_flag=True,
     help="Check key validity at each commit's own date, as git does. Useful for old history.",
 )
-@click.option(
-    "-C",
-    "directory",
-    type=click.Path(file_okay=False, path_type=Path),
-    default=Path(),
-    help="Directory of the checkout.",
-)
+@directory_option
 @output_option
 def commits(
     range_text: str | None, root: str | None, policy_path: str, commit_time: bool, directory: Path, output: OutputFormat
@@ -80,9 +73,7 @@ def commits(
     if a document is held for a commit above the start of the range.
     """
     with open_checkout(directory) as checkout:
-        request = checkout.build_range_request(
-            RevisionRange(range_text, root), policy_path=policy_path, now=SystemClock().wall()
-        )
+        request = checkout.build_range_request(range_text, root=root, policy_path=policy_path)
         times = _use_commit_times(checkout) if commit_time else None
         if request.accepted is not None:
             request = replace(request, accepted=find_range_start(checkout.store, request=request, cache=VerdictCache()))
@@ -94,7 +85,7 @@ def commits(
         _warn_of_rejection(pushed)
     if not reports:
         echo(_explain_empty_range(request), err=True)
-    elif request.accepted is None and root is None and output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    elif request.accepted is None and root is None and output.is_table:
         echo(f"verified from {request.root.commit}, the first commit with a trust policy", err=True)
     result = _build_result(reports, stale, held, base=request.accepted or request.root.commit, tip=request.tip)
     write_result(result, form=output)

@@ -12,7 +12,7 @@ from gitops_ctl.cli.authority import list_held_documents
 from gitops_ctl.cli.commit.draft import Draft
 from gitops_ctl.cli.commit.shared_data import require_authorized_data
 from gitops_ctl.cli.draft_commit import find_draft_refusal, find_local_signer
-from gitops_ctl.cli.history import Checkout, RevisionRange
+from gitops_ctl.cli.history import Checkout
 from gitops_ctl.cli.nac.updates import DirectoryUpdate
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
@@ -26,7 +26,6 @@ from gitops_ctl.documents.nac.export import is_edited_by_hand
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.history_report import report_history
-from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.verdict import CommitRefused
 
 
@@ -74,8 +73,7 @@ class TrustCheck:
                 f"warning: no cluster accepts this commit without {policy_path}; see `gitops-ctl trust init`", err=True
             )
             return cls(checkout, None)
-        revisions = RevisionRange(f"{parent}..{parent}")
-        return cls(checkout, checkout.build_range_request(revisions, policy_path=policy_path, now=SystemClock().wall()))
+        return cls(checkout, checkout.build_range_request(f"{parent}..{parent}", policy_path=policy_path))
 
     def require_accepted_history(self, base: str) -> None:
         """Refuse if a commit after `base` is rejected, because that blocks every later one."""
@@ -111,7 +109,7 @@ class TrustCheck:
         if request is None:
             return
         require_authorized_data(store, request, updates)
-        policy = load_policy(self.checkout.read_policy(request.tip, request.policy_path), path=request.policy_path)
+        policy = self.checkout.load_policy(request.tip, request.policy_path)
         if (signer := find_local_signer(self.checkout, policy)) is not None:
             for held in list_held_documents(store, replace(request, tip=draft.commit), drafts={draft.commit: signer}):
                 echo(f"warning: {held.object} will be held: {held.message}", err=True)

@@ -8,7 +8,7 @@ from typing import Any
 
 import click
 
-from gitops_ctl.cli.checkout_options import policy_path_option
+from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
 from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, require_no_lost_edits
 from gitops_ctl.cli.commit.cluster import ClusterView, read_cluster
 from gitops_ctl.cli.commit.draft import Draft, build_draft, require_plain_head
@@ -65,9 +65,7 @@ class _Request:
 @click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
 @click.option("--push", is_flag=True, help="Push the branch afterwards, if the cluster needs that.")
 @policy_path_option
-@click.option(
-    "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
-)
+@checkout_option
 @cluster_options
 def commit(
     devices: tuple[str, ...], enforce: bool, unconfirmed: tuple[str, ...], directory: Path, **options: Any
@@ -81,7 +79,6 @@ def commit(
     """
     if devices and not enforce:
         raise click.UsageError("DEVICE needs --enforce; the commit always has the edits of all devices")
-    target = ClusterTarget(*(options.pop(name) for name in ("kubeconfig", "context", "namespace")))
     with open_checkout(directory) as checkout, pause_gc():
         parent = require_plain_head(checkout)
         tree = open_work_tree(checkout.path)
@@ -91,7 +88,7 @@ def commit(
         rewritten = _plan_opt_ins(tree, unconfirmed)
         with build_draft(checkout, parent, updates, resolved=paths, rewritten=rewritten) as draft:
             require_no_lost_edits(tree.files, updates, draft)
-            _commit_draft(checkout, draft, updates, _Request(target=target, **options))
+            _commit_draft(checkout, draft, updates, _Request(**options))
 
 
 def _plan_opt_ins(tree: RepositoryTree, devices: Sequence[str]) -> dict[str, bytes]:

@@ -161,7 +161,7 @@ def _write_findings(findings: Findings, *, form: OutputFormat) -> None:
     rows = tuple((name, _get_outcome(found).value) for name, found in findings.items())
     failed = tuple(name for name, found in findings.items() if found)
     write_result(CommandResult("Doctor", {"checks": checks}, Table(("CHECK", "OUTCOME"), rows), failed), form=form)
-    if form not in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if not form.is_table:
         return
     for name, found in findings.items():
         for fix in dict.fromkeys(finding.fix for finding in found):

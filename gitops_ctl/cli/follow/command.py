@@ -5,10 +5,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import click
 
+from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.follow.follower import CommitFollower, FollowRequest
 from gitops_ctl.cli.follow.steps import FollowResult, Step, decide_result
@@ -40,12 +41,10 @@ _COUNTED_AS: Final = {
 @click.command()
 @click.argument("revision", metavar="[COMMIT]", default="HEAD")
 @click.option("--timeout", type=click.FloatRange(min=0), default=600.0, show_default=True, help="Seconds to wait.")
-@click.option(
-    "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
-)
+@checkout_option
 @cluster_options
 @click.option("-o", "--output", type=click.Choice(["json", "yaml"]), help="Output format. Progress goes to stderr.")
-def follow(revision: str, timeout: float, directory: Path, output: str | None, **cluster: Any) -> int:
+def follow(revision: str, timeout: float, directory: Path, output: str | None, target: ClusterTarget) -> int:
     """Follow COMMIT (default: HEAD) through the cluster to each device that it changes.
 
     `A..B` follows all that changed from A to B, such as a push of several commits. The cluster is asked to fetch at
@@ -54,7 +53,6 @@ def follow(revision: str, timeout: float, directory: Path, output: str | None, *
     Exit code: 0 if it has landed; 1 if it failed, halted, waits for a person, was rejected, is not pushed or has stale
     resolved files; 2 if a device was not written, such as under driftPolicy report; 3 if the time is up.
     """
-    target = ClusterTarget(**cluster)
     with open_checkout(directory) as checkout:
         base, commit = _parse_range(checkout, revision)
         stale = find_stale_in_commit(directory, commit)

@@ -85,7 +85,7 @@ def migrate(  # noqa: PLR0913 - one parameter per option
     if not dry_run:
         write_files(root, migration.files)
     write_result(_build_result(migration, options, dry_run=dry_run), form=output)
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if output.is_table:
         echo(*_format_details(migration, options, dry_run=dry_run))
     return int(any(change.action is FileAction.KEPT for change in migration.files))
 

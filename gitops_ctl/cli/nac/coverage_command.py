@@ -37,7 +37,7 @@ def command(file: Path | None, output: OutputFormat) -> None:
             _read_paths(file), {leaf for key_leaves in leaves.values() for leaf in key_leaves}
         )
     write_result(result, form=output)
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if output.is_table:
         echo("", *lines)
 
 

@@ -6,7 +6,7 @@ from typing import Any, Final, TypeVar, cast
 
 import click
 
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
+from gitops_ctl.cli.connection import cluster_options, run_async
 from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
 from gitops_ctl.cli.nac.revisions import load_commit, load_work_tree
@@ -47,8 +47,7 @@ def command(device: str | None, observed: bool, no_fold: bool, output: str | Non
     that turns on enforcing, the cluster is asked what differs on the device.
     Exit code 0: no difference; 2: differences, or stale resolved files; 1: something could not be compared.
     """
-    target = ClusterTarget(options["kubeconfig"], options["context"], options["namespace"])
-    directory, old, new = options["directory"], options["old"], options["new"]
+    target, directory, old, new = options["target"], options["directory"], options["old"], options["new"]
     if observed and (old or new):
         raise click.UsageError("--observed cannot be combined with --from and --to")
     if observed:

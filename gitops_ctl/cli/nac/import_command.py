@@ -13,7 +13,7 @@ from lxml import etree
 
 from gitops_ctl.api import patterns
 from gitops_ctl.cli.checkout_cluster import require_no_rehearsal
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
+from gitops_ctl.cli.connection import cluster_options, run_async
 from gitops_ctl.cli.nac.render_command import platform_option, release_option
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.codes import ErrorCode
@@ -118,7 +118,12 @@ def find_release(native: etree._Element | None) -> str:
 
 def _read_source(device: str, source: dict[str, Any]) -> tuple[etree._Element | None, str]:
     """Return the configuration, and the platform if the source shows it."""
-    given = [f"--{name.replace('_', '-')}" for name in ("from_xml", "namespace", "address") if source[name]]
+    places = {
+        "--from-xml": source["from_xml"],
+        "--namespace": source["target"].namespace,
+        "--address": source["address"],
+    }
+    given = [option for option, value in places.items() if value]
     if len(given) > 1 and click.get_current_context().get_parameter_source("namespace") is ParameterSource.DEFAULT:
         given = [name for name in given if name != "--namespace"]  # it is the checkout's
     if len(given) != 1:
@@ -135,8 +140,7 @@ def _read_source(device: str, source: dict[str, Any]) -> tuple[etree._Element | 
         endpoint = device_access.build_direct_endpoint(device, device_access.DirectAccess(source["address"], **login))
     else:
         require_no_rehearsal(Path())
-        target = ClusterTarget(source["kubeconfig"], source["context"], source["namespace"])
-        endpoint = run_async(device_access.fetch_endpoint(device, target))
+        endpoint = run_async(device_access.fetch_endpoint(device, source["target"]))
     return run_async(device_access.read_native(endpoint))
 
 

@@ -8,7 +8,7 @@ import pygit2
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.draft_commit import find_draft_refusal
-from gitops_ctl.cli.history import RevisionRange, open_checkout
+from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.onboard.repository import DraftRepository
 from gitops_ctl.cli.policy_template import DEVICE_RULES, read_keys, render_initial_policy
 from gitops_ctl.cli.setup.policy_edits import add_rule
@@ -19,7 +19,6 @@ from gitops_ctl.cli.setup.signed_commit import (
     has_signing_key,
     require_ssh_signing,
 )
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind
@@ -116,8 +115,7 @@ def _commit_if_accepted(directory: Path, files: Mapping[str, bytes], message: st
             index.read_tree(tree)
             for name, data in files.items():
                 index.add(pygit2.IndexEntry(name, repository.create_blob(data), pygit2.enums.FileMode.BLOB))
-            revisions = RevisionRange("HEAD..HEAD")
-            request = checkout.build_range_request(revisions, policy_path=POLICY_PATH, now=SystemClock().wall())
+            request = checkout.build_range_request("HEAD..HEAD")
             if refusal := find_draft_refusal(
                 checkout, request, tree=str(index.write_tree(repository)), message=message
             ):

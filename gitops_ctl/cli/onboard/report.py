@@ -61,7 +61,7 @@ def write_report(devices: Sequence[OnboardedDevice], *, commit: str, namespace: 
     """Print the result. `commit` is empty if nothing was written."""
     data: JsonObject = {"commit": commit, "namespace": namespace, "devices": [_build_entry(item) for item in devices]}
     table = Table(_COLUMNS, tuple(map(_build_row, devices)), droppable=("SERIAL",))
-    is_text = form in (OutputFormat.TABLE, OutputFormat.WIDE)
+    is_text = form.is_table
     if is_text:
         echo(*_describe_left_out(devices), "")
     write_result(

@@ -64,7 +64,7 @@ def _write_reason(
         result = _build_code_result(codes[0]) if len(codes) == 1 else _build_codes_result(codes)
     if meanings:
         result = replace(result, data={**result.data, "meanings": [_to_json(item) for item in meanings]})
-    is_text = form in (OutputFormat.TABLE, OutputFormat.WIDE)
+    is_text = form.is_table
     if codes or not is_text:
         write_result(result, form=form)
     if meanings and is_text:

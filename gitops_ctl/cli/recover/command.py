@@ -18,7 +18,6 @@ from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.prepare_change import print_file_lines
 from gitops_ctl.cli.recover.stall import Stall, find_stall
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.git_cli import SIGNING_HINT, run_git
@@ -98,7 +97,7 @@ def ratify(*, accepted: str, yes: bool, root: str | None, policy_path: str, dire
 
 
 def _require_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_path: str) -> Stall:
-    stall = find_stall(checkout, accepted=accepted, root=root, policy_path=policy_path, now=SystemClock().wall())
+    stall = find_stall(checkout, accepted=accepted, root=root, policy_path=policy_path)
     if stall is None:
         raise Refused(
             "there is nothing to recover: no commit up to HEAD is rejected",

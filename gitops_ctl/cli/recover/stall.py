@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import TypeAlias
 
-from gitops_ctl.cli.history import Checkout, RevisionRange
+from gitops_ctl.cli.history import Checkout
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.repository.history import is_ancestor, list_first_parents
@@ -35,7 +35,7 @@ class Stall:
     first_seen: FirstSeenTimes | None
 
 
-def find_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_path: str, now: datetime) -> Stall | None:
+def find_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_path: str) -> Stall | None:
     """Return the commits to skip, or None if HEAD verifies.
 
     Args:
@@ -44,13 +44,13 @@ def find_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_pa
             and what needs the forge's reviews is taken as accepted.
         root: the pinned root, if it is not the first commit with a policy.
         policy_path: the path of the trust policy.
-        now: the wall time.
 
     Raises:
         NotFound, Refused: the range cannot be read or recovered.
     """
-    revisions = RevisionRange(f"{accepted}..HEAD" if accepted else "HEAD", root)
-    request = checkout.build_range_request(revisions, policy_path=policy_path, now=now)
+    request = checkout.build_range_request(
+        f"{accepted}..HEAD" if accepted else "HEAD", root=root, policy_path=policy_path
+    )
     _require_up_to_date(checkout, request.tip)
     store = checkout.store
 

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
+from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.store import ObjectStore
@@ -88,8 +88,7 @@ def open_source_audit(directory: Path, source: GitSource, *, tip: str, now: date
     if trust is None:
         return None
     with open_checkout(directory) as checkout:
-        revisions = RevisionRange(tip, trust.root.commit)
-        request = checkout.build_range_request(revisions, policy_path=trust.policy_path, now=now)
+        request = checkout.build_range_request(tip, root=trust.root.commit, policy_path=trust.policy_path, now=now)
         since = accepted.authority_since or accepted.revision if accepted else None
         return CheckoutAudit(checkout, replace(request, authority_since=since))
 

@@ -9,6 +9,7 @@ import click
 import yaml
 
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.render.checkout import CheckoutRenderer
 from gitops_ctl.core.codes import ErrorCode
@@ -35,9 +36,7 @@ _ObjectDumper.add_representer(str, _ObjectDumper.represent_text)
 
 @click.command()
 @click.argument("name", metavar="[SYNC]", required=False, default="")
-@click.option(
-    "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
-)
+@checkout_option
 @click.option("--revision", default="", help="Commit to render. Default: the work tree.")
 @click.option("--pin", is_flag=True, help="Look up and print the digests and commits that the Sync lacks.")
 @click.option("--show-secrets", is_flag=True, help="Print the values of Secrets.")

@@ -11,12 +11,10 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.authority import find_fork
-from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
+from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.render.audit import CheckoutAudit
 from gitops_ctl.cli.render.checkout import CheckoutRenderer
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupKind, ObjectId
@@ -54,8 +52,7 @@ class _Prediction:
 
     def __init__(self, checkout: Checkout, renderer: CheckoutRenderer, against: str | None) -> None:
         self._store, self._renderer, self._cache = checkout.store, renderer, DocumentCache()
-        revisions = RevisionRange(f"{against}..HEAD" if against else None)
-        request = checkout.build_range_request(revisions, policy_path=POLICY_PATH, now=SystemClock().wall())
+        request = checkout.build_range_request(f"{against}..HEAD" if against else None)
         # Only the cluster knows what an earlier release accepted without the audit of authority.
         self._fork = find_fork(self._store, request) if request.accepted else request.tip
         self._is_strict = bool(against and request.accepted)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import click
 
@@ -57,7 +57,6 @@ from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
 from gitops_ctl.documents.rules.holds import HoldInputs, find_hold
 from gitops_ctl.documents.single_upgrade import convert_upgrade
 
-_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 _API: Final = f"/apis/{OPERATIONS_GROUP}/v1alpha1"
 _MAX_REASON_LENGTH: Final = 256
 _OUTCOMES: Final = click.Choice(("DeviceRetired", "OutcomeVerifiedByHand"))
@@ -71,8 +70,8 @@ class RolloutRef:
     target: ClusterTarget
 
 
-def rollout_options(function: _FunctionT) -> _FunctionT:
-    """Add the NAME argument and the `kubeconfig`, `context` and `namespace` options."""
+def rollout_options(function: Callable[..., int]) -> Callable[..., int]:
+    """Add the NAME argument and the options of the cluster."""
     return click.argument("name")(cluster_options(function))
 
 
@@ -130,48 +129,36 @@ def rollout() -> None:
 @rollout.command()
 @rollout_options
 @_REASON
-def pause(*, name: str, kubeconfig: Path | None, context: str | None, namespace: str, reason: str) -> int:
+def pause(*, name: str, target: ClusterTarget, reason: str) -> int:
     """Start nothing new; work that a device has accepted continues."""
-    return _edit_control(RolloutRef(name, ClusterTarget(kubeconfig, context, namespace)), build_pause, reason, "pauses")
+    return _edit_control(RolloutRef(name, target), build_pause, reason, "pauses")
 
 
 @rollout.command()
 @rollout_options
 @_REASON
-def resume(*, name: str, kubeconfig: Path | None, context: str | None, namespace: str, reason: str) -> int:
+def resume(*, name: str, target: ClusterTarget, reason: str) -> int:
     """Resume a paused rollout, start the devices after the canaries, or retry a drain."""
-    return _edit_control(
-        RolloutRef(name, ClusterTarget(kubeconfig, context, namespace)), build_resume, reason, "resumes"
-    )
+    return _edit_control(RolloutRef(name, target), build_resume, reason, "resumes")
 
 
 @rollout.command()
 @rollout_options
 @_REASON
-def cancel(*, name: str, kubeconfig: Path | None, context: str | None, namespace: str, reason: str) -> int:
+def cancel(*, name: str, target: ClusterTarget, reason: str) -> int:
     """Stop permanently; accepted work is observed until its outcome is proven."""
-    return _edit_control(
-        RolloutRef(name, ClusterTarget(kubeconfig, context, namespace)), build_cancel, reason, "cancels"
-    )
+    return _edit_control(RolloutRef(name, target), build_cancel, reason, "cancels")
 
 
 @rollout.command()
 @rollout_options
 @click.option("--not-before", type=_TimeType(), required=True, help="Start of the activation window.")
 @click.option("--not-after", type=_TimeType(), required=True, help="End of the window; no activation starts after it.")
-def activate(
-    *,
-    name: str,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
-    not_before: datetime,
-    not_after: datetime,
-) -> int:
+def activate(*, name: str, target: ClusterTarget, not_before: datetime, not_after: datetime) -> int:
     """Approve the activation of prepared devices in a window."""
     if not_before >= not_after:
         raise click.BadParameter("must be after --not-before", param_hint="--not-after")
-    location, live = _load_rollout(RolloutRef(name, ClusterTarget(kubeconfig, context, namespace)))
+    location, live = _load_rollout(RolloutRef(name, target))
     begins, ends = (f"{timestamp:%Y-%m-%dT%H:%M:%SZ}" for timestamp in (not_before, not_after))
     block = build_activation(live, not_before=begins, not_after=ends)
     summary = f"This activates {len(live.targets)} prepared devices of {live.name} between {begins} and {ends}."
@@ -183,14 +170,12 @@ def activate(
 @_REASON_NEEDED
 @_CONSENT
 @_DAYS
-def invalidate(  # noqa: PLR0913  each is an option
-    *, name: str, kubeconfig: Path | None, context: str | None, namespace: str, reason: str, is_consent: bool, days: int
-) -> int:
+def invalidate(*, name: str, target: ClusterTarget, reason: str, is_consent: bool, days: int) -> int:
     """Invalidate what a cancelled rollout prepared; nothing is deleted on a device.
 
     If the verb recover needs two people, the second runs the same command with --consent and commits that first.
     """
-    location, live = _load_rollout(RolloutRef(name, ClusterTarget(kubeconfig, context, namespace)))
+    location, live = _load_rollout(RolloutRef(name, target))
     changed = _add_block(location, live, INVALIDATION, build_invalidation(live, reason=reason))
     if is_consent:
         return _write_consent(location, changed, days=days)
@@ -214,9 +199,7 @@ def recover(  # noqa: PLR0913  each is an option
     *,
     name: str,
     device: str,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
+    target: ClusterTarget,
     outcome: str,
     reason: str,
     is_consent: bool,
@@ -226,7 +209,7 @@ def recover(  # noqa: PLR0913  each is an option
 
     The second person runs the same command with --consent and commits that first. Commit the recovery block after it.
     """
-    location, live = _load_rollout(RolloutRef(name, ClusterTarget(kubeconfig, context, namespace)))
+    location, live = _load_rollout(RolloutRef(name, target))
     block = build_recovery(live, device=device, outcome=outcome, reason=reason)
     changed = _replace_block(location, RECOVERY, block)
     _require_accepted(location, live, changed)

@@ -1,6 +1,6 @@
 """`gitops-ctl explain rollout`: shows what a rollout and each of its devices are waiting for."""
 
-from pathlib import Path
+from dataclasses import replace
 from typing import Final
 
 import click
@@ -29,7 +29,7 @@ _TABLE_FORMATS: Final = (OutputFormat.TABLE, OutputFormat.WIDE)
 @click.argument("name")
 @cluster_options
 @output_option
-def rollout(*, name: str, kubeconfig: Path | None, context: str | None, namespace: str, output: OutputFormat) -> None:
+def rollout(*, name: str, target: ClusterTarget, output: OutputFormat) -> None:
     """Explain what a rollout is waiting for.
 
     Shows the first unmet condition of the rollout NAME, or NAMESPACE/NAME, and of each device. It reads with your
@@ -37,7 +37,7 @@ def rollout(*, name: str, kubeconfig: Path | None, context: str | None, namespac
     """
     prefix, _, plain = name.rpartition("/")
     inputs, unseen = run_async(
-        _read(ClusterTarget(kubeconfig, context, validate_namespace(prefix) or namespace), validate_name(plain))
+        _read(replace(target, namespace=validate_namespace(prefix) or target.namespace), validate_name(plain))
     )
     _write(inputs, explain_rollout(inputs), unseen, output_format=output)
 

@@ -49,7 +49,7 @@ def graph(
     declared = parse_graph(get_str(data, GRAPH_KEY)) if GRAPH_KEY in data else DeclaredGraph({}, ())
     members = [item for item in devices if is_in_fleet(item, fleet)]
     report = compare_graph(declared, members, now=SystemClock().wall(), freshness_s=fleet.health_freshness_s)
-    is_table = output in (OutputFormat.TABLE, OutputFormat.WIDE)
+    is_table = output.is_table
     if report.findings or not is_table:
         write_result(_build_result(report), form=output)
     if is_table:

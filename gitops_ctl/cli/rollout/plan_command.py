@@ -110,7 +110,7 @@ def rollout(  # noqa: PLR0913  each is an option
             )
     preview = preview_rollout(document, inputs, now=now)
     write_result(forecast_result(preview.rollout, preview.forecast), form=output)
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if output.is_table:
         echo(*forecast_lines(preview.rollout, preview.forecast))
     if preview.differs:
         message = (

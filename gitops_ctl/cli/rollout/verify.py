@@ -54,15 +54,7 @@ _PATHS = {
 @click.option("--show-input", is_flag=True, help="With -o json, also print the input of each plan hash.")
 @cluster_options
 @output_option
-def plan(
-    *,
-    what: tuple[str, ...],
-    show_input: bool,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
-    output: OutputFormat,
-) -> int:
+def plan(*, what: tuple[str, ...], show_input: bool, target: ClusterTarget, output: OutputFormat) -> int:
     """Recompute published hashes and report the field that differs.
 
     FILE contains objects as written by `kubectl get -o yaml`: rollouts, the policy and ledger ConfigMaps, Nodes,
@@ -74,12 +66,12 @@ def plan(
     files = [Path(item) for item in what if Path(item).is_file()]
     named = [item for item in what if not Path(item).is_file()]
     for name in named:
-        _require_name(name, namespace)
+        _require_name(name, target.namespace)
     objects = [obj for path in files for obj in load_objects(path)]
     others: list[JsonObject] = []
     unread: list[HashCheck] = []
     if named:
-        fetched, others = run_async(_read_cluster(ClusterTarget(kubeconfig, context, namespace), named, unread=unread))
+        fetched, others = run_async(_read_cluster(target, named, unread=unread))
         objects += fetched
     alone = (check for obj in objects for check in verify_object(obj))
     checks = (*alone, *verify_consistency([*objects, *others]), *unread)
@@ -90,7 +82,7 @@ def plan(
             message, code=ErrorCode.USAGE, hint="pass a rollout, policy, ledger, Node, CiscoDevice or upgrade"
         )
     write_result(_build_result(checks, objects if show_input else (), output_format=output), form=output)
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if output.is_table:
         echo(_summarize(checks))
     states = {check.state for check in checks}
     return EXIT_DIFFERS if HashVerdict.DIFFERS in states else EXIT_UNKNOWN if HashVerdict.UNKNOWN in states else 0

@@ -132,7 +132,7 @@ def topology(  # noqa: PLR0913  each is an option
     result = forecast(live, replace(documents.proposed, syncs=syncs), now=SystemClock().wall(), options=options)
     unmet = unmet_levels(documents.requiring, live.local_queues, result, namespace=namespace)
     write_result(forecast_result(result, unmet), form=output)
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+    if output.is_table:
         echo(*format_summary(result).splitlines())
     return _DIFFERS if result.has_changes else 0
 

@@ -235,7 +235,7 @@ def _describe_signers(directory: Path, *, policy_path: str) -> Iterator[str]:
     """Say who must sign, by the committed policy, which is the one that verifies the change."""
     policy = None
     with suppress(GitopsError), open_checkout(directory) as checkout:
-        policy = load_policy(checkout.read_policy(checkout.commit("HEAD"), policy_path), path=policy_path)
+        policy = checkout.load_policy(checkout.commit("HEAD"), policy_path)
     if policy is None:
         yield "No policy is committed yet: pin the commit with this one as the root."
         return

@@ -54,9 +54,7 @@ def ui(  # noqa: PLR0913 - one per option
     tls_key: Path | None,
     directories: tuple[Path, ...],
     as_sync: bool,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
+    target: ClusterTarget,
 ) -> None:
     """Serve a live, read-only web view, until Ctrl-C.
 
@@ -72,7 +70,7 @@ def ui(  # noqa: PLR0913 - one per option
         with open_checkout(directory):
             pass  # a wrong directory is an error now, not a notice on some page
     register_domains()
-    options = ViewOptions(ClusterTarget(kubeconfig, context, namespace), directories or (Path(),), as_sync)
+    options = ViewOptions(target, directories or (Path(),), as_sync)
     if team:
         run_async(_serve_team(options, _build_address(listen, port, certificate=tls_cert, key=tls_key)))
     else:

@@ -13,7 +13,7 @@ from typing import Final
 
 from gitops_ctl.api.gitops.git_source import GitSource, TrustSpec
 from gitops_ctl.api.gitops.kinds import parse_git_source
-from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
+from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.ui.config_state import find_stale_files
 from gitops_ctl.cli.ui.rejections import describe_rejection
 from gitops_ctl.core.conditions import truncate
@@ -173,9 +173,7 @@ def _verify_range(checkout: Checkout, obj: JsonObject, *, base: str, tip: str, n
     trust, status, store = source.spec.trust, source.status, checkout.store
     assert trust is not None
     root, reviews = trust.root.commit, tuple(get_objects(obj, "status", "accepted", "reviewEvidence"))
-    request = checkout.build_range_request(
-        RevisionRange(f"{base}..{tip}", root), policy_path=trust.policy_path, now=now
-    )
+    request = checkout.build_range_request(f"{base}..{tip}", root=root, policy_path=trust.policy_path, now=now)
     # With the manager's evidence, a key that has expired since, or a merge by a forge, is judged as it was then.
     request = replace(request, first_seen=parse_first_seen(status), reviews=parse_evidence(reviews))
     pending = set(list_commits_between(store, status.accepted.revision if status.accepted else root, tip))

@@ -6,16 +6,16 @@ import yaml
 from click.testing import CliRunner
 
 from gitops_ctl.cli.checkout_cluster import CheckoutCluster, record_checkout_cluster
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, load_cluster_config, run_async
+from gitops_ctl.cli.connection import cluster_options, load_cluster_config, run_async
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.repository.git_cli import run_git
 
 
 @click.command()
 @cluster_options
-def show(kubeconfig, context, namespace):
-    config = run_async(load_cluster_config(ClusterTarget(kubeconfig, context, namespace)))
-    click.get_current_context().obj.extend((config.host, namespace))
+def show(target):
+    config = run_async(load_cluster_config(target))
+    click.get_current_context().obj.extend((config.host, target.namespace))
 
 
 def write_kubeconfig(file, name):
