@@ -4,12 +4,11 @@ import hashlib
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping
 from contextlib import asynccontextmanager, contextmanager
-from datetime import UTC, datetime, timedelta
 from typing import Any, Literal
 
 from gitops_ctl.core.errors import InternalError
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
-from gitops_ctl.devices.access.gnoi.client import RebootStatus, StandbyState, StandbySupervisor, VerifyResult
+from gitops_ctl.devices.access.gnoi.client import StandbyState, StandbySupervisor, VerifyResult
 from gitops_ctl.devices.access.gnoi.errors import GnoiNotProvisioned, GnoiUnsupported
 from gitops_ctl.devices.access.gnoi.install_stream import (
     CHUNK_BYTES,
@@ -30,7 +29,6 @@ Point = Callable[[str, str, Literal["before", "after"]], Awaitable[None]]
 _PERMANENT = {
     *("UNAUTHENTICATED", "PERMISSION_DENIED", "UNIMPLEMENTED", "INVALID_ARGUMENT", "FAILED_PRECONDITION", "NOT_FOUND"),
 }
-_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class MemorySwitch(MemoryDevice):
@@ -70,27 +68,6 @@ class DirectSession:
             standby=_standby(device),
             individual_installs=device["gnoi"]["layout"] == "individual",
         )
-
-    async def get_device_time(self) -> datetime:
-        await self._read("Time")
-        return _EPOCH + timedelta(seconds=self._device.now() + self._device.read()["gnoi"]["clockOffsetS"])
-
-    async def get_reboot_status(self) -> RebootStatus:
-        await self._read("RebootStatus")
-        gnoi, now = self._device.read()["gnoi"], self._device.now()
-        pending = gnoi["pendingReboot"]
-        if pending is None or now < pending["acceptedAt"] + gnoi["inactiveS"]:
-            return RebootStatus(active=False, wait_s=0.0, reason="", failed=False)
-        return RebootStatus(active=True, wait_s=max(0.0, pending["at"] - now), reason=pending["reason"], failed=False)
-
-    async def cancel_reboot(self, message: str) -> CallOutcome:
-        self._spend("CancelReboot")
-        if (ended := await self._changing("CancelReboot")) is not None:
-            return ended
-        with self._device.change() as device:
-            switch.record(device, "CancelReboot", {"message": message}, now=self._device.now())
-            device["gnoi"]["pendingReboot"] = None
-        return await self._answered("CancelReboot", CallAccepted())
 
     async def activate(self, version: str, *, standby: bool, no_reboot: bool) -> CallOutcome:
         self._spend("Activate")

@@ -1,1 +1,4 @@
-"""Readers for lists of devices: arguments, CSV, Ansible, NetBox and Network as Code."""
+"""Reads the devices to onboard from the lists that a team already has: a spreadsheet, Ansible, NetBox or Network as Code.
+
+Every reader returns the types of `model`.
+"""

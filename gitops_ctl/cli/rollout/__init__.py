@@ -1,1 +1,4 @@
-"""Commands to plan, control, follow and explain software rollouts."""
+"""Commands to plan (`plan_command`), control (`command`), explain and verify software rollouts.
+
+They read with the user's permissions and call the manager's own planners. A change only edits the checkout.
+"""

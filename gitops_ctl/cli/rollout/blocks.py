@@ -14,6 +14,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_unused
 from gitops_ctl.devices.upgrades.drain.model import TIMED_OUT
+from gitops_ctl.devices.upgrades.evaluate.activation import build_receipt_reference
 from gitops_ctl.devices.upgrades.evaluate.control import CANARY_RESUME
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl, parse_control
 
@@ -171,15 +172,7 @@ def _get_receipts(live: LiveRollout) -> Mapping[str, JsonObject]:
         upgrade.binding.device_uid: upgrade for upgrade in find_unused(live.upgrades) if upgrade.receipt is not None
     }
     ordered = (by_device.get(get_str(target, "deviceUID")) for target in live.targets)
-    return {upgrade.binding.device_uid: _build_reference(upgrade) for upgrade in ordered if upgrade is not None}
-
-
-def _build_reference(upgrade: Upgrade) -> JsonObject:
-    return {
-        "deviceUID": upgrade.binding.device_uid,
-        "upgradeUID": upgrade.uid,
-        "receiptHash": get_str(upgrade.receipt or {}, "receiptHash"),
-    }
+    return {upgrade.binding.device_uid: build_receipt_reference(upgrade) for upgrade in ordered if upgrade is not None}
 
 
 def build_recovery(live: LiveRollout, *, device: str, outcome: str, reason: str) -> JsonObject:

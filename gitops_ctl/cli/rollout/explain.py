@@ -53,29 +53,21 @@ def _write(
 ) -> None:
     """Print the explanation. Table formats show the first unmet condition above the table."""
     data: JsonObject = {**explanation_to_json(inputs, explanation), "unseen": list(unseen)}
+    targets = [(item, item.unmet or UnmetCondition("", "")) for item in explanation.targets]
     rows = tuple(
-        (
-            target.device,
-            wave_name(target.wave),
-            target.phase,
-            *(("", "") if target.unmet is None else _to_cells(target.unmet)),
-        )
-        for target in explanation.targets
+        (item.device, wave_name(item.wave), item.phase, unmet.reason, unmet.message) for item, unmet in targets
     )
     names = tuple(target.device for target in explanation.targets if target.unmet is not None)
+    result = CommandResult("RolloutExplanation", data, Table(_COLUMNS, rows), names)
     if output_format not in _TABLE_FORMATS:
-        write_result(CommandResult("RolloutExplanation", data, Table(_COLUMNS, rows), names), form=output_format)
+        write_result(result, form=output_format)
         return
     echo(*_format_headline(inputs, explanation.first))
     if rows:
         echo("")
-        write_result(CommandResult("RolloutExplanation", data, Table(_COLUMNS, rows), names), form=output_format)
+        write_result(result, form=output_format)
     if unseen:
         echo("", f"Not checked: {format_list(unseen)}.")
-
-
-def _to_cells(unmet: UnmetCondition) -> tuple[str, str]:
-    return unmet.reason, unmet.message
 
 
 def _format_headline(inputs: ExplainInputs, first: UnmetCondition | None) -> tuple[str, ...]:

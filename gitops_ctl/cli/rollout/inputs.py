@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Final
 from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY, DEVICE_KIND, GROUP, OPERATIONS_GROUP, POLICY_KEY
-from gitops_ctl.devices.upgrades.plan.sources import SourceSecret, parse_source_secret
+from gitops_ctl.devices.upgrades.plan.sources import SourceSecret, list_source_secrets, parse_source_secret
 from gitops_ctl.documents.document_set import load_directory
 from gitops_ctl.documents.files.worktree import find_repository_root
 
@@ -185,8 +185,7 @@ class ClusterReader:
 
     async def source_secrets(self, rollout: JsonObject) -> Mapping[str, SourceSecret] | None:
         """Return the rollout's existing image source Secrets, or None if reading them is forbidden."""
-        sources = get_objects(rollout, "spec", "plan", "image", "sources")
-        names = sorted({name for source in sources if (name := get_str(source, "urlSecretRef", "name"))})
+        names = list_source_secrets(rollout)
         try:
             objects = [await self.client.find(f"/api/v1/namespaces/{self.namespace}/secrets/{name}") for name in names]
         except Forbidden:

@@ -19,13 +19,13 @@ from gitops_ctl.devices.model.node import DeviceNode, decode_node
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.preconditions import list_active_pods
 from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, SyncHold
-from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
 from gitops_ctl.devices.upgrades.ledger.store import config_map_path
 from gitops_ctl.devices.upgrades.plan.epochs import ObservedFleetPolicy
 from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScan, FleetScanner
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
+from gitops_ctl.devices.upgrades.steps.dependencies import list_node_pods, observe_policy
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -162,13 +162,11 @@ class RolloutReader:
                 )
             except (Refused, NotFound) as error:
                 return ObservedFleetPolicy("", None, error.message)
-            return None if result is None else _observe_policy(result)
+            return None if result is None else observe_policy(result)
         path = config_map_path(rollout.frozen.namespace, rollout.frozen.name)
         what = "the fleet policy"
         result = await self._if_allowed(what, self._client.find(path))
-        if result is None:
-            return None if what in self._unseen else ObservedFleetPolicy("", None, "it does not exist")
-        return _observe_policy(result)
+        return None if result is None and what in self._unseen else observe_policy(result)
 
     async def _read_secrets(self, obj: JsonObject, namespace: str) -> Mapping[str, SourceSecret] | None:
         result = await ClusterReader(self._client, namespace).source_secrets(obj)
@@ -196,10 +194,7 @@ class RolloutReader:
 
     async def _list_node_pods(self, name: str) -> tuple[str, tuple[str, ...]]:
         async with self._semaphore:
-            result: list[JsonObject] = []
-            async for page in self._client.list_pages("/api/v1/pods", field_selector=f"spec.nodeName={name}"):
-                result.extend(page.items)
-            return name, list_active_pods(result)
+            return name, list_active_pods(await list_node_pods(self._client, name))
 
     # ---- permissions ----
 
@@ -217,14 +212,6 @@ class RolloutReader:
             if error.code not in (ErrorCode.KIND_NOT_SERVED, ErrorCode.NOT_FOUND):
                 raise
             return None
-
-
-def _observe_policy(obj: JsonObject) -> ObservedFleetPolicy:
-    uid = get_str(obj, "metadata", "uid")
-    try:
-        return ObservedFleetPolicy(uid, parse_policy_record(obj))
-    except Refused as error:
-        return ObservedFleetPolicy(uid, None, error.message)
 
 
 def _refers_to(text: str, desired: ObjectId) -> bool:

@@ -193,3 +193,8 @@ ACTIVATION_FIELDS: Final = (
     *("protocol", "campaignUID", "planHash", "receipts", "notBefore", "notAfter", "approvedBy", "approvedAt"),
 )  # hash input of an activation approval, in this order
 ACTIVATION_RECEIPT_FIELDS: Final = ("deviceUID", "upgradeUID", "receiptHash")  # hash input, in this order
+
+
+def service_account_username(namespace: str, service_account: str) -> str:
+    """Return the user name of a ServiceAccount."""
+    return f"system:serviceaccount:{namespace}:{service_account}"

@@ -256,15 +256,24 @@ class Upgrade:
         return self.is_terminal and self.completion_time is not None and not self.has_unresolved_claim
 
     @property
+    def admission_state(self) -> str:
+        """Pending, Granted, Revoked or Settled; empty if the upgrade was never admitted."""
+        return self.admission.state if self.admission is not None else ""
+
+    @property
+    def is_admitted(self) -> bool:
+        """True if the upgrade has a grant, or may still get one."""
+        return self.admission_state in {"Pending", "Granted"}
+
+    @property
     def is_released(self) -> bool:
         """True if the device was released, so the upgrade holds and changes nothing."""
-        return self.admission is not None and self.admission.state == "Settled"
+        return self.admission_state == "Settled"
 
     @property
     def is_abandoned(self) -> bool:
         """True if the upgrade was stopped before its first claim and cannot claim without a new grant."""
-        state = self.admission.state if self.admission is not None else ""
-        return state in {"Revoked", "Settled"} and not self.claims and self.install_commit is None
+        return self.admission_state in {"Revoked", "Settled"} and not self.claims and self.install_commit is None
 
     @property
     def awaits_rearm(self) -> bool:

@@ -108,10 +108,7 @@ class TopologyCaches:
     @property
     def fleet_informers(self) -> tuple[Informer[Any], ...]:
         """The informers that start once there are a policy and a device."""
-        return (
-            *(self.nodes, self.leases, self.pods, self.deployments, self.accounts),
-            *(self.rollouts, self.upgrades),
-        )
+        return self.nodes, self.leases, self.pods, self.deployments, self.accounts, self.rollouts, self.upgrades
 
     @property
     def is_needed(self) -> bool:
@@ -246,11 +243,9 @@ def _claim_index_keys(claim: IdentityClaim) -> tuple[str, ...]:
 class TopologyInformers:
     """Starts informers on demand. A started informer runs until shutdown."""
 
-    def __init__(
-        self, caches: TopologyCaches, *, on_synced: Callable[[], None], connect: Callable[[str, Informer[str]], None]
-    ) -> None:
-        """`on_synced` is called when all informers have synced; `connect` receives each new Secret informer."""
-        self._caches, self._on_synced, self._connect = caches, on_synced, connect
+    def __init__(self, caches: TopologyCaches, *, on_synced: Callable[[], None]) -> None:
+        """`on_synced` is called when all informers have synced."""
+        self._caches, self._on_synced = caches, on_synced
         self._running: dict[Informer[Any], asyncio.Task[None]] = {}
         self._dirty = asyncio.Event()
         for informer in (caches.policies, caches.devices):
@@ -293,12 +288,7 @@ class TopologyInformers:
         if not caches.is_needed:
             return
         self._start((*caches.fleet_informers, caches.daemon_sets, *caches.bindings))
-        for namespace in sorted({key.namespace for key in caches.devices.cache}):
-            is_new = namespace not in caches.secrets
-            informer = caches.get_secret_informer(namespace)
-            if is_new:
-                self._connect(namespace, informer)
-            self._start((informer,))
+        self._start(map(caches.get_secret_informer, sorted({key.namespace for key in caches.devices.cache})))
 
     def _start(self, informers: Iterable[Informer[Any]]) -> None:
         for informer in informers:

@@ -29,7 +29,7 @@ from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.controller import RetryIntervals
 from gitops_ctl.kube.runtime.events import Emit, discard_event
-from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
+from gitops_ctl.kube.runtime.informer import InformerTiming
 
 log = structlog.get_logger(__name__)
 
@@ -77,7 +77,7 @@ class ManagedTopologyController(ManagedController):
         )
         self._devices, self._workers = DeviceReconciler(deps), WorkersReconciler(deps)
         self._daemon_sets = DaemonSetReconciler(deps)
-        self._informers = TopologyInformers(self.caches, on_synced=self._enqueue_all, connect=self._add_secret_handler)
+        self._informers = TopologyInformers(self.caches, on_synced=self._enqueue_all)
         controllers = (
             ControllerBuilder(name, client, workers=workers, intervals=self._retry).build(reconcile)
             for name, workers, reconcile in (
@@ -159,6 +159,7 @@ class ManagedTopologyController(ManagedController):
         caches.policies.add_handler(self._on_policy)
         caches.devices.add_handler(self._on_device, on_error=devices.add)
         caches.nodes.add_handler(self._on_node)
+        caches.add_secret_handler(self._on_secret)
         caches.leases.add_handler(self._on_lease)
         caches.daemon_sets.add_handler(self._on_daemon_set)
         caches.upgrades.add_handler(self._on_upgrade)
@@ -178,12 +179,9 @@ class ManagedTopologyController(ManagedController):
             if account in accounts and namespace in self.caches.secrets:
                 self.enqueue_workers(namespace)
 
-    def _add_secret_handler(self, namespace: str, informer: Informer[str]) -> None:
-        def changed(change: CacheChange[str]) -> None:
-            for key in self.caches.find_secret_users(change.key):
-                self.queues["ciscodevice"].add(key)
-
-        informer.add_handler(changed)
+    def _on_secret(self, change: CacheChange[str]) -> None:
+        for key in self.caches.find_secret_users(change.key):
+            self.queues["ciscodevice"].add(key)
 
     def _on_policy(self, change: CacheChange[JsonObject]) -> None:
         if change.key == NamespacedName(self.options.namespace, self.options.policy):

@@ -5,18 +5,16 @@ DaemonSet. A Node cannot opt out: `NodeShouldRunDaemonPod` in kubernetes/pkg/con
 considers only the Pod's node name, node selector, node affinity and tolerations.
 """
 
-from collections.abc import Mapping
 from typing import Final
 
 import structlog
 
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
-from gitops_ctl.core.label_selector import OPERATORS, matches_expression
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.json_fields import get_str_map
+from gitops_ctl.devices.model.placement import REQUIRED, matches_term, tolerates
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
-from gitops_ctl.devices.nodes.lifecycle.plan.taints import Taint
 
 REASON: Final = "PodsOnDeviceNodes"
 REPEAT_S: Final = 1800.0
@@ -56,14 +54,21 @@ def targets_node(pod: JsonObject, node: JsonObject) -> bool:
     name, labels = get_str(node, "metadata", "name"), get_str_map(node, "metadata", "labels")
     if get_str(pod, "nodeName") not in ("", name) or not get_str_map(pod, "nodeSelector").items() <= labels.items():
         return False
-    required = get_object(pod, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
-    if required and not any(_matches(term, name, labels) for term in get_objects(required, "nodeSelectorTerms")):
+    required = get_object(pod, "affinity", "nodeAffinity", REQUIRED)
+    # An empty term matches no Node.
+    terms = (
+        term
+        for term in get_objects(required, "nodeSelectorTerms")
+        if term.get("matchExpressions") or term.get("matchFields")
+    )
+    if required and not any(matches_term(term, node) for term in terms):
         return False
     return all(
-        any(_tolerates(toleration, taint) for toleration in get_objects(pod, "tolerations"))
-        for taint in map(Taint.from_json, get_objects(node, "spec", "taints"))
+        any(tolerates(toleration, taint) for toleration in get_objects(pod, "tolerations"))
+        for taint in get_objects(node, "spec", "taints")
         # Kubernetes adds tolerations for most of its own taints, and the others are temporary.
-        if taint.effect != "PreferNoSchedule" and not taint.key.startswith("node.kubernetes.io/")
+        if get_str(taint, "effect") != "PreferNoSchedule"
+        and not get_str(taint, "key").startswith("node.kubernetes.io/")
     )
 
 
@@ -77,31 +82,4 @@ def describe_fix(key: NamespacedName, node: JsonObject) -> str:
     return (
         f"DaemonSet {key} puts Pods on the Nodes of network devices, such as {get_str(node, 'metadata', 'name')}. "
         f"They never start, so they use up maxUnavailable and stall its updates; add {selector} to its Pod template"
-    )
-
-
-def _matches(term: JsonObject, name: str, labels: Mapping[str, str]) -> bool:
-    """An empty term matches no Node."""
-    checks = [_meets(item, labels) for item in get_objects(term, "matchExpressions")]
-    checks += [_meets(item, {"metadata.name": name}) for item in get_objects(term, "matchFields")]
-    return bool(checks) and all(checks)
-
-
-def _meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
-    key, operator = get_str(requirement, "key"), get_str(requirement, "operator")
-    values = tuple(map(str, get_list(requirement, "values")))
-    if operator in OPERATORS:
-        return matches_expression(key, operator, values, labels)
-    try:
-        difference = int(labels[key]) - int(values[0])
-    except (LookupError, ValueError):
-        return False
-    return difference > 0 if operator == "Gt" else difference < 0
-
-
-def _tolerates(toleration: JsonObject, taint: Taint) -> bool:
-    return (
-        get_str(toleration, "effect") in ("", taint.effect)
-        and get_str(toleration, "key") in ("", taint.key)
-        and (get_str(toleration, "operator") == "Exists" or get_str(toleration, "value") == taint.value)
     )

@@ -9,10 +9,11 @@ from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.upgrades.plan.frozen import ENDED
+from gitops_ctl.devices.upgrades.plan.sources import list_source_secrets
 from gitops_ctl.devices.upgrades.steps.target import HEALTH_GATE
 from gitops_ctl.trust.attribution.declared import parse_owner
 
-ENDED = frozenset({"Succeeded", "Cancelled"})
 _MOVING = frozenset({"Executing", "Soaking", "Cancelling"})
 
 
@@ -51,12 +52,6 @@ def trim_rollout(obj: JsonObject) -> CachedRollout:
         source=None if owner is None else NamespacedName(owner.namespace, owner.source),
         summary=summarize(obj),
     )
-
-
-def list_source_secrets(rollout: JsonObject) -> list[str]:
-    """Return the sorted names of the Secrets that a plan's image sources use."""
-    sources = get_objects(rollout, "spec", "plan", "image", "sources")
-    return sorted({name for source in sources if (name := get_str(source, "urlSecretRef", "name"))})
 
 
 def get_owning_rollout(upgrade: JsonObject) -> NamespacedName:

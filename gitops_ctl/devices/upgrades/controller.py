@@ -17,13 +17,17 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
-from gitops_ctl.devices.upgrades.cached import CachedRollout, get_owning_rollout, list_source_secrets, trim_rollout
+from gitops_ctl.devices.upgrades.cached import CachedRollout, get_owning_rollout, trim_rollout
 from gitops_ctl.devices.upgrades.evaluate.git_authorization import GitAuthorizer, RevocationCheck
 from gitops_ctl.devices.upgrades.fleet_view import FleetSource, FleetView, ListBusy
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.devices.upgrades.ledger.bootstrap import BoundPolicy, bind_policy
-from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
-from gitops_ctl.devices.upgrades.plan.sources import SourceSecret, is_source_secret, parse_source_secret
+from gitops_ctl.devices.upgrades.plan.sources import (
+    SourceSecret,
+    is_source_secret,
+    list_source_secrets,
+    parse_source_secret,
+)
 from gitops_ctl.devices.upgrades.proposals.writer import (
     ProposalWriter,
     ProposalWriterDependencies,
@@ -167,15 +171,12 @@ class RolloutController(ManagedController):
     # ---- dependencies ----
 
     def _build_step_deps(self) -> StepDependencies:
-        async def secrets_by(rollout: FrozenRollout) -> Mapping[str, SourceSecret]:
-            return await self.read_source_secrets(rollout.obj)
-
         return StepDependencies(
             client=self._client,
             clock=self._client.clock,
             new_id=self._options.new_id,
             fleet=self.fleet.scan,
-            secrets=secrets_by,
+            secrets=lambda rollout: self.read_source_secrets(rollout.obj),
             get_cached_device=self._get_device,
         )
 

@@ -4,7 +4,7 @@ A reconcile reads, decides, admits at most one target, and returns one status. A
 written first and acted on by the next reconcile, so that every step finds its preconditions in the cluster.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 from types import MappingProxyType
@@ -14,41 +14,40 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.model.names import CAMPAIGN_UID
+from gitops_ctl.devices.model.names import CAMPAIGN_UID, service_account_username
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.evaluate.active_upgrades import PREPARATION, find_unplanned, select_stage
 from gitops_ctl.devices.upgrades.evaluate.approval import REVOKED, ApprovalDecision, ApprovalState, evaluate_approval
 from gitops_ctl.devices.upgrades.evaluate.authorization import HALTED, RolloutAuthorization
 from gitops_ctl.devices.upgrades.evaluate.control import (
-    RESUME_AUTHORIZED,
+    AWAITING_RESUME,
+    RESUMED,
     control_status,
     deletion_control,
     evaluate_canary_pause,
     evaluate_control,
     is_resume,
 )
-from gitops_ctl.devices.upgrades.evaluate.fence import (
+from gitops_ctl.devices.upgrades.evaluate.preconditions import check_sources
+from gitops_ctl.devices.upgrades.evaluate.preflight import add_preflight_result
+from gitops_ctl.devices.upgrades.evaluate.status import (
     NOT_FENCED,
     POLICY_CHANGED,
     SOURCE_CHANGED,
     RolloutFence,
-    get_recorded_fence,
-)
-from gitops_ctl.devices.upgrades.evaluate.preconditions import check_sources
-from gitops_ctl.devices.upgrades.evaluate.preflight import add_preflight_result
-from gitops_ctl.devices.upgrades.evaluate.status import (
     RolloutPhase,
     RolloutProgress,
     TargetPhase,
     TargetProgress,
     build_status,
     build_target_progress,
+    get_recorded_fence,
     get_stored_phase,
     initial_progress,
     parse_target_progress,
 )
-from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan, service_account_username
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan
 from gitops_ctl.devices.upgrades.plan.epochs import (
     BeginEpoch,
     Epoch,
@@ -57,7 +56,6 @@ from gitops_ctl.devices.upgrades.plan.epochs import (
     ObservedFleetPolicy,
     PublishEpoch,
     RecordVersion,
-    decide_epoch,
 )
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
@@ -65,9 +63,9 @@ from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.fence import Revocation, fence_all
 from gitops_ctl.devices.upgrades.steps.invalidation import invalidate
 from gitops_ctl.devices.upgrades.steps.next_target import admit_next, merge_waiting
+from gitops_ctl.devices.upgrades.steps.propagation import propagate_control
 from gitops_ctl.devices.upgrades.steps.recovery import reconcile_recovery
 from gitops_ctl.devices.upgrades.steps.target import StepResult, TargetSteps
-from gitops_ctl.devices.upgrades.steps.upgrade_control import propagate_control
 
 _NO_RESULTS: Final[Mapping[str, StepResult]] = MappingProxyType({})
 
@@ -135,22 +133,14 @@ class RolloutPipeline:
         if fence is not None:
             await self._fence_all(Revocation.SOURCE if fence.kind == SOURCE_CHANGED else Revocation.POLICY)
             return await self._report_fence(fence)
-        decision = decide_epoch(
-            policy,
-            frozen=self._rollout.frozen,
-            effective=self._rollout.effective,
-            transition=self._rollout.transition,
-            target_count=len(self._rollout.targets),
-            requested_cap=self._rollout.plan.max_targets,
-        )
-        return await self._handle_policy(decision)
+        return await self._handle_policy(self._rollout.decide_epoch(policy))
 
     def _should_halt(self) -> bool | None:
         """Return whether to block new claims, even just before a fence. None leaves the upgrades as they are."""
         if not self._auth.approval.known or self._rollout.control.cancel:
             return None
         return (
-            bool(self._auth.halt_message or self._stage.rejection[0])
+            bool(self._auth.halt_message or self._stage.rejection.reason)
             or self._approval.state is not ApprovalState.APPROVED
         )
 
@@ -204,7 +194,7 @@ class RolloutPipeline:
         if upgrade is None:
             phase = TargetPhase.CANCELLING if unfenced is None or unfenced else TargetPhase.CANCELLED
             return StepResult(build_target_progress(target, phase, "CancelledBeforeAdmission", unfenced or ""))
-        if upgrade.admission is not None and upgrade.admission.state == "Settled":
+        if upgrade.is_released:
             reason = "CancelledAfterOutcome" if upgrade.claims else "CancelledBeforeMutation"
             return StepResult(build_target_progress(target, TargetPhase.CANCELLED, reason, upgrade=upgrade))
         step = await steps.settle_cancelled(target, upgrade)
@@ -260,7 +250,7 @@ class RolloutPipeline:
         return await self._handle_control()
 
     async def _handle_control(self) -> ReconcileResult:
-        if self._auth.halt_message and self._stage.rejection[0] != REVOKED:  # a revoked activation is fenced later
+        if self._auth.halt_message and self._stage.rejection.reason != REVOKED:  # a revoked activation is fenced later
             ended = await self._check_upgrades()
             return ended or self._pause(HALTED, self._auth.halt_message, results=await self._observe_upgrades())
         if self._rollout.control.pause:
@@ -289,7 +279,7 @@ class RolloutPipeline:
             for item in self._merge_stored(results)
         ]
         progress = RolloutProgress(RolloutPhase.AWAITING_APPROVAL, targets, decision.message, reason, approved=False)
-        return self._build_result(progress, list(results.values()))
+        return self._build_result(progress, results.values())
 
     async def _observe_upgrades(self) -> dict[str, StepResult]:
         """Observe, settle and release accepted work. This runs even when nothing may start."""
@@ -314,11 +304,11 @@ class RolloutPipeline:
         waits = self._stage.check_wait(self._rollout, self._before, now=self._deps.clock.wall())
         if waits is None:
             return None
-        if not (self._stage.rejection[0] and self._stage.activations):
+        if not (self._stage.rejection.reason and self._stage.activations):
             return replace(self._build_result(waits.progress, requeue=waits.requeue), soak_ends=waits.until)
         await self._fence_all(Revocation.APPROVAL)
         results = await self._observe_upgrades()
-        return self._build_result(replace(waits.progress, targets=self._merge_stored(results)), list(results.values()))
+        return self._build_result(replace(waits.progress, targets=self._merge_stored(results)), results.values())
 
     def _find_failure(self) -> Upgrade | None:
         return next(
@@ -348,14 +338,8 @@ class RolloutPipeline:
             return await self._stop(blocker, results)
         settled = {uid for uid, item in results.items() if item.progress.phase is TargetPhase.SUCCEEDED}
         if len(settled) == len(self._rollout.targets):
-            return self._build_result(
-                RolloutProgress(
-                    RolloutPhase.SUCCEEDED,
-                    merge_waiting(self._rollout, results),
-                    "every device succeeded",
-                    approved=True,
-                )
-            )
+            targets, message = merge_waiting(self._rollout, results), "every device succeeded"
+            return self._build_result(RolloutProgress(RolloutPhase.SUCCEEDED, targets, message, approved=True))
         resume = evaluate_canary_pause(
             self._rollout.obj,
             self._rollout.control,
@@ -363,16 +347,16 @@ class RolloutPipeline:
             settled=frozenset(settled),
             pauses=get_bool(self._rollout.plan.obj, "pauseAfterCanary", default=True),
         )
-        if resume is not None and resume[0] == "True":
+        if resume == AWAITING_RESUME:
             message = "the canaries passed; resume the rollout with a new control revision to start the others"
             progress = RolloutProgress(
                 RolloutPhase.PAUSED, merge_waiting(self._rollout, results), message, approved=True, canary_resume=resume
             )
-            return self._build_result(progress, list(results.values()))
+            return self._build_result(progress, results.values())
         outcome = await admit_next(self._build_steps(), self._upgrades, results)
         if isinstance(outcome, Blocker):
             return await self._stop(outcome, results)
-        return self._build_result(replace(outcome, canary_resume=resume), list(results.values()))
+        return self._build_result(replace(outcome, canary_resume=resume), results.values())
 
     async def _check_sources(self) -> Blocker | None:
         """Check that the sources are the frozen ones. This runs even while nothing is being admitted."""
@@ -393,7 +377,7 @@ class RolloutPipeline:
         )
         return self._build_result(
             RolloutProgress(RolloutPhase.FAILED, merge_waiting(self._rollout, results), message, approved=True),
-            list(results.values()),
+            results.values(),
         )
 
     async def _stop(self, blocker: Blocker, results: Mapping[str, StepResult]) -> ReconcileResult:
@@ -449,34 +433,30 @@ class RolloutPipeline:
         progress = RolloutProgress(
             phase, self._merge_stored(results), message, reason, approved=approved, transition=transition
         )
-        return self._build_result(progress, list(results.values()), requeue=requeue)
+        return self._build_result(progress, results.values(), requeue=requeue)
 
     async def _report_fence(self, fence: RolloutFence) -> ReconcileResult:
         """Observe claimed work until its outcome is known. A fenced rollout does nothing else."""
         approved = self._rollout.approved and self._approval.reason != REVOKED
         if self._approval.reason == REVOKED and self._approval.is_new:
             self._status_fields["approval"] = self._approval.to_json(now=self._deps.clock.wall())
-        if REVOKED in (self._approval.reason, self._stage.rejection[0]):  # other fences let claimed work continue
+        if REVOKED in (self._approval.reason, self._stage.rejection.reason):  # other fences let claimed work continue
             await self._fence_all(Revocation.APPROVAL)
         results = await self._observe_upgrades()
+        targets = self._merge_stored(results)
         progress = RolloutProgress(
-            RolloutPhase.PAUSED,
-            self._merge_stored(results),
-            fence.message,
-            fence.reason,
-            approved=approved,
-            fenced=fence.kind,
+            RolloutPhase.PAUSED, targets, fence.message, fence.reason, approved, fenced=fence.kind
         )
-        return self._build_result(progress, list(results.values()))
+        return self._build_result(progress, results.values())
 
     def _build_result(
-        self, progress: RolloutProgress, steps: Sequence[StepResult] = (), *, requeue: bool = False
+        self, progress: RolloutProgress, steps: Iterable[StepResult] = (), *, requeue: bool = False
     ) -> ReconcileResult:
         now, unfenced = self._deps.clock.wall(), next(filter(None, self._unfenced.values()), "")
         if unfenced:
             progress = replace(progress, message=f"{progress.message}{NOT_FENCED}{unfenced}".removeprefix("; "))
         if self._resumes and progress.canary_resume is None:
-            progress = replace(progress, canary_resume=("False", RESUME_AUTHORIZED))
+            progress = replace(progress, canary_resume=RESUMED)
         status = {
             **build_status(self._rollout.obj, progress, now=now),
             "control": control_status(self._rollout.control, self._upgrades.values()),

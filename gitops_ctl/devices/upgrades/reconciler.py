@@ -31,7 +31,7 @@ from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.devices.upgrades.ledger.lock import device_path
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerSize
 from gitops_ctl.devices.upgrades.pipeline import ReconcileResult, RolloutPipeline
-from gitops_ctl.devices.upgrades.plan.frozen import parse_frozen_rollout
+from gitops_ctl.devices.upgrades.plan.frozen import ENDED, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies, rollout_path
 from gitops_ctl.devices.upgrades.steps.fence import release_target
 from gitops_ctl.devices.upgrades.steps.planning import PLANNING_FAILED, PlanningDependencies, plan_rollout
@@ -39,7 +39,6 @@ from gitops_ctl.kube.retry import with_preconditions
 from gitops_ctl.kube.runtime.events import Emit, EventKind
 from gitops_ctl.kube.runtime.status import patch_status
 
-_ENDED: Final = frozenset({RolloutPhase.SUCCEEDED.value, RolloutPhase.CANCELLED.value})
 _TARGET_ENDED: Final = frozenset({TargetPhase.SUCCEEDED, TargetPhase.FAILED, TargetPhase.CANCELLED})
 _IMMEDIATELY_S: Final = 0.0
 _EVENTS: Final = {
@@ -139,7 +138,7 @@ class RolloutReconciler:
             await self._set_finalizers(obj, [*get_list(obj, "metadata", "finalizers"), ROLLOUT_FINALIZER])
             return _IMMEDIATELY_S
         phase = get_str(obj, "status", "phase")
-        if (phase in _ENDED and not has_work_after_prepare(obj)) or _is_mismatched(obj):
+        if (phase in ENDED and not has_work_after_prepare(obj)) or _is_mismatched(obj):
             return None
         if not get_object(obj, "status", "frozenPlan"):
             return await self._plan(obj)
@@ -147,11 +146,7 @@ class RolloutReconciler:
 
     async def _release_late_locks(self, obj: JsonObject) -> None:
         """A manager that lost its Lease during an admission may lock a finished target and exit unaware."""
-        steps, namespace, uid = (
-            self._deps.steps,
-            NamespacedName.from_object(obj).namespace,
-            get_str(obj, "metadata", "uid"),
-        )
+        steps, namespace, uid = self._deps.steps, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "uid")
         for target in (item for item in parse_target_progress(obj).values() if item.phase in _TARGET_ENDED):
             device = steps.get_cached_device(NamespacedName(namespace, target.device_name))
             is_locked = device is not None and device.lock is not None and device.lock.campaign_uid == uid
@@ -209,7 +204,7 @@ class RolloutReconciler:
             self._deps.emit(obj, "Warning", reason, result.progress.message)
         if result.requeue and wrote:
             return _IMMEDIATELY_S
-        if phase.value in _ENDED:
+        if phase.value in ENDED:
             return _IMMEDIATELY_S if rollout.deleting else None
         return self._get_requeue_delay(result)
 
@@ -248,7 +243,7 @@ class RolloutReconciler:
         """Cancel a deleted rollout, and remove its finalizer once everything is settled."""
         if ROLLOUT_FINALIZER not in get_list(obj, "metadata", "finalizers"):
             return None
-        ended = get_str(obj, "status", "phase") in _ENDED or not get_object(obj, "status", "frozenPlan")
+        ended = get_str(obj, "status", "phase") in ENDED or not get_object(obj, "status", "frozenPlan")
         if not ended:
             return await self._run_pipeline(obj)
         if await self._has_retained_receipts(obj):

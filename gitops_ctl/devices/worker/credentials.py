@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import get_int, get_object, get_str
 from gitops_ctl.devices.access.credentials import SshEndpoint, parse_device_endpoint
-from gitops_ctl.devices.access.gnoi.target import GnoiTarget, parse_tls_material, select_port, select_transport
+from gitops_ctl.devices.access.gnoi.target import PLAINTEXT_PORT, TLS_PORT, GnoiTarget, parse_tls_material
 from gitops_ctl.devices.drivers.registry import DRIVERS, find_driver
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
@@ -95,12 +95,12 @@ def _build_target(
     device: Device, endpoint: SshEndpoint | None, tls: Mapping[str, bytes] | None
 ) -> tuple[GnoiTarget | None, str]:
     gnoi = get_object(device.spec, "gnoi")
-    security = get_str(gnoi, "transportSecurity", default="auto")
-    transport = select_transport(security, has_tls_field=bool(get_object(gnoi, "tls")), has_credentials=True)
-    port = select_port(get_int(gnoi, "port"), transport=transport)
+    # `auto` means TLS, because every device has a login to protect.
+    is_plaintext = get_str(gnoi, "transportSecurity") == "plaintext"
+    port = get_int(gnoi, "port") or (PLAINTEXT_PORT if is_plaintext else TLS_PORT)
     address = get_str(device.spec, "address")
     try:
-        if transport == "plaintext":
+        if is_plaintext:
             return (None, _PLAINTEXT_BEHIND_JUMP_HOST) if "jumpHost" in device.spec else (GnoiTarget(address, port), "")
         if tls is None:
             return None, _TLS_UNCONFIGURED if gnoi else ""

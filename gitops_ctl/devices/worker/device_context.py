@@ -196,6 +196,15 @@ class DeviceContext:
             )
         return self.credentials
 
+    async def reload_or_keep(self) -> tuple[DeviceCredentials, GitopsError | None]:
+        """Like `reload_credentials`, but if a Secret cannot be read, return the loaded credentials and the error."""
+        try:
+            return await self.reload_credentials(), None
+        except GitopsError as error:
+            if self.credentials is None:
+                raise
+            return self.credentials, error
+
     async def run_until_rotated(self, coroutine: Coroutine[Any, Any, T]) -> T:
         """Run a read, and abort it if the credentials change. Never use it to change the device.
 

@@ -1,8 +1,6 @@
 """The client of gNOI against the peer, over TLS: what works, and that each answer of the service becomes the right outcome."""
 
 import hashlib
-import time
-from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -209,8 +207,6 @@ async def test_a_session_sends_one_changing_call(tmp_path: Path, pki: GnoiPki) -
         await session.activate(OLD, standby=False, no_reboot=False)
         with pytest.raises(InternalError):
             await session.activate(OLD, standby=False, no_reboot=True)
-        with pytest.raises(InternalError):
-            await session.cancel_reboot("no")
         assert len(switch.mutations) == 1
 
 
@@ -255,18 +251,12 @@ async def test_a_login_goes_over_tls_only(tmp_path: Path, pki: GnoiPki) -> None:
         assert not {"username", "password"} & switch.side.guard.metadata
 
 
-@pytest.mark.parametrize("method", ["Verify", "Time", "RebootStatus"])
-async def test_a_call_that_the_device_does_not_have_is_unsupported(method: str, tmp_path: Path, pki: GnoiPki) -> None:
+async def test_a_call_that_the_device_does_not_have_is_unsupported(tmp_path: Path, pki: GnoiPki) -> None:
     async with a_switch(tmp_path, pki) as switch:
-        switch.fault("error", on=method, code="UNIMPLEMENTED")
+        switch.fault("error", on="Verify", code="UNIMPLEMENTED")
         async with open_gnoi_session(switch.target, clock=CLOCK) as session:
-            reads = {
-                "Verify": session.verify,
-                "Time": session.get_device_time,
-                "RebootStatus": session.get_reboot_status,
-            }
             with pytest.raises(GnoiUnsupported) as caught:
-                await reads[method]()
+                await session.verify()
     assert caught.value.code is ErrorCode.GNOI_UNSUPPORTED
 
 
@@ -277,35 +267,6 @@ async def test_an_answer_without_a_version_cannot_be_used(tmp_path: Path, pki: G
             with pytest.raises(BlockedError) as caught:
                 await session.verify()
     assert caught.value.code is ErrorCode.GNOI_ANSWER_UNUSABLE
-
-
-async def test_the_clock_of_the_device_may_be_wrong_and_is_read_as_it_is(tmp_path: Path, pki: GnoiPki) -> None:
-    async with a_switch(tmp_path, pki, clockOffsetS=-86400.0 * 400) as switch:
-        async with open_gnoi_session(switch.target, clock=CLOCK) as session:
-            told = await session.get_device_time()
-    assert abs(CLOCK.wall() - timedelta(days=400) - told) < timedelta(minutes=5)
-
-
-async def test_a_reboot_is_seen_pending_and_can_be_taken_back(tmp_path: Path, pki: GnoiPki) -> None:
-    async with a_switch(tmp_path, pki) as switch:
-        pending = {"at": time.time() + 3600, "reason": "upgrade", "acceptedAt": time.time()}
-        switch.set(gnoi={"pendingReboot": pending})
-        async with open_gnoi_session(switch.target, clock=CLOCK) as session:
-            status = await session.get_reboot_status()
-            assert (status.active, status.reason, status.failed) == (True, "upgrade", False)
-            assert 3000 < status.wait_s <= 3600
-            assert await session.cancel_reboot("the window is over") == CallAccepted()
-            assert not (await session.get_reboot_status()).active
-
-
-async def test_a_reboot_that_was_accepted_may_be_inactive_first(tmp_path: Path, pki: GnoiPki) -> None:
-    async with a_switch(tmp_path, pki, inactiveS=3600.0) as switch:
-        now = time.time()
-        switch.set(gnoi={"pendingReboot": {"at": now + 7200, "reason": "upgrade", "acceptedAt": now}})
-        async with open_gnoi_session(switch.target, clock=CLOCK) as session:
-            assert not (await session.get_reboot_status()).active
-            switch.set(gnoi={"inactiveS": 0.0})
-            assert (await session.get_reboot_status()).active
 
 
 async def test_a_device_that_reboots_does_not_answer(tmp_path: Path, pki: GnoiPki) -> None:

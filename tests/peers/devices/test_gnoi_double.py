@@ -100,6 +100,6 @@ async def test_a_session_in_memory_also_sends_one_changing_call_and_can_be_inter
         with pytest.raises(ConnectionError):
             await session.activate(OLD, standby=False, no_reboot=True)
         with pytest.raises(InternalError):
-            await session.cancel_reboot("no")
+            await session.activate(OLD, standby=False, no_reboot=True)
     assert heard == [("FOC2401L0AA", "Activate", "before"), ("FOC2401L0AA", "Activate", "after")]
     assert len(memory.read()["mutations"]) == 1

@@ -8,7 +8,6 @@ import pytest
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
 from gitops_ctl.devices.access.gnoi.client import open_gnoi_session
-from gitops_ctl.devices.access.gnoi.errors import GnoiUnsupported
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
 from gitops_ctl.devices.model.receipt import matches_target
 from gitops_ctl.lab.simulators.gnoi.package import Package, write_package
@@ -313,9 +312,6 @@ async def test_a_known_implementation_with_its_quirks_is_upgraded(
         assert await install(switch, package) == CallAccepted(NEW, package.size)
         assert await activate(switch, NEW, no_reboot=True) == CallAccepted()
         await until_it_runs(switch, NEW)
-        async with open_gnoi_session(switch.target, clock=CLOCK) as session:
-            with pytest.raises(GnoiUnsupported):
-                await session.get_reboot_status()
 
 
 async def test_a_cut_connection_is_no_device_that_is_down_for_the_next_session(tmp_path: Path, pki: GnoiPki) -> None:

@@ -3,7 +3,6 @@
 The peer imitates the observed behaviour of that implementation; it is not the implementation itself.
 """
 
-import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path
 
@@ -13,10 +12,10 @@ import pytest
 from gitops_ctl.api.proto.gnoi.system import system_pb2, system_pb2_grpc
 from gitops_ctl.api.proto.gnoi.types import types_pb2
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable, open_gnoi_channel
+from gitops_ctl.devices.access.gnoi.channel import open_gnoi_channel
 from gitops_ctl.devices.access.gnoi.client import open_gnoi_session
 from gitops_ctl.devices.access.gnoi.errors import GnoiUnsupported
-from gitops_ctl.devices.access.outcome import CallAccepted, CallRejected, CallUnknown
+from gitops_ctl.devices.access.outcome import CallRejected
 from gitops_ctl.devices.access.preflight import check_gnoi
 from gitops_ctl.lab.simulators.gnoi.package import write_package
 from tests.support.devices.access.gnoi_fixtures import pki
@@ -73,18 +72,6 @@ async def test_a_target_without_the_service_os_is_no_device_to_upgrade(target: S
     assert "does not support this call" in check.message
 
 
-async def test_nobody_can_ask_whether_a_reboot_is_pending_and_that_is_no_answer(target: Switch) -> None:
-    """A reboot that answers at once and breaks nothing is no sign that the device is back, and none that nothing is pending."""
-    before = public(target).boot_time
-    assert await reboot(target) == "OK"
-    assert public(target).boot_time > before
-    assert await reboot(target, delay=HOUR_NS) == "OK"
-    async with open_gnoi_session(target.target, clock=CLOCK) as session:
-        with pytest.raises(GnoiUnsupported, match="RebootStatus: the device does not support this call"):
-            await session.get_reboot_status()
-        assert abs((CLOCK.wall() - await session.get_device_time()).total_seconds()) < 60
-
-
 @pytest.mark.parametrize(
     ("asked", "answer"),
     [
@@ -105,45 +92,3 @@ async def test_beside_a_pending_reboot_no_other_one_is_taken(
 
 async def test_a_method_that_should_be_refused_is_accepted_here(target: Switch) -> None:
     assert await reboot(target, method=system_pb2.UNKNOWN) == "OK"
-
-
-async def test_a_delayed_reboot_that_never_happens_stays_pending_until_it_is_taken_back(target: Switch) -> None:
-    before = public(target).boot_time
-    assert await reboot(target, delay=1) == "OK"
-    assert (public(target).is_pending, public(target).boot_time) == (True, before)
-    for _ in range(2):
-        # An OK says that none is pending now, and nothing of whether one was.
-        async with open_gnoi_session(target.target, clock=CLOCK) as session:
-            assert await session.cancel_reboot("the window is over") == CallAccepted()
-        assert not public(target).is_pending
-    assert public(target).calls == ["Reboot", "CancelReboot", "CancelReboot"]
-
-
-@pytest.mark.parametrize("place", ["CancelReboot", "CancelReboot:done"])
-async def test_a_connection_that_ends_while_a_reboot_is_taken_back_leaves_the_outcome_unknown(
-    target: Switch, place: str
-) -> None:
-    assert await reboot(target, delay=HOUR_NS) == "OK"
-    target.fault("drop", on=place)
-    async with open_gnoi_session(target.target, clock=CLOCK) as session:
-        outcome = await asyncio.wait_for(session.cancel_reboot("the window is over"), 30)
-    assert isinstance(outcome, CallUnknown)
-    assert public(target).is_pending is (place == "CancelReboot")
-    assert public(target).calls.count("CancelReboot") == (place != "CancelReboot"), "it is not sent again"
-
-
-async def test_a_connection_that_ends_during_a_read_is_a_device_that_does_not_answer(target: Switch) -> None:
-    target.fault("drop", on="Time")
-    async with open_gnoi_session(target.target, clock=CLOCK) as session:
-        with pytest.raises(GnoiUnavailable, match="does not respond"):
-            await session.get_device_time()
-    async with open_gnoi_session(target.target, clock=CLOCK) as session:
-        await session.get_device_time()
-
-
-async def test_a_connection_that_ends_with_a_reboot_of_somebody_else_takes_no_session_with_it(target: Switch) -> None:
-    target.fault("drop", on="Reboot:done")
-    assert await reboot(target) == "UNAVAILABLE"
-    assert public(target).calls == ["Reboot"]
-    async with open_gnoi_session(target.target, clock=CLOCK) as session:
-        await session.get_device_time()

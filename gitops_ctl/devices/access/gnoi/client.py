@@ -1,4 +1,4 @@
-"""Client for the gNOI OS and System services of one device.
+"""Client for the gNOI OS service of one device.
 
 A session is one connection for one phase. The caller opens it, writes a claim, and then sends at most one mutating call
 over it. Read calls raise errors; mutating calls return a `CallOutcome` and are never retried.
@@ -8,14 +8,12 @@ import enum
 from collections.abc import AsyncIterator
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import dataclass
-from datetime import UTC, datetime, timedelta
 from typing import Final, Protocol, TypeVar
 
 import grpc
 from google.protobuf.message import Message
 
 from gitops_ctl.api.proto.gnoi.os import os_pb2, os_pb2_grpc
-from gitops_ctl.api.proto.gnoi.system import system_pb2, system_pb2_grpc
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import InternalError
 from gitops_ctl.devices.access.gnoi.channel import CONNECT_S, PROBE_S, GnoiUnavailable, open_gnoi_channel
@@ -37,8 +35,6 @@ Q = TypeVar("Q", bound=Message)
 READ_TIMEOUT_S: Final = 30.0
 RESPONSE_TIMEOUT_S: Final = 180.0
 """Timeout of a mutating call. A device that reboots often never responds."""
-
-_EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class StandbyState(enum.Enum):
@@ -84,22 +80,11 @@ class VerifyResult:
     individual_installs: bool
 
 
-@dataclass(frozen=True, slots=True)
-class RebootStatus:
-    """The response to System.RebootStatus. `active=False` soon after an activation proves nothing."""
-
-    active: bool
-    wait_s: float
-    reason: str
-    failed: bool
-
-
 class GnoiSession:
     """One gNOI connection. Create it with `open_gnoi_session`."""
 
     def __init__(self, channel: grpc.aio.Channel, target: GnoiTarget, *, clock: Clock) -> None:
         self._os = os_pb2_grpc.OSStub(channel)
-        self._system = system_pb2_grpc.SystemStub(channel)
         self._target = target
         self._clock = clock
         self._has_sent_mutation = False
@@ -111,10 +96,16 @@ class GnoiSession:
             GitopsError: GnoiUnavailable, GnoiUnsupported, GnoiNotProvisioned, or a BlockedError for an invalid
                 response.
         """
-        response = await self._read("Verify", self._os.Verify, os_pb2.VerifyRequest(), reply=os_pb2.VerifyResponse)
-        secrets = self._target.secrets
+        secrets, subject = self._target.secrets, str(self._target)
+        try:
+            response = await self._call(self._os.Verify, os_pb2.VerifyRequest(), timeout_s=READ_TIMEOUT_S)
+        except TimeoutError:
+            message = f"Verify: the device did not respond within {READ_TIMEOUT_S:g} s"
+            raise GnoiUnavailable(message, subject=subject) from None
+        except grpc.aio.AioRpcError as error:
+            raise build_read_error(error, method="Verify", subject=subject, secrets=secrets) from None
         if not sanitize_version(response.version, secrets=secrets):
-            raise build_response_error("Verify: the device reports no version", subject=str(self._target))
+            raise build_response_error("Verify: the device reports no version", subject=subject)
         return VerifyResult(
             version=response.version,
             fail_message=sanitize_text(response.activation_fail_message, secrets=secrets),
@@ -144,9 +135,12 @@ class GnoiSession:
         """
         self._require_first_mutation("Activate")
         request = os_pb2.ActivateRequest(version=version, standby_supervisor=standby, no_reboot=no_reboot)
-        response = await self._send("Activate", self._os.Activate, request, reply=os_pb2.ActivateResponse)
-        if isinstance(response, CallRejected | CallUnknown):
-            return response
+        try:
+            response = await self._call(self._os.Activate, request, timeout_s=RESPONSE_TIMEOUT_S)
+        except TimeoutError:
+            return CallUnknown(f"the reply to Activate is lost: no response within {RESPONSE_TIMEOUT_S:g} s")
+        except grpc.aio.AioRpcError as error:
+            return classify_rpc_error(error, method="Activate", secrets=self._target.secrets)
         match response.WhichOneof("response"):
             case "activate_ok":
                 return CallAccepted()
@@ -154,71 +148,16 @@ class GnoiSession:
                 return _build_activate_rejection(response.activate_error, secrets=self._target.secrets)
         return CallUnknown("the device sent an empty response to Activate")
 
-    async def get_device_time(self) -> datetime:
-        """Return the device's clock, to the microsecond. Raises the same errors as `verify`."""
-        response = await self._read("Time", self._system.Time, system_pb2.TimeRequest(), reply=system_pb2.TimeResponse)
-        try:
-            return _EPOCH + timedelta(microseconds=response.time // 1000)
-        except OverflowError:
-            raise build_response_error("Time: the device reports an invalid time", subject=str(self._target)) from None
-
-    async def get_reboot_status(self) -> RebootStatus:
-        """Return the reboot status of the whole device. Raises the same errors as `verify`."""
-        request = system_pb2.RebootStatusRequest()
-        response = await self._read(
-            "RebootStatus", self._system.RebootStatus, request, reply=system_pb2.RebootStatusResponse
-        )
-        failures = (system_pb2.RebootStatus.STATUS_FAILURE, system_pb2.RebootStatus.STATUS_RETRIABLE_FAILURE)
-        return RebootStatus(
-            active=response.active,
-            wait_s=response.wait / 1e9,
-            reason=sanitize_text(response.reason or response.status.message, secrets=self._target.secrets),
-            failed=not response.active and response.status.status in failures,
-        )
-
-    async def cancel_reboot(self, message: str) -> CallOutcome:
-        """Cancel a pending reboot, once."""
-        self._require_first_mutation("CancelReboot")
-        request = system_pb2.CancelRebootRequest(message=message)
-        response = await self._send(
-            "CancelReboot", self._system.CancelReboot, request, reply=system_pb2.CancelRebootResponse
-        )
-        return response if isinstance(response, CallRejected | CallUnknown) else CallAccepted()
-
     def _require_first_mutation(self, method: str) -> None:
         if self._has_sent_mutation:
             raise InternalError(f"{method}: a session may send only one mutating call")
         self._has_sent_mutation = True
 
-    async def _read(
-        self, method: str, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q, *, reply: type[M]
-    ) -> M:
-        try:
-            response = await run_with_timeout(self._call(stub, request), seconds=READ_TIMEOUT_S, clock=self._clock)
-        except TimeoutError:
-            message = f"{method}: the device did not respond within {READ_TIMEOUT_S:g} s"
-            raise GnoiUnavailable(message, subject=str(self._target)) from None
-        except grpc.aio.AioRpcError as error:
-            raise build_read_error(
-                error, method=method, subject=str(self._target), secrets=self._target.secrets
-            ) from None
-        assert isinstance(response, reply)
-        return response
+    async def _call(self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q, *, timeout_s: float) -> M:
+        async def call() -> M:
+            return await stub(request, metadata=self._target.metadata)
 
-    async def _send(
-        self, method: str, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q, *, reply: type[M]
-    ) -> M | CallRejected | CallUnknown:
-        try:
-            response = await run_with_timeout(self._call(stub, request), seconds=RESPONSE_TIMEOUT_S, clock=self._clock)
-        except TimeoutError:
-            return CallUnknown(f"the reply to {method} is lost: no response within {RESPONSE_TIMEOUT_S:g} s")
-        except grpc.aio.AioRpcError as error:
-            return classify_rpc_error(error, method=method, secrets=self._target.secrets)
-        assert isinstance(response, reply)
-        return response
-
-    async def _call(self, stub: grpc.aio.UnaryUnaryMultiCallable[Q, M], request: Q) -> M:
-        return await stub(request, metadata=self._target.metadata)
+        return await run_with_timeout(call(), seconds=timeout_s, clock=self._clock)
 
 
 @asynccontextmanager
@@ -245,12 +184,6 @@ class SoftwareSession(Protocol):
     ) -> CallOutcome: ...
 
     async def activate(self, version: str, *, standby: bool, no_reboot: bool) -> CallOutcome: ...
-
-    async def get_device_time(self) -> datetime: ...
-
-    async def get_reboot_status(self) -> RebootStatus: ...
-
-    async def cancel_reboot(self, message: str) -> CallOutcome: ...
 
 
 class SoftwareSessionFactory(Protocol):

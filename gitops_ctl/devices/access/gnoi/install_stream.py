@@ -244,15 +244,8 @@ class InstallStream:
     def _build_unknown(self, message: str) -> CallUnknown:
         return CallUnknown(message, self._progress.sent_bytes, self._completed)
 
-    def _update_progress(
-        self, *, sent_bytes: int | None = None, received_bytes: int | None = None, synced_percent: int | None = None
-    ) -> None:
-        current = self._progress
-        self._progress = InstallProgress(
-            current.sent_bytes if sent_bytes is None else sent_bytes,
-            current.received_bytes if received_bytes is None else received_bytes,
-            current.synced_percent if synced_percent is None else synced_percent,
-        )
+    def _update_progress(self, **counts: int) -> None:
+        self._progress = replace(self._progress, **counts)
         self._limits.on_progress(self._progress)
 
 

@@ -9,7 +9,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Final, Literal, TypeAlias
+from typing import Final
 
 from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
@@ -19,8 +19,6 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat,
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.credentials import Login
-
-Transport: TypeAlias = Literal["tls", "plaintext"]
 
 TLS_PORT: Final = 9339
 PLAINTEXT_PORT: Final = 50052
@@ -90,18 +88,6 @@ class GnoiTarget:
         if self.tls is None or self.login is None or not self.login.password:
             return ()
         return (("username", self.login.username), ("password", self.login.password))
-
-
-def select_transport(security: str, *, has_tls_field: bool, has_credentials: bool) -> Transport:
-    """Resolve `spec.gnoi.transportSecurity`. `auto` is plaintext only if there is nothing to protect."""
-    if security in ("tls", "plaintext"):
-        return "tls" if security == "tls" else "plaintext"
-    return "tls" if has_tls_field or has_credentials else "plaintext"
-
-
-def select_port(port: int, *, transport: Transport) -> int:
-    """Resolve `spec.gnoi.port`, which is 0 if omitted."""
-    return port or (TLS_PORT if transport == "tls" else PLAINTEXT_PORT)
 
 
 def parse_tls_material(data: Mapping[str, bytes]) -> TlsMaterial:

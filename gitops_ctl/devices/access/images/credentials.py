@@ -4,15 +4,12 @@ Only workers decode it. No message of this module contains a value from the Secr
 """
 
 from collections.abc import Mapping
-from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.url_policy import ImageEndpoint
 from gitops_ctl.devices.access.credentials import SshEndpoint, parse_ssh_endpoint
-
-PURPOSE_LABEL: Final = "cisco.vk/purpose"
-PURPOSE: Final = "software-image-source"
+from gitops_ctl.devices.model.names import PURPOSE, PURPOSE_IMAGE_SOURCE
 
 
 def parse_image_login(data: Mapping[str, bytes], *, labels: Mapping[str, str], endpoint: ImageEndpoint) -> SshEndpoint:
@@ -26,8 +23,8 @@ def parse_image_login(data: Mapping[str, bytes], *, labels: Mapping[str, str], e
     Raises:
         Refused: IMAGE_CREDENTIAL_INVALID: the Secret is invalid, or meant for another purpose or server.
     """
-    if labels.get(PURPOSE_LABEL) != PURPOSE:
-        raise _build_secret_error(f"it lacks the label {PURPOSE_LABEL}={PURPOSE}", endpoint)
+    if labels.get(PURPOSE) != PURPOSE_IMAGE_SOURCE:
+        raise _build_secret_error(f"it lacks the label {PURPOSE}={PURPOSE_IMAGE_SOURCE}", endpoint)
     bound = {"allowedScheme": endpoint.scheme, "allowedHost": endpoint.host, "allowedPort": str(endpoint.port)}
     for key, expected in bound.items():
         if data.get(key, b"").decode("utf-8", "replace").strip() != expected:

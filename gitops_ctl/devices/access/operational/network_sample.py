@@ -61,13 +61,6 @@ def build_sample(reading: DeviceReading[Connectivity], *, collector: SampleColle
     return sample
 
 
-def build_failed_sample(detail: str, *, collector: SampleCollector, run: SampleRun) -> JsonObject:
-    """Return an incomplete sample with the reason why the device could not be read."""
-    return build_sample(
-        DeviceReading(Connectivity(), (detail or "the device was not read",)), collector=collector, run=run
-    )
-
-
 def _deduplicate_neighbors(neighbors: tuple[Neighbor, ...]) -> tuple[Neighbor, ...]:
     """Keep one entry per device and interface, preferring CDP; two protocols are not two paths."""
     unique: dict[tuple[str, str], Neighbor] = {}

@@ -7,9 +7,10 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import device_key, mutation_lease_name
+from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
-from gitops_ctl.devices.nodes.workers.plan import NODE_LEASES, username
+from gitops_ctl.devices.nodes.workers.plan import NODE_LEASES
 from gitops_ctl.kube.resources import LEASE
 
 
@@ -30,13 +31,13 @@ def desired_leases(device: JsonObject, node: JsonObject, policy: FleetPolicy) ->
         policy.config_lease_namespace or namespace,
         mutation_lease_name(namespace, name),
         names.LEASE_MUTATION,
-        username(namespace, policy.network_management_account),
+        service_account_username(namespace, policy.network_management_account),
     )
     yield DesiredLease(
         NODE_LEASES,
         get_str(node, "metadata", "name"),
         names.LEASE_NODE_HEARTBEAT,
-        username(namespace, policy.app_hosting_account),
+        service_account_username(namespace, policy.app_hosting_account),
     )
 
 

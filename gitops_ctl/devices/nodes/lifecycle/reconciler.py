@@ -13,10 +13,10 @@ from typing import Any
 
 from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import Condition, get_condition
+from gitops_ctl.core.conditions import Condition, get_condition, is_true
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.json_fields import get_str_map, get_time
@@ -51,7 +51,6 @@ from gitops_ctl.devices.nodes.lifecycle.plan.node import (
 from gitops_ctl.devices.nodes.lifecycle.plan.taints import MAINTENANCE, has_taint
 from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import (
     GnoiInputs,
-    WorkerDeployment,
     desired_revision,
     gnoi_condition,
     prove_app_revision,
@@ -62,11 +61,12 @@ from gitops_ctl.devices.nodes.lifecycle.status import (
     DeviceResult,
     build_status,
     build_status_patch,
-    find_changed_conditions,
+    list_changed_conditions,
 )
 from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.resources import DEVICE, NODE, UPGRADE
+from gitops_ctl.kube.retry import with_preconditions
 from gitops_ctl.kube.runtime.cache import CacheEntry
 from gitops_ctl.kube.runtime.expectations import Expectations
 from gitops_ctl.kube.runtime.expectations import ExpectedWrite as WrittenVersion
@@ -139,13 +139,13 @@ class DeviceReconciler:
         """Must run before anything is created for the device."""
         finalizers = [*get_list(device, "metadata", "finalizers"), names.DEVICE_FINALIZER]
         self._deps.require_leader()
-        written = await self._deps.client.patch_merge(
-            _path(device),
-            {"metadata": {**_preconditions(device), "finalizers": finalizers}},
-            manager=FIELD_MANAGER_TOPOLOGY,
-        )
+        written = await self._set_finalizers(device, finalizers)
         self._written.add(NamespacedName.from_object(device), written)
         return written
+
+    async def _set_finalizers(self, device: JsonObject, finalizers: list[JsonValue]) -> JsonObject:
+        patch = with_preconditions(device, {"metadata": {"finalizers": finalizers}})
+        return await self._deps.client.patch_merge(_path(device), patch, manager=FIELD_MANAGER_TOPOLOGY)
 
     async def _finalize(self, device: JsonObject) -> None:
         """Delete the Node and the Leases, then remove the finalizer. Works without a policy."""
@@ -158,11 +158,7 @@ class DeviceReconciler:
         await leases.remove(deps, key)
         finalizers = [item for item in get_list(device, "metadata", "finalizers") if item != names.DEVICE_FINALIZER]
         try:
-            await deps.client.patch_merge(
-                _path(device),
-                {"metadata": {**_preconditions(device), "finalizers": finalizers}},
-                manager=FIELD_MANAGER_TOPOLOGY,
-            )
+            await self._set_finalizers(device, finalizers)
         except KindNotServed:
             raise
         except NotFound:
@@ -266,10 +262,11 @@ class _DeviceContext:
         device = self._device
         versions = self._deps.caches.get_secret_versions(self._key.namespace) or {}
         app, network = self._planes
-        node_proof = prove_app_revision(
-            device, topology.node, app, desired=self._get_desired_revision(app), now=self._now
+        app_revision, revision = (
+            desired_revision(device, digest=item.digest, versions=versions) for item in self._planes
         )
-        proof = prove_network_revision(device, network, desired=self._get_desired_revision(network), now=self._now)
+        node_proof = prove_app_revision(device, topology.node, app, desired=app_revision, now=self._now)
+        proof = prove_network_revision(device, network, desired=revision, now=self._now)
         gnoi = GnoiInputs(
             device=device,
             spec_problem=validate_gnoi_spec(device),
@@ -288,10 +285,6 @@ class _DeviceContext:
             upgraded_at=self._deps.caches.upgraded_at(self._key),
             handoff=self._handoff,
         )
-
-    def _get_desired_revision(self, plane: WorkerDeployment) -> str:
-        versions = self._deps.caches.get_secret_versions(self._key.namespace) or {}
-        return desired_revision(self._device, digest=plane.digest, versions=versions)
 
     @property
     def _freshness_s(self) -> int:
@@ -339,7 +332,8 @@ class _DeviceContext:
         )
         self._written.add(self._key, written)
         before = get_object(self._device, "status")
-        for kind, (word, reason, message) in find_changed_conditions(before, status).items():
+        for condition in list_changed_conditions(before, status):
+            kind, word, reason, message = (get_str(condition, key) for key in ("type", "status", "reason", "message"))
             is_bad = (word == "True") is (kind in (names.TOPOLOGY_INCOMPLETE, names.TOPOLOGY_CONFLICT))
             if kind == names.MAINTENANCE_READY and _is_about_write(status if is_bad else before):
                 continue  # the IOSXEConfig announces its own write
@@ -352,12 +346,7 @@ class _DeviceContext:
 
     def _get_requeue_delay(self, status: JsonObject) -> float | None:
         """Requeue soon while anything is not ready, otherwise when the evidence is due."""
-        true_types = {
-            get_str(item, "type")
-            for item in get_list(status, "conditions")
-            if isinstance(item, dict) and get_str(item, "status") == "True"
-        }
-        missing = {*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY} - true_types
+        missing = {kind for kind in (*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY) if not is_true(status, kind)}
         reason = get_str(get_condition(status, names.TOPOLOGY_READY) or {}, "reason")
         # Only a write to the Node ends this wait, and that enqueues the device. Without a node worker it lasts for good.
         awaits_node_worker = reason == DeviceReason.MANAGED_WRITER_HANDOFF_PENDING and missing == {names.TOPOLOGY_READY}
@@ -405,10 +394,6 @@ class PendingWrites:
 
 def _path(device: JsonObject) -> str:
     return DEVICE.path(get_str(device, "metadata", "namespace"), get_str(device, "metadata", "name"))
-
-
-def _preconditions(device: JsonObject) -> dict[str, str]:
-    return {name: get_str(device, "metadata", name) for name in ("uid", "resourceVersion")}
 
 
 def _is_about_write(status: JsonObject) -> bool:

@@ -3,21 +3,19 @@
 It is written in one request, so that the hash in the health snapshot always matches the conditions.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import Condition, merge_conditions
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
 from gitops_ctl.devices.model.network_gate import ExpectedProducer
 from gitops_ctl.devices.nodes.lifecycle.plan.conditions import (
     TopologyState,
     compute_phase,
-    get_stored_condition,
     identity_condition,
     topology_conditions,
 )
@@ -26,6 +24,7 @@ from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import MaintenanceStep
 from gitops_ctl.devices.nodes.lifecycle.plan.node import is_bound, is_projected
 from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import RevisionProof
 from gitops_ctl.kube.merge_patch import build_merge_patch
+from gitops_ctl.kube.retry import with_preconditions
 
 OWNED_FIELDS: Final = (
     *("phase", "conditions", "nodeIdentity", "topologyProjection", "healthObservation"),
@@ -39,7 +38,6 @@ class DeviceResult:
     """Results of one device reconcile.
 
     Attributes:
-        gnoi: None if it could not be checked.
         now: the manager's time.
         freshness_s: the effective evidence limit.
         upgraded_at: the completion time of an unsettled upgrade.
@@ -48,7 +46,7 @@ class DeviceResult:
 
     topology: TopologyState
     maintenance: MaintenanceStep
-    gnoi: Condition | None
+    gnoi: Condition
     app: RevisionProof
     network: RevisionProof
     now: datetime
@@ -82,19 +80,14 @@ def build_status_patch(device: JsonObject, status: JsonObject) -> JsonObject | N
     """Return a conditional merge patch for the status subresource, or None if nothing changed."""
     old = get_object(device, "status")
     patch = build_merge_patch(old, status, keep=[name for name in old if name not in OWNED_FIELDS])
-    if not patch:
-        return None
-    versions = {name: get_str(device, "metadata", name) for name in ("uid", "resourceVersion")}
-    return {"metadata": versions, "status": patch}
+    return with_preconditions(device, {"status": patch}) if patch else None
 
 
 def _build_conditions(result: DeviceResult) -> Iterable[Condition]:
     yield identity_condition(result.topology)
     yield from topology_conditions(result.topology)
     yield result.maintenance.condition
-    gnoi = result.gnoi or get_stored_condition(result.topology.device, names.GNOI_READY)
-    if gnoi is not None:
-        yield gnoi
+    yield result.gnoi
     if result.handoff is not None:
         yield result.handoff
 
@@ -134,11 +127,9 @@ def _build_health(result: DeviceResult, phase: str, conditions: list[JsonObject]
     old = get_object(topology.device, "status", "healthObservation")
     if topology.node is None or not get_object(topology.device, "status", "nodeIdentity"):
         return old
-    checked = {names.NODE_IDENTITY_READY, names.TOPOLOGY_READY, *((names.GNOI_READY,) if result.gnoi else ())}
     inputs = SnapshotInputs(
         phase=phase,
         conditions=conditions,
-        checked=checked,
         node=topology.node,
         now=result.now,
         freshness_s=result.freshness_s,
@@ -166,16 +157,8 @@ def _expected_producer(result: DeviceResult) -> ExpectedProducer:
     )
 
 
-def find_changed_conditions(old: JsonObject, new: JsonObject) -> Mapping[str, tuple[str, str, str]]:
-    """Return status, reason and message, by type, of the conditions whose status or reason changed."""
-
-    def read(status: JsonObject) -> dict[str, tuple[str, str, str]]:
-        conditions = status.get("conditions")
-        objects = [item for item in conditions if isinstance(item, Mapping)] if isinstance(conditions, list) else []
-        return {
-            get_str(item, "type"): (get_str(item, "status"), get_str(item, "reason"), get_str(item, "message"))
-            for item in objects
-        }
-
-    before = read(old)
-    return {kind: values for kind, values in read(new).items() if values[:2] != before.get(kind, ("", "", ""))[:2]}
+def list_changed_conditions(old: JsonObject, new: JsonObject) -> list[JsonObject]:
+    """Return the conditions of the new status whose status or reason changed."""
+    keys = ("type", "status", "reason")
+    before = [[get_str(item, key) for key in keys] for item in get_objects(old, "conditions")]
+    return [item for item in get_objects(new, "conditions") if [get_str(item, key) for key in keys] not in before]

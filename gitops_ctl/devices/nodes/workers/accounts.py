@@ -14,6 +14,7 @@ import structlog
 from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
 from gitops_ctl.devices.nodes.settlement import format_object
@@ -101,7 +102,7 @@ class AccountRotator:
             return AccountVerdict(AccountState.WITHHELD, cause)
         for resource, binding in audit.retired:
             await self._delete(resource, binding)
-        if account is not None and not _is_terminating(account):
+        if account is not None and not is_terminating(account):
             is_current = _get_annotation(account, ACCOUNT_EPOCH) == tenant.epoch
             state = AccountState.CURRENT if is_current else await self._rotate(tenant, plane, account)
             if state is not AccountState.WITHHELD and _get_annotation(account, GRANTS) != audit.grants:
@@ -179,7 +180,7 @@ class AccountRotator:
 
     async def _delete(self, resource: Resource, obj: JsonObject) -> None:
         """Delete exactly this object, with its usual grace period."""
-        if _is_terminating(obj):
+        if is_terminating(obj):
             return
         namespace, name, uid = (get_str(obj, "metadata", field) for field in ("namespace", "name", "uid"))
         self._require_leader()
@@ -191,10 +192,6 @@ class AccountRotator:
 
 def _get_annotation(account: JsonObject | None, name: str) -> str:
     return get_str(account or {}, "metadata", "annotations", name)
-
-
-def _is_terminating(obj: JsonObject) -> bool:
-    return bool(get_str(obj, "metadata", "deletionTimestamp"))
 
 
 def _build_ref(tenant: WorkerNamespace, plane: Plane) -> JsonObject:

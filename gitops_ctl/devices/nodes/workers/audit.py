@@ -10,7 +10,8 @@ from typing import Final
 
 from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.canonical import digest
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
 from gitops_ctl.devices.nodes.settlement import format_object
 from gitops_ctl.devices.nodes.workers.plan import (
@@ -20,8 +21,7 @@ from gitops_ctl.devices.nodes.workers.plan import (
     WorkerNamespace,
     desired_objects,
     is_worker_object,
-    pod_labels,
-    username,
+    is_worker_pod,
 )
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, POD, ROLE, ROLE_BINDING, SECRET, Resource
@@ -100,7 +100,7 @@ def list_account_subjects(binding: JsonObject) -> frozenset[str]:
     """Return the user names of the ServiceAccounts that a binding names, in either of the two forms."""
     own = get_str(binding, "metadata", "namespace")
     users = (
-        username(get_str(subject, "namespace") or own, get_str(subject, "name"))
+        service_account_username(get_str(subject, "namespace") or own, get_str(subject, "name"))
         if get_str(subject, "kind") == "ServiceAccount"
         else get_str(subject, "name")
         for subject in get_objects(binding, "subjects")
@@ -137,7 +137,7 @@ def _iter_own_grants(
     observed: AccessObjects, tenant: WorkerNamespace, plane: Plane
 ) -> Iterator[tuple[Resource, JsonObject]]:
     """Yield the labelled bindings of a plane's account, and the labelled Roles that have a planned name."""
-    user = username(tenant.namespace, tenant.accounts[plane])
+    user = service_account_username(tenant.namespace, tenant.accounts[plane])
     names = {item.name for item in _iter_possible_objects(tenant, plane) if item.resource is ROLE}
     for binding in filter(is_worker_object, observed.bindings):
         if user in list_account_subjects(binding):
@@ -169,7 +169,7 @@ def find_exposures(
     """Return everything that exposes a plane's account. `grants` identifies the Roles and bindings that do not."""
     account = tenant.accounts[plane]
     return [
-        *_check_bindings(observed.bindings, username(tenant.namespace, account), grants),
+        *_check_bindings(observed.bindings, service_account_username(tenant.namespace, account), grants),
         *(
             Exposure(ROLE, role, "has rules that the manager did not write", is_removable=True)
             for resource, role in _iter_own_grants(observed, tenant, plane)
@@ -183,7 +183,7 @@ def find_exposures(
         *(
             Exposure(POD, pod, "uses the account, but is not the worker", is_removable=True)
             for pod in observed.pods
-            if uses_account(pod, account) and not _is_worker_pod(pod, account, plane)
+            if uses_account(pod, account) and not is_worker_pod(pod, account, plane)
         ),
     ]
 
@@ -213,13 +213,3 @@ def _check_bindings(bindings: Sequence[JsonObject], user: str, grants: Collectio
 
 def _get_binding_resource(binding: JsonObject) -> Resource:
     return ROLE_BINDING if get_str(binding, "metadata", "namespace") else CLUSTER_ROLE_BINDING
-
-
-def _is_worker_pod(pod: JsonObject, account: str, plane: Plane) -> bool:
-    labels = get_object(pod, "metadata", "labels")
-    return all(labels.get(key) == value for key, value in pod_labels(account, plane).items()) and any(
-        get_str(owner, "kind") == "ReplicaSet"
-        and get_str(owner, "name").startswith(f"{account}-")
-        and get_bool(owner, "controller")
-        for owner in get_objects(pod, "metadata", "ownerReferences")
-    )

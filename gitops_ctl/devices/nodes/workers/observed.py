@@ -3,11 +3,12 @@
 from collections.abc import Collection
 
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.caches import TopologyCaches
 from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import WorkerDeployment
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, desired_digest, pod_labels, username
+from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, desired_digest, pod_labels
 
 
 def build_worker_namespace(policy: FleetPolicy, namespace: str, *, secrets: Collection[str] = ()) -> WorkerNamespace:
@@ -56,7 +57,7 @@ class WorkerDeployments:
         return WorkerDeployment(
             plane=plane,
             account=account,
-            username=username(namespace, account),
+            username=service_account_username(namespace, account),
             digest=desired_digest(tenant, plane, self._options),
             deployment=self._caches.deployments.cache.get(NamespacedName(namespace, account)),
             pods=self._caches.find_pods(namespace, pod_labels(account, plane)),

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.api.names import RBAC_GROUP
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.encoding import sha256_json
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
@@ -91,11 +91,6 @@ def is_worker_object(live: JsonObject) -> bool:
     return all(labels.get(key) == value for key, value in OWNED.items())
 
 
-def username(namespace: str, account: str) -> str:
-    """Return the user name of a ServiceAccount."""
-    return f"system:serviceaccount:{namespace}:{account}"
-
-
 def get_access(plane: Plane, options: ManagedTopologyOptions) -> WorkerAccess:
     """Return a plane's access level."""
     return options.network if plane is Plane.NETWORK else options.app_hosting
@@ -141,19 +136,10 @@ def _plane_objects(
     stamp: JsonObject = {"annotations": {ACCOUNT_EPOCH: tenant.epoch}}
     yield build(SERVICE_ACCOUNT, account, {"metadata": stamp, "automountServiceAccountToken": True})
     has_secrets = exists and bool(tenant.secrets)
-    rule: JsonObject = {
-        "apiGroups": [""],
-        "resources": ["secrets"],
-        "verbs": ["get"],
-        "resourceNames": sorted(tenant.secrets),
-    }
+    rule = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"], "resourceNames": sorted(tenant.secrets)}
     yield build(ROLE, f"{account}-secrets", {"rules": [rule]}, keep=has_secrets)
-    yield build(
-        ROLE_BINDING,
-        f"{account}-secrets",
-        _build_binding("Role", f"{account}-secrets", tenant, account),
-        keep=has_secrets,
-    )
+    binding = _build_binding("Role", f"{account}-secrets", tenant, account)
+    yield build(ROLE_BINDING, f"{account}-secrets", binding, keep=has_secrets)
     for name, role, at in _role_bindings(tenant, plane, options):
         resource = ROLE_BINDING if at else CLUSTER_ROLE_BINDING
         yield build(
@@ -358,3 +344,14 @@ def _sort_keys(value: JsonValue) -> JsonValue:
 def get_template_digest(deployment: JsonObject) -> str:
     """Return the digest in a Deployment's Pod template."""
     return get_str(deployment, "spec", "template", "metadata", "annotations", names.WORKER_TEMPLATE_DIGEST)
+
+
+def is_worker_pod(pod: JsonObject, account: str, plane: Plane) -> bool:
+    """Return True if the Pod has the labels of a plane's worker, and a ReplicaSet of its Deployment controls it."""
+    labels = get_object(pod, "metadata", "labels")
+    return all(labels.get(key) == value for key, value in pod_labels(account, plane).items()) and any(
+        get_str(owner, "kind") == "ReplicaSet"
+        and get_str(owner, "name").startswith(f"{account}-")
+        and get_bool(owner, "controller")
+        for owner in get_objects(pod, "metadata", "ownerReferences")
+    )

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import (
     JsonObject,
     JsonValue,
@@ -19,9 +20,9 @@ from gitops_ctl.core.json_value import (
 from gitops_ctl.core.label_selector import matches_selector
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import is_run_by_worker
+from gitops_ctl.devices.model.placement import REQUIRED, tolerates
 from gitops_ctl.devices.model.policy.model import WorkloadDrain
 from gitops_ctl.devices.upgrades.drain.model import format_name
-from gitops_ctl.devices.upgrades.drain.placement import REQUIRED, tolerates
 
 _DEFAULT_GRACE_S: Final = 30
 _PORTABLE_VOLUMES: Final = frozenset({"name", "secret", "configMap", "projected", "downwardAPI"})
@@ -123,14 +124,14 @@ def select_pod(workload: Workload, limits: WorkloadDrain) -> JsonObject | str:
 
 
 def _check_workload(workload: Workload) -> Iterator[str]:
-    if _is_terminating(workload.pod):
+    if is_terminating(workload.pod):
         yield "is terminating"
     if not workload.owners or get_controller(workload.owners[-1]):
         yield "is not controlled by a Deployment or a ReplicaSet alone"
     yield from (text for _, text in _check_pod(workload.pod))
     for owner in workload.owners:
         name = f"{get_str(owner, 'kind')} {get_str(owner, 'metadata', 'name')}"
-        if _is_terminating(owner):
+        if is_terminating(owner):
             yield f"belongs to {name}, which is being deleted"
         for _, text in check_template(get_object(owner, "spec", "template")):
             yield f"belongs to {name}, whose template {text}"
@@ -154,16 +155,12 @@ def check_recovered(owner: JsonObject) -> str:
     """Return what a Deployment or ReplicaSet lacks to be back at exactly its desired replicas, or ""."""
     kind, desired = get_str(owner, "kind"), get_int(owner, "spec", "replicas", default=1)
     counts = ("replicas", "readyReplicas", "availableReplicas", *(("updatedReplicas",) if kind == "Deployment" else ()))
-    if _is_terminating(owner) or (
+    if is_terminating(owner) or (
         _is_observed(owner) and all(get_int(owner, "status", name) == desired for name in counts)
     ):
         return ""
     available = get_int(owner, "status", "availableReplicas")
     return f"{kind} {format_name(get_object(owner, 'metadata'))} to settle: {available} of {desired} replicas available"
-
-
-def _is_terminating(obj: JsonObject) -> bool:
-    return bool(get_str(obj, "metadata", "deletionTimestamp"))
 
 
 def _is_observed(obj: JsonObject) -> bool:

@@ -75,6 +75,15 @@ def authorization_hash(approval: JsonObject, *, campaign_uid: str) -> str:
     return sha256_json(order_fields(obj, names.ACTIVATION_FIELDS))
 
 
+def build_receipt_reference(prepared: Upgrade) -> JsonObject:
+    """Return the entry by which an activation approval or an invalidation names a preparation."""
+    return {
+        "deviceUID": prepared.binding.device_uid,
+        "upgradeUID": prepared.uid,
+        "receiptHash": get_str(prepared.receipt or {}, "receiptHash"),
+    }
+
+
 def _format_time(obj: JsonObject, name: str) -> str:
     timestamp = get_time(obj, name)
     if timestamp is None:

@@ -8,7 +8,7 @@ Activations start only while the window is open.
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -46,6 +46,13 @@ class StageWait:
     until: datetime | None = None
 
 
+class Rejection(NamedTuple):
+    """Why an activation approval has no effect; empty if nothing was rejected."""
+
+    reason: str = ""
+    message: str = ""
+
+
 @dataclass(frozen=True, slots=True)
 class RolloutStage:
     """The stage that a reconcile works on.
@@ -53,13 +60,12 @@ class RolloutStage:
     Attributes:
         activations: by device UID; empty in the first stage.
         has_begun: an activation upgrade exists.
-        rejection: reason and message of a rejected approval.
         record: the new `status.activation`, or None to leave it unchanged.
     """
 
     activations: Mapping[str, Activation] = field(default_factory=dict)
     has_begun: bool = False
-    rejection: tuple[str, str] = ("", "")
+    rejection: Rejection = field(default_factory=Rejection)
     record: JsonObject | None = None
 
     def activation(self, target: FrozenTarget) -> Activation | None:
@@ -79,10 +85,11 @@ class RolloutStage:
         self, rollout: FrozenRollout, before: Mapping[str, TargetProgress], *, now: datetime
     ) -> StageWait | None:
         """Return what the stage waits for, or None if it can proceed."""
-        if self.rejection[0]:
+        reason, message = self.rejection
+        if reason:
             targets = [before.get(target.device_uid, initial_progress(target)) for target in rollout.targets]
-            phase = RolloutPhase.PAUSED if self.has_begun or self.rejection[0] == INVALID else RolloutPhase.SUCCEEDED
-            return StageWait(RolloutProgress(phase, targets, self.rejection[1], self.rejection[0], approved=True))
+            phase = RolloutPhase.PAUSED if self.has_begun or reason == INVALID else RolloutPhase.SUCCEEDED
+            return StageWait(RolloutProgress(phase, targets, message, reason, approved=True))
         if not self.activations or self.has_begun:
             return None
         window = next(iter(self.activations.values()))
@@ -148,9 +155,7 @@ def select_stage(
             return RolloutStage(decision.activations or {}, has_begun, record=decision.record)
         case ActivationState.REFUSED:
             activations = decision.activations or {} if has_begun else {}
-            return RolloutStage(
-                activations, has_begun, rejection=(decision.reason, decision.message), record=decision.record
-            )
+            return RolloutStage(activations, has_begun, Rejection(decision.reason, decision.message), decision.record)
         case _:
             return PREPARATION
 

@@ -4,18 +4,16 @@ A stricter control is honored from any source, because an emergency stop must al
 """
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
-from typing import Final
+from dataclasses import dataclass, replace
+from typing import Final, NamedTuple
 
-from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.conditions import Status, get_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_str
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.evaluate.authorization import NOT_FROM_GIT, GitBlock
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl, parse_control
 
 CANARY_RESUME: Final = "CanaryResumeRequired"
-CANARIES_PASSED: Final = "CanariesPassed"
-RESUME_AUTHORIZED: Final = "ResumeAuthorized"
 _FIELDS: Final = ("revision", "pause", "cancel")
 _ACKNOWLEDGES_PAUSE: Final = frozenset({"Paused", "Claimed", "Settled"})
 _ACKNOWLEDGES_CANCEL: Final = frozenset({"Cancelled", "Settled"})
@@ -33,6 +31,17 @@ class ControlDecision:
     control: RolloutControl
     rejection: str = ""
     message: str = ""
+
+
+class CanaryResume(NamedTuple):
+    """The condition CanaryResumeRequired."""
+
+    status: Status
+    reason: str
+
+
+AWAITING_RESUME: Final = CanaryResume("True", "CanariesPassed")
+RESUMED: Final = CanaryResume("False", "ResumeAuthorized")
 
 
 def get_effective_control(rollout: JsonObject) -> RolloutControl:
@@ -55,7 +64,7 @@ def evaluate_control(rollout: JsonObject, block: GitBlock) -> ControlDecision:
     if live == before:
         return ControlDecision(live)
     obj = _normalize(get_object(rollout, "spec", "control"))
-    declared = GitBlock(block.known, _normalize(block.declared), block.introduced, block.message, block.revoked)
+    declared = replace(block, declared=_normalize(block.declared))
     if declared.get_author(obj, verb="control", fields=_FIELDS) is not None and live.revision > before.revision:
         return ControlDecision(live)
     if is_stricter(live, before):
@@ -111,7 +120,7 @@ def has_acknowledged(upgrade: Upgrade, control: RolloutControl) -> bool:
 
 def _needs_no_acknowledgement(upgrade: Upgrade) -> bool:
     """A settled or unclaimed revoked upgrade cannot start anything, and a new Pod may never respond to it."""
-    state = upgrade.admission.state if upgrade.admission is not None else ""
+    state = upgrade.admission_state
     return state == "Settled" or (state == "Revoked" and not upgrade.claims)
 
 
@@ -138,17 +147,14 @@ def is_resume(rollout: JsonObject, control: RolloutControl) -> bool:
 
 def is_resume_authorized(rollout: JsonObject) -> bool:
     """Return True if a resume was accepted earlier. That is permanent."""
-    condition = get_condition(get_object(rollout, "status"), CANARY_RESUME)
-    return condition is not None and (get_str(condition, "status"), get_str(condition, "reason")) == (
-        "False",
-        RESUME_AUTHORIZED,
-    )
+    condition = get_condition(get_object(rollout, "status"), CANARY_RESUME) or {}
+    return (get_str(condition, "status"), get_str(condition, "reason")) == RESUMED
 
 
 def evaluate_canary_pause(
     rollout: JsonObject, control: RolloutControl, *, waves: Mapping[str, int], settled: frozenset[str], pauses: bool
-) -> tuple[str, str] | None:
-    """Return status and reason of the CanaryResumeRequired condition, or None if it does not apply.
+) -> CanaryResume | None:
+    """Return the CanaryResumeRequired condition, or None if it does not apply.
 
     Args:
         waves: each target's wave, by device UID.
@@ -158,6 +164,6 @@ def evaluate_canary_pause(
     if not pauses or not any(waves.values()):
         return None
     if is_resume_authorized(rollout) or is_resume(rollout, control):
-        return "False", RESUME_AUTHORIZED
+        return RESUMED
     canaries = {uid for uid, wave in waves.items() if wave == 0}
-    return ("True", CANARIES_PASSED) if canaries <= settled else None
+    return AWAITING_RESUME if canaries <= settled else None

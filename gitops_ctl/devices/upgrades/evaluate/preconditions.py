@@ -4,22 +4,23 @@ The same checks run before the lock, inside the ledger's compare-and-swap, and t
 freshly read inputs. The fleet comes from informers; everything about the target comes from the API server.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, fields
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, fields, replace
 from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.device import Device
-from gitops_ctl.devices.model.health import FleetMember, HealthProblem, evaluate_member
+from gitops_ctl.devices.model.health import HealthProblem, evaluate_member
 from gitops_ctl.devices.model.ledger.codec import Reservation, ReservationState
+from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.upgrade import Upgrade, find_retained
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.drain.eligibility import check_allowed
+from gitops_ctl.devices.upgrades.drain.model import format_name
 from gitops_ctl.devices.upgrades.evaluate.preflight import check_preflight
-from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import service_account_username
 from gitops_ctl.devices.upgrades.ledger.budgets import (
     BudgetLimits,
     EffectivePolicy,
@@ -36,7 +37,6 @@ from gitops_ctl.devices.upgrades.plan.epochs import (
     KeepEpoch,
     ObservedFleetPolicy,
     RecordVersion,
-    decide_epoch,
 )
 from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScan
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
@@ -177,12 +177,7 @@ def check_workloads(inputs: TargetInputs, target: FrozenTarget) -> Blocker | Non
 
 def list_active_pods(pods: Sequence[JsonObject]) -> tuple[str, ...]:
     """Return the names of Pods that are terminating or have not finished."""
-    names = [
-        f"{get_str(pod, 'metadata', 'namespace')}/{get_str(pod, 'metadata', 'name')}"
-        for pod in pods
-        if is_active_pod(pod)
-    ]
-    return tuple(sorted(names))
+    return tuple(sorted(format_name(get_object(pod, "metadata")) for pod in pods if is_active_pod(pod)))
 
 
 def is_active_pod(pod: JsonObject) -> bool:
@@ -257,15 +252,7 @@ def check_rollout_unchanged(rollout: FrozenRollout | None, initial: FrozenRollou
 
 
 def _check_policy(inputs: TargetInputs, initial: FrozenRollout) -> Blocker | None:
-    decision = decide_epoch(
-        inputs.policy,
-        frozen=initial.frozen,
-        effective=initial.effective,
-        transition=None,
-        target_count=len(initial.targets),
-        requested_cap=initial.plan.max_targets,
-    )
-    match decision:
+    match replace(initial, transition=None).decide_epoch(inputs.policy):
         case KeepEpoch():
             return None
         case FenceRollout(_, message):
@@ -377,9 +364,4 @@ def _build_fleet(inputs: TargetInputs, rollout: FrozenRollout, record: PolicyRec
         in_maintenance = inputs.device.session is not None and inputs.device.session.is_maintenance
         message = "is in maintenance" if in_maintenance else "has no fresh evidence of health"
         return Blocker(BlockReason.TARGET_UNAVAILABLE, f"{inputs.device.name} {message}")
-    return merge_members(_replace_member(inputs.fleet.members, own))
-
-
-def _replace_member(members: Sequence[FleetMember], own: FleetMember) -> Iterator[FleetMember]:
-    yield from (member for member in members if member.device_uid != own.device_uid)
-    yield own
+    return merge_members([*(member for member in inputs.fleet.members if member.device_uid != own.device_uid), own])

@@ -12,13 +12,23 @@ from typing import Final
 
 from gitops_ctl.core.conditions import Condition, get_condition, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
-from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.evaluate.control import CANARY_RESUME
+from gitops_ctl.devices.upgrades.evaluate.control import CANARY_RESUME, CanaryResume
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 
 MESSAGE_LIMIT: Final = 512
 _REASON_LIMIT: Final = 128
+POLICY_CHANGED: Final = "PolicyChanged"
+SOURCE_CHANGED: Final = "SourceChanged"
+NOT_FENCED: Final = "; not fenced to the end: "
+"""Separates the fence's message from the note on a target that is not fenced yet. Parsed from stored status."""
+_FENCE_REASONS: Final = {POLICY_CHANGED: "PolicyChanged", SOURCE_CHANGED: "SourceIdentityChanged"}
+_READY: Final = {
+    POLICY_CHANGED: frozenset({"PolicyChanged", "PolicyUnavailable"}),
+    SOURCE_CHANGED: frozenset({"SourceIdentityChanged"}),
+}
+"""The Ready reasons that belong to each fence condition."""
 
 
 class RolloutPhase(enum.StrEnum):
@@ -49,6 +59,8 @@ class TargetPhase(enum.StrEnum):
     CANCELLED = "Cancelled"
 
 
+BLOCKING_PHASES: Final = frozenset({TargetPhase.SOAKING, TargetPhase.BLOCKED})
+"""While an upgrade is in one of these, no other target is admitted."""
 _PROGRESSING: Final = frozenset({RolloutPhase.EXECUTING, RolloutPhase.SOAKING, RolloutPhase.CANCELLING})
 _COUNTED: Final = {
     TargetPhase.PLANNED: "planned",
@@ -119,6 +131,13 @@ def parse_target_progress(rollout: JsonObject) -> Mapping[str, TargetProgress]:
     return result
 
 
+def get_soak_start(progress: TargetProgress | None) -> datetime | None:
+    """Return since when a target has been Soaking without interruption, if it is."""
+    if progress is None or progress.phase is not TargetPhase.SOAKING or not progress.since:
+        return None
+    return from_rfc3339(progress.since)
+
+
 def get_stored_phase(rollout: JsonObject) -> RolloutPhase:
     """Return the phase in the status, or Paused if it is missing or unknown."""
     stored = get_str(rollout, "status", "phase")
@@ -165,7 +184,7 @@ class RolloutProgress:
     message: str = ""
     ready_reason: str = ""
     approved: bool | None = None
-    canary_resume: tuple[str, str] | None = None
+    canary_resume: CanaryResume | None = None
     fenced: str = ""
     transition: bool | None = None
 
@@ -195,7 +214,9 @@ def _stamp(target: TargetProgress, stored: TargetProgress | None, timestamp: str
 def _build_conditions(
     status: JsonObject, progress: RolloutProgress, generation: int, now: datetime
 ) -> list[JsonObject]:
-    desired = [_truncate_message(condition) for condition in _desired_conditions(progress)]
+    desired = [
+        replace(item, message=truncate(item.message, limit=MESSAGE_LIMIT)) for item in _desired_conditions(progress)
+    ]
     types = {condition.type for condition in desired}
     merged = merge_conditions(status, desired=desired, generation=generation, now=now)
     kept = [item for item in get_objects(status, "conditions") if get_str(item, "type") in _STICKY_CONDITIONS - types]
@@ -223,12 +244,7 @@ def _desired_conditions(progress: RolloutProgress) -> Iterable[Condition]:
         word = "FencingPreviousEpoch" if progress.transition else "EpochPublished"
         yield Condition("PolicyTransition", "True" if progress.transition else "False", word, "")
     if progress.canary_resume is not None:
-        is_true, reason = progress.canary_resume[0] == "True", progress.canary_resume[1]
-        yield Condition(CANARY_RESUME, "True" if is_true else "False", reason, "")
-
-
-def _truncate_message(condition: Condition) -> Condition:
-    return replace(condition, message=truncate(condition.message, limit=MESSAGE_LIMIT))
+        yield Condition(CANARY_RESUME, *progress.canary_resume, "")
 
 
 def _keep_generation(condition: dict[str, JsonValue], status: JsonObject) -> JsonObject:
@@ -237,3 +253,29 @@ def _keep_generation(condition: dict[str, JsonValue], status: JsonObject) -> Jso
     if before is not None and get_str(before, "status") == condition["status"]:
         condition["observedGeneration"] = get_int(before, "observedGeneration")
     return condition
+
+
+@dataclass(frozen=True, slots=True)
+class RolloutFence:
+    """A fence around a whole rollout. It is permanent: restoring the policy or source does not resume the rollout.
+
+    Attributes:
+        kind: the type of its condition.
+        reason: the reason of the Ready condition.
+    """
+
+    kind: str
+    reason: str
+    message: str
+
+
+def get_recorded_fence(rollout: JsonObject) -> RolloutFence | None:
+    """Return the fence recorded in a rollout's status, if any."""
+    status = get_object(rollout, "status")
+    for kind, default in _FENCE_REASONS.items():
+        condition = get_condition(status, kind)
+        if condition is not None and get_str(condition, "status") == "True":
+            ready = get_str(get_condition(status, "Ready") or {}, "reason")
+            reason = ready if ready in _READY[kind] else default
+            return RolloutFence(kind, reason, get_str(condition, "message").partition(NOT_FENCED)[0])
+    return None

@@ -31,10 +31,11 @@ _WORKER_BINDING: Final = (
     *(names.NETWORK_WORKER_POD_NAME, names.NETWORK_WORKER_POD_UID),
 )
 """Copied from the Node and renewed with it, so not compared."""
-_BINDING: Final = frozenset(
-    {
-        *(names.SOURCE_SECRET_UID, names.PREPARED_UPGRADE_UID, names.PREPARED_RECEIPT_HASH, names.ACTIVATION_HASH),
-    }
+_BINDING: Final = (
+    names.SOURCE_SECRET_UID,
+    names.PREPARED_UPGRADE_UID,
+    names.PREPARED_RECEIPT_HASH,
+    names.ACTIVATION_HASH,
 )
 """Annotations that must be absent unless the plan sets them."""
 _DEFAULTS: Final[dict[str, JsonValue]] = {
@@ -190,6 +191,12 @@ class UpgradePlan:
         differing += [f"spec.{key}" for key in sorted({*live, *spec}) if live.get(key) != spec.get(key)]
         return format_list(differing)
 
+    def check_stored(self, obj: JsonObject) -> Blocker | None:
+        """Return a blocker if a stored upgrade differs from this plan."""
+        if not (difference := self.diff(obj)):
+            return None
+        return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {self.name} differs from the plan in {difference}")
+
     def protocol(self) -> str:
         """Return the worker protocol that the upgrade's features require."""
         plan = self.rollout.plan
@@ -267,11 +274,6 @@ def authorization_to_json(authorization: NetworkAuthorization) -> dict[str, Json
         to_rfc3339(authorization.not_after),
     )
     return dict(zip(NETWORK_FIELDS, values, strict=True))
-
-
-def service_account_username(namespace: str, service_account: str) -> str:
-    """Return the user name of a ServiceAccount."""
-    return f"system:serviceaccount:{namespace}:{service_account}"
 
 
 def get_admitted_acquisition(upgrade: Upgrade) -> Acquisition | None:

@@ -86,6 +86,10 @@ class ExplainInputs:
         candidates = (upgrade for upgrade in self.upgrades if upgrade.name == name)
         return next((upgrade for upgrade in candidates if upgrade.binding.campaign_uid == rollout.uid), None)
 
+    def list_upgrades(self, rollout: FrozenRollout) -> list[Upgrade]:
+        """Return the current upgrade of each target that has one."""
+        return [upgrade for target in rollout.targets if (upgrade := self.get_upgrade(rollout, target)) is not None]
+
     def to_target_inputs(self, rollout: FrozenRollout, target: FrozenTarget) -> TargetInputs | None:
         """Build the inputs of an admission check, or return None if some could not be read."""
         if self.policy is None or self.nodes is None or self.secrets is None:

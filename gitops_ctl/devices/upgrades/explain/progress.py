@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model.names import CAMPAIGN_UID
 
@@ -43,15 +44,6 @@ class DeviceProgress:
     since: str = ""
     times: tuple[tuple[str, str], ...] = ()
     claims: tuple[str, ...] = ()
-
-    @property
-    def bytes(self) -> str:
-        """The transfer progress, such as `312 MiB of 1.2 GiB (26 %)`, or "" before it starts."""
-        if not self.sent:
-            return ""
-        if not self.size:
-            return format_bytes(self.sent)
-        return f"{format_bytes(self.sent)} of {format_bytes(self.size)} ({100 * self.sent // self.size} %)"
 
     def to_json(self) -> JsonObject:
         """Return the JSON output form, omitting empty fields."""
@@ -168,7 +160,7 @@ def rollout_summary(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> 
 
 
 def _get_condition(status: JsonObject, kind: str) -> JsonObject:
-    return next((item for item in get_objects(status, "conditions") if get_str(item, "type") == kind), {})
+    return get_condition(status, kind) or {}
 
 
 def _get_ready(status: JsonObject, phase: str) -> str:
@@ -190,9 +182,8 @@ def _get_reason(status: JsonObject, phase: str) -> str:
 
 
 def _get_since(status: JsonObject) -> str:
-    return get_str(_get_condition(status, "Progressing"), "lastTransitionTime") or get_str(
-        _get_condition(status, "Ready"), "lastTransitionTime"
-    )
+    times = (get_str(_get_condition(status, kind), "lastTransitionTime") for kind in ("Progressing", "Ready"))
+    return next(filter(None, times), "")
 
 
 def detail_lines(summary: JsonObject) -> Iterator[str]:
@@ -209,7 +200,8 @@ def detail_lines(summary: JsonObject) -> Iterator[str]:
 def format_device(device: JsonObject) -> str:
     """Format a device, such as `edge-1  Running  Transferring  312 MiB of 1.2 GiB (26 %)`."""
     sent, size = get_int(device, "bytesTransferred"), get_int(device, "totalBytes")
-    transfer = DeviceProgress(name="", wave=0, phase="", sent=sent, size=size).bytes
+    transfer = format_bytes(sent) if sent else ""
+    transfer += f" of {format_bytes(size)} ({100 * sent // size} %)" if sent and size else ""
     phase, reason, step = (get_str(device, name) for name in ("phase", "reason", "step"))
     cells = [f"{get_str(device, 'device'):<16}", f"{phase:<20}"]
     cells += [step] if step not in ("", phase) else []

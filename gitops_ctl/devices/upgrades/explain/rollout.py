@@ -12,17 +12,19 @@ from gitops_ctl.devices.upgrades.evaluate.activation import INVALID
 from gitops_ctl.devices.upgrades.evaluate.approval import REVOKED
 from gitops_ctl.devices.upgrades.evaluate.authorization import NOT_FROM_GIT
 from gitops_ctl.devices.upgrades.evaluate.control import get_effective_control, has_acknowledged
-from gitops_ctl.devices.upgrades.evaluate.fence import get_recorded_fence
-from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, parse_target_progress
+from gitops_ctl.devices.upgrades.evaluate.status import (
+    BLOCKING_PHASES,
+    TargetPhase,
+    get_recorded_fence,
+    parse_target_progress,
+)
 from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, UnmetCondition
 from gitops_ctl.devices.upgrades.explain.target import NEXT_RECONCILE, explain_target, is_attested
-from gitops_ctl.devices.upgrades.plan.epochs import BeginEpoch, FenceRollout, PublishEpoch, decide_epoch
+from gitops_ctl.devices.upgrades.plan.epochs import BeginEpoch, FenceRollout, PublishEpoch
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
-from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
 from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED
 
-_BLOCKING_PHASES: Final = frozenset({TargetPhase.SOAKING, TargetPhase.BLOCKED})
 _NEW_ROLLOUT: Final = "create a new rollout for the remaining devices"
 _JOURNAL_WARNING: Final = (
     "; if a journal was lost, an activation may have been sent to them, so inspect them too (GC4111)"
@@ -160,15 +162,7 @@ def _explain_cancellation(
 def _explain_policy(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[UnmetCondition]:
     if inputs.policy is None or get_recorded_fence(inputs.rollout) is not None:
         return
-    decision = decide_epoch(
-        inputs.policy,
-        frozen=rollout.frozen,
-        effective=rollout.effective,
-        transition=rollout.transition,
-        target_count=len(rollout.targets),
-        requested_cap=rollout.plan.max_targets,
-    )
-    match decision:
+    match rollout.decide_epoch(inputs.policy):
         case FenceRollout(reason, message):
             yield UnmetCondition(str(reason), message, _NEW_ROLLOUT)
         case BeginEpoch(epoch) | PublishEpoch(epoch):
@@ -179,12 +173,8 @@ def _explain_policy(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[U
 
 def _explain_transition(inputs: ExplainInputs, rollout: FrozenRollout, number: int) -> UnmetCondition:
     """The previous epoch is fenced first. Claimed work keeps its reservation."""
-    upgrades = [upgrade for target in rollout.targets if (upgrade := inputs.get_upgrade(rollout, target)) is not None]
-    live = [
-        upgrade.name
-        for upgrade in upgrades
-        if upgrade.admission is not None and upgrade.admission.state in ("Pending", "Granted")
-    ]
+    upgrades = inputs.list_upgrades(rollout)
+    live = [upgrade.name for upgrade in upgrades if upgrade.is_admitted]
     waits = f"; {len(live)} of {len(upgrades)} upgrades are not fenced yet: {format_list(live)}" if live else ""
     return UnmetCondition(
         "FencingPreviousEpoch", f"the policy changed: epoch {number} starts once the previous one is fenced{waits}"
@@ -258,9 +248,7 @@ def _explain_pause(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[Un
     live, status = get_object(inputs.rollout, "spec", "control"), get_object(inputs.rollout, "status")
     resume = f"`gitops-ctl rollout resume {rollout.name}`, signed by someone with the verb control"
     if rollout.live_control.pause or get_effective_control(inputs.rollout).pause:
-        upgrades = [
-            upgrade for target in rollout.targets if (upgrade := inputs.get_upgrade(rollout, target)) is not None
-        ]
+        upgrades = inputs.list_upgrades(rollout)
         late = [upgrade.name for upgrade in upgrades if not has_acknowledged(upgrade, rollout.live_control)]
         by = get_str(live, "requestedBy", default="somebody")
         note = f" ({get_str(live, 'reason')})" if get_str(live, "reason") else ""
@@ -295,7 +283,7 @@ def _explain_targets(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[
     progress_by_uid = parse_target_progress(inputs.rollout)
     admitted = [item for item in progress_by_uid.values() if item.leaf_name and item.reason != REARM_BLOCKED]
     lost = [item for item in progress_by_uid.values() if item.reason == HISTORY_LOST]
-    stopping = next((item.device_name for item in (*admitted, *lost) if item.phase in _BLOCKING_PHASES), "")
+    stopping = next((item.device_name for item in (*admitted, *lost) if item.phase in BLOCKING_PHASES), "")
     waits = _describe_canary_wait(rollout, {uid: item.phase for uid, item in progress_by_uid.items()})
     for target in rollout.targets:
         progress = progress_by_uid.get(target.device_uid)
@@ -312,12 +300,8 @@ def _describe_canary_wait(rollout: FrozenRollout, phases: Mapping[str, TargetPha
     done = [target for target in canaries if phases.get(target.device_uid) is TargetPhase.SUCCEEDED]
     if len(done) == len(canaries):
         return ""
-    left = [_named(target) for target in canaries if target not in done]
+    left = [target.device_name for target in canaries if target not in done]
     return f"{len(done)} of {len(canaries)} canaries succeeded; waiting for {format_list(left)}"
-
-
-def _named(target: FrozenTarget) -> str:
-    return target.device_name
 
 
 def explanation_to_json(inputs: ExplainInputs, explanation: RolloutExplanation) -> JsonObject:

@@ -9,7 +9,7 @@ from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import get_int, get_object, get_objects, get_str
-from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.claim_gate import VERIFIED_BY_HAND
 from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.upgrade import ACTIVATION_PHASES, Upgrade
@@ -17,7 +17,7 @@ from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.drain.model import DRAINING, OUTSIDE_WINDOW, RECOVERING, TIMED_OUT
 from gitops_ctl.devices.upgrades.evaluate.budgets import try_reserve
 from gitops_ctl.devices.upgrades.evaluate.preconditions import build_lock_claim, validate_admission
-from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, TargetProgress
+from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, TargetProgress, get_soak_start
 from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, UnmetCondition, assume_unblocked
 from gitops_ctl.devices.upgrades.explain.progress import format_bytes
 from gitops_ctl.devices.upgrades.ledger.lock import evaluate_lock as lock_judged
@@ -61,16 +61,14 @@ def explain_target(
     """
     upgrade = inputs.get_upgrade(rollout, target)
     if progress is not None and progress.reason in _DRAIN_REASONS:
-        return UnmetCondition(progress.reason, progress.message, _get_remedy(progress.reason))
+        return UnmetCondition(progress.reason, progress.message, _REMEDIES.get(progress.reason, ""))
     if upgrade is not None and not upgrade.awaits_rearm:
         return _explain_upgrade(inputs, rollout, target, upgrade, progress)
     if progress is not None and progress.phase in {TargetPhase.CANCELLED, TargetPhase.FAILED}:
         return UnmetCondition(progress.reason or progress.phase.value, progress.message or "it never started")
-    return (
-        UnmetCondition("WaitsForCanaries", waits)
-        if waits
-        else _explain_unadmitted(inputs, rollout, target, progress, stopping)
-    )
+    if waits:
+        return UnmetCondition("WaitsForCanaries", waits)
+    return _explain_unadmitted(inputs, rollout, target, progress, stopping)
 
 
 def _explain_unadmitted(
@@ -80,13 +78,13 @@ def _explain_unadmitted(
         return UnmetCondition(NEXT_RECONCILE, "it is reserved in the ledger; its upgrade is created next")
     blocker = _try_admission(inputs, assume_unblocked(rollout), target)
     if blocker is not None:
-        return UnmetCondition(blocker.target_reason, blocker.message, _get_remedy(blocker.target_reason))
+        return UnmetCondition(blocker.target_reason, blocker.message, _REMEDIES.get(blocker.target_reason, ""))
     if stopping and stopping != target.device_name:
         return UnmetCondition(
             "WaitsForAnotherTarget", f"{stopping} is soaking or blocked; nothing else starts until it finishes"
         )
     if progress is not None and progress.message and progress.phase is TargetPhase.BLOCKED:
-        return UnmetCondition(progress.reason, progress.message, _get_remedy(progress.reason))
+        return UnmetCondition(progress.reason, progress.message, _REMEDIES.get(progress.reason, ""))
     return UnmetCondition(NEXT_RECONCILE, "nothing blocks it; targets are admitted one at a time")
 
 
@@ -111,7 +109,7 @@ def _explain_upgrade(
     upgrade: Upgrade,
     progress: TargetProgress | None,
 ) -> UnmetCondition | None:
-    state = upgrade.admission.state if upgrade.admission is not None else ""
+    state = upgrade.admission_state
     if upgrade.recovery is not None and state == "Settled":
         return UnmetCondition(
             upgrade.recovery.outcome, f"settled by a recovery signed by {format_list(upgrade.recovery.persons)}"
@@ -148,10 +146,10 @@ def _explain_unsettled(
     node = None if inputs.nodes is None else inputs.nodes.get(target.node_name)
     policy = inputs.policy.record.policy if inputs.policy is not None and inputs.policy.record is not None else None
     settlement = SettlementInputs(inputs.devices.get(target.device_uid), node, policy, inputs.now)
-    since = _soaking_since(progress)
+    since = get_soak_start(progress)
     result = evaluate_settlement(upgrade, settlement, rollout=rollout, target=target, soaking_since=since)
     if isinstance(result, Unsettled):
-        remedy = _RECOVER if upgrade.has_unresolved_claim else _get_remedy(result.reason)
+        remedy = _RECOVER if upgrade.has_unresolved_claim else _REMEDIES.get(result.reason, "")
         return UnmetCondition(result.reason, result.message, remedy)
     if isinstance(result, SoakInProgress):
         left = max(0, int((result.until - inputs.now).total_seconds()))
@@ -160,11 +158,6 @@ def _explain_unsettled(
             "HealthyPostMutationSoak", f"healthy since the change; {left} of {total} s of soak time are left"
         )
     return UnmetCondition(NEXT_RECONCILE, "outcome, health and soak have passed; the next reconcile settles it")
-
-
-def _soaking_since(progress: TargetProgress | None) -> datetime | None:
-    soaks = progress is not None and progress.phase is TargetPhase.SOAKING and progress.since
-    return from_rfc3339(progress.since) if progress is not None and soaks else None
 
 
 def _explain_ungranted(
@@ -221,10 +214,8 @@ def _explain_window(now: datetime, rollout: FrozenRollout) -> UnmetCondition | N
 def _describe_step(upgrade: Upgrade) -> str:
     """Describe what the upgrade's worker is doing."""
     transfer = get_object(upgrade.status, "transferProgress")
-    sent, size = (
-        get_int(transfer, "bytesTransferred"),
-        get_int(transfer, "totalBytes") or get_int(upgrade.status, "sourceSize"),
-    )
+    sent = get_int(transfer, "bytesTransferred")
+    size = get_int(transfer, "totalBytes") or get_int(upgrade.status, "sourceSize")
     parts: Sequence[str] = (
         f"its worker is at {upgrade.phase}" if upgrade.phase else "its worker has not started yet",
         f"{format_bytes(sent)} of {format_bytes(size)} sent" if sent and size else "",
@@ -250,10 +241,6 @@ def is_attested(inputs: ExplainInputs) -> bool:
     return any(
         get_str(item, "outcome") == VERIFIED_BY_HAND for item in get_objects(inputs.rollout, "status", "recoveries")
     )
-
-
-def _get_remedy(reason: str) -> str:
-    return _REMEDIES.get(reason, "")
 
 
 _REMEDIES: Final = {

@@ -1,1 +1,1 @@
-"""Turns a rollout's spec into a frozen, hashed plan, and parses published plans. No I/O."""
+"""Turns a rollout's spec into a frozen, hashed plan (`freeze`), and parses published plans (`frozen`). No I/O."""

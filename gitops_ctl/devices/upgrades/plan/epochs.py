@@ -10,8 +10,8 @@ from dataclasses import dataclass, replace
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.plan.selection import target_cap
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicyRecord, PolicySnapshot, SnapshotDomain, build_snapshot
-from gitops_ctl.devices.upgrades.plan.spec import MAX_TARGETS
 
 
 class FenceReason(enum.StrEnum):
@@ -182,7 +182,7 @@ def _check_structure(current: PolicySnapshot, frozen: PolicySnapshot) -> FenceRo
 
 
 def _check_target_count(current: PolicySnapshot, target_count: int, requested_cap: int) -> FenceRollout | None:
-    cap = min(requested_cap or MAX_TARGETS, current.max_targets or MAX_TARGETS, MAX_TARGETS)
+    cap = target_cap(requested_cap, current.max_targets)
     if target_count <= cap:
         return None
     return _fence_changed(f"the plan has {target_count} targets, but the limit is now {cap}")

@@ -248,16 +248,8 @@ def _build_entry(
     health = evaluate_health(device, node, policy) if in_fleet else None
     # A fleet has few distinct labels, so intern them.
     labels = {intern(key): intern(value) for key, value in device.labels.items()}
-    if not isinstance(health, MemberHealth):
-        return _ScanEntry(version if is_known else None, item.structure_key, labels, health)
-    return _ScanEntry(
-        version if is_known else None,
-        item.structure_key,
-        labels,
-        health,
-        available=health.fresh_member,
-        unavailable=health.stale_member,
-    )
+    members = (health.fresh_member, health.stale_member) if isinstance(health, MemberHealth) else (None, None)
+    return _ScanEntry(version if is_known else None, item.structure_key, labels, health, *members)
 
 
 def _to_problem(key: NamespacedName, result: HealthProblem) -> PlanProblem:

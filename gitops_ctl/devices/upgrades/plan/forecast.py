@@ -13,7 +13,7 @@ from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.names import COHORT
 from gitops_ctl.devices.model.policy.evaluate import get_risk_groups, matches_fleet, semantic_hash, transfer_rate
 from gitops_ctl.devices.upgrades.plan.freeze import FreezeInput, FrozenPlan, PlanDraft, draft_plan, freeze
-from gitops_ctl.devices.upgrades.plan.intent import intent_hash
+from gitops_ctl.devices.upgrades.plan.hashing import intent_hash
 from gitops_ctl.devices.upgrades.plan.problem import PlanProblem
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicySnapshot, build_snapshot
 from gitops_ctl.devices.upgrades.plan.warnings import PlanWarning, plan_warnings

@@ -19,9 +19,8 @@ from gitops_ctl.devices.model.strict_json import MalformedError
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.drain.eligibility import check_allowed
 from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScan
-from gitops_ctl.devices.upgrades.plan.hashing import MAX_PLAN_BYTES, hash_and_size, plan_hash_input
-from gitops_ctl.devices.upgrades.plan.intent import intent_hash
-from gitops_ctl.devices.upgrades.plan.problem import HELD, PlanProblem, PlanReason
+from gitops_ctl.devices.upgrades.plan.hashing import MAX_PLAN_BYTES, hash_and_size, intent_hash, plan_hash_input
+from gitops_ctl.devices.upgrades.plan.problem import PlanProblem, PlanReason
 from gitops_ctl.devices.upgrades.plan.selection import Selection, select_devices
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicyRecord, PolicySnapshot, build_snapshot
 from gitops_ctl.devices.upgrades.plan.sources import FrozenSource, SourceSecret, SourceSet, freeze_sources
@@ -72,7 +71,6 @@ class FrozenPlan:
         size: length of the encoded hash input in bytes.
         membership_hash: "" if the policy has no risk groups.
         targets: in name order.
-        fleet_problems: devices outside the plan that would block every admission. They do not prevent freezing.
     """
 
     hash: str
@@ -83,7 +81,6 @@ class FrozenPlan:
     targets: tuple[FrozenTarget, ...]
     intent_hash: str
     warnings: tuple[PlanWarning, ...]
-    fleet_problems: tuple[PlanProblem, ...]
 
     def to_json(self, *, created_at: datetime) -> JsonObject:
         """Return `status.frozenPlan`."""
@@ -115,11 +112,6 @@ class FreezeProblem:
         return self.first.is_deferred
 
     @property
-    def is_held(self) -> bool:
-        """True if the plan uses an unsupported feature."""
-        return any(problem.reason in HELD for problem in self.problems)
-
-    @property
     def message(self) -> str:
         """The first problem and the number of further ones."""
         more = len(self.problems) - 1
@@ -147,14 +139,11 @@ def freeze(inputs: FreezeInput) -> FrozenPlan | FreezeProblem:
     context = build_context(inputs, draft.plan)
     targets = tuple(
         freeze_target(
-            _observe(inputs, device),
-            context,
-            source=draft.chosen[device.name],
-            wave=draft.selection.get_wave(device),
+            _observe(inputs, item), context, source=draft.chosen[item.name], wave=draft.selection.get_wave(item)
         )
-        for device in draft.selection.devices
+        for item in draft.selection.devices
     )
-    repeated = _find_duplicates(targets, inputs.namespace)
+    repeated = tuple(_find_duplicates(targets, inputs.namespace))
     return FreezeProblem(repeated) if repeated else _build_frozen_plan(inputs, draft.plan, targets)
 
 
@@ -264,27 +253,18 @@ def _choose_sources(
     return chosen, tuple(problems)
 
 
-def _find_duplicates(targets: Sequence[FrozenTarget], namespace: str) -> tuple[PlanProblem, ...]:
+def _find_duplicates(targets: Sequence[FrozenTarget], namespace: str) -> Iterator[PlanProblem]:
     """Report targets that share a chassis or an upgrade name."""
     identities = Counter(target.physical_identity for target in targets)
     children = Counter(target.child_name for target in targets)
-    return tuple(
-        PlanProblem(reason, message, f"{namespace}/{target.device_name}")
-        for target in targets
-        for reason, message, count in (
-            (
-                PlanReason.IDENTITY_REPEATED,
-                f"another target also has the physical identity {target.physical_identity}",
-                identities[target.physical_identity],
-            ),
-            (
-                PlanReason.CHILD_NAME_REPEATED,
-                f"another target would also get the upgrade name {target.child_name}",
-                children[target.child_name],
-            ),
-        )
-        if count > 1
-    )
+    for target in targets:
+        device = f"{namespace}/{target.device_name}"
+        if identities[target.physical_identity] > 1:
+            message = f"another target also has the physical identity {target.physical_identity}"
+            yield PlanProblem(PlanReason.IDENTITY_REPEATED, message, device)
+        if children[target.child_name] > 1:
+            message = f"another target would also get the upgrade name {target.child_name}"
+            yield PlanProblem(PlanReason.CHILD_NAME_REPEATED, message, device)
 
 
 def _build_frozen_plan(
@@ -325,7 +305,6 @@ def _build_frozen_plan(
             *version_warnings(plan.target_version, running_versions(inputs.devices, targets)),
             *_fleet_warnings(outside),
         ),
-        fleet_problems=outside,
     )
 
 

@@ -7,11 +7,14 @@ from functools import cached_property
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model.identity import reservation_id
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
-from gitops_ctl.devices.upgrades.plan.epochs import Epoch
+from gitops_ctl.devices.upgrades.plan.epochs import Epoch, EpochDecision, ObservedFleetPolicy, decide_epoch
 from gitops_ctl.devices.upgrades.plan.fleet_scan import EvidenceLimits
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicySnapshot, parse_snapshot
 from gitops_ctl.devices.upgrades.plan.spec import PlanSpec, parse_plan
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget, PlanContext, parse_target
+
+ENDED = frozenset({"Succeeded", "Cancelled"})
+"""The phases of a rollout that only a user's request changes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,6 +82,17 @@ class FrozenRollout:
     def get_reservation_id(self, target: FrozenTarget) -> str:
         """Return the target's reservation ID, which never changes."""
         return reservation_id(self.uid, target.device_uid)
+
+    def decide_epoch(self, policy: ObservedFleetPolicy) -> EpochDecision:
+        """Decide what the live policy means for this rollout."""
+        return decide_epoch(
+            policy,
+            frozen=self.frozen,
+            effective=self.effective,
+            transition=self.transition,
+            target_count=len(self.targets),
+            requested_cap=self.plan.max_targets,
+        )
 
     def to_context(self, now: datetime, *, policy: FleetPolicy) -> PlanContext:
         """Build the context for target checks, using the freshness limit of the effective epoch."""

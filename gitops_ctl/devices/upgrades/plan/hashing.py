@@ -1,4 +1,8 @@
-"""The input and size limit of the plan hash."""
+"""The hashes of a plan.
+
+An approval names the plan hash. It includes the rollout's UID, generation and request time, so no two plans share one.
+The intent hash is the same for equivalent plans, which helps reviewers and drift reports.
+"""
 
 from collections.abc import Iterable
 from typing import Final
@@ -6,7 +10,7 @@ from typing import Final
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model.encoding import compact_json, order_fields, sha256_json, sorted_map
-from gitops_ctl.devices.upgrades.plan.field_order import order_plan
+from gitops_ctl.devices.upgrades.plan.field_order import order_intent, order_plan
 
 MAX_PLAN_BYTES: Final = 262144
 """Limit for the encoded hash input."""
@@ -95,3 +99,22 @@ def membership_hash(groups: Iterable[tuple[str, tuple[str, ...]]]) -> str:
     """
     members = sorted_map({identity: sorted(names) for identity, names in groups if names})
     return sha256_json([{"physicalID": identity, "groups": names} for identity, names in members.items()])
+
+
+def intent_hash_input(plan: JsonObject, *, semantic_hash: str, devices: Iterable[tuple[str, int]]) -> JsonObject:
+    """Build the hash input: the plan without requester and time, the policy's hash, and the devices.
+
+    Args:
+        plan: `spec.plan` with its defaults.
+        devices: UID and generation of each target, in any order.
+    """
+    return {
+        "plan": order_intent(plan),
+        "policySemanticHash": semantic_hash,
+        "targets": [{"deviceUID": uid, "deviceGeneration": generation} for uid, generation in sorted(devices)],
+    }
+
+
+def intent_hash(plan: JsonObject, *, semantic_hash: str, devices: Iterable[tuple[str, int]]) -> str:
+    """Return the `sha256:` hash of the intent."""
+    return sha256_json(intent_hash_input(plan, semantic_hash=semantic_hash, devices=devices))

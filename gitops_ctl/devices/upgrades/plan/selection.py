@@ -28,27 +28,18 @@ class Selection:
         return 0 if device.name in self.canaries else 1
 
 
-def target_cap(plan: PlanSpec, policy_cap: int) -> int:
+def target_cap(plan_cap: int, policy_cap: int) -> int:
     """Return the maximum number of targets. In both inputs, 0 means the default."""
-    return min(plan.max_targets or MAX_TARGETS, policy_cap or MAX_TARGETS, MAX_TARGETS)
+    return min(plan_cap or MAX_TARGETS, policy_cap or MAX_TARGETS, MAX_TARGETS)
 
 
 def select_devices(devices: Iterable[Device], *, plan: PlanSpec, namespace: str, policy_cap: int) -> Selection:
     """Select the devices for `plan`, excluding retired and released ones and those in other namespaces."""
-    selected = sorted(
-        (
-            device
-            for device in devices
-            if device.namespace == namespace
-            and device.retired is None
-            and not device.handoff
-            and _is_selected(plan, device)
-        ),
-        key=lambda item: item.name,
-    )
+    managed = (item for item in devices if item.namespace == namespace and item.retired is None and not item.handoff)
+    selected = sorted((item for item in managed if _is_selected(plan, item)), key=lambda item: item.name)
     if plan.device:
         return _select_named(selected, plan.device, namespace)
-    problems = (*_check_selector(plan), *_check_count(selected, target_cap(plan, policy_cap)))
+    problems = (*_check_selector(plan), *_check_count(selected, target_cap(plan.max_targets, policy_cap)))
     canaries = {name: canary.name for canary in plan.canaries for name in canary.devices}
     return Selection(
         tuple(selected), canaries, (*problems, *(() if problems else _check_canaries(selected, plan, namespace)))
@@ -114,10 +105,6 @@ def _check_canaries(selected: list[Device], plan: PlanSpec, namespace: str) -> I
 
 
 def _find_duplicates(names: Iterable[str]) -> list[str]:
-    seen: set[str] = set()
-    twice = []
-    for name in names:
-        if name in seen and name not in twice:
-            twice.append(name)
-        seen.add(name)
-    return twice
+    """In the order of their second appearance."""
+    listed = list(names)
+    return list(dict.fromkeys(name for index, name in enumerate(listed) if name in listed[:index]))

@@ -6,7 +6,7 @@ A snapshot is published in the status and is part of the plan hash, so its field
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_objects, get_str
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, semantic_hash, structural_hash
 
 
@@ -58,7 +58,7 @@ class PolicySnapshot:
 
     def to_json(self) -> JsonObject:
         """Return the published form, in hash order."""
-        obj: dict[str, JsonValue] = {
+        return {
             "name": self.name,
             "namespace": self.namespace,
             "uid": self.uid,
@@ -76,7 +76,6 @@ class PolicySnapshot:
             "maxActiveReservations": self.max_reservations,
             "maxLedgerSizeBytes": self.max_ledger_bytes,
         }
-        return obj
 
 
 def build_snapshot(record: PolicyRecord) -> PolicySnapshot:

@@ -6,11 +6,11 @@ Only a Secret's metadata and allowed endpoint are used here. Only workers read c
 import base64
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import Final
+from typing import Final, NamedTuple
 from urllib.parse import urlsplit
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.model.names import PURPOSE, PURPOSE_IMAGE_SOURCE
 from gitops_ctl.devices.upgrades.plan.problem import PlanProblem, PlanReason
@@ -150,7 +150,15 @@ def freeze_sources(
     return SourceSet(plan.sources, frozen, tuple(problems))
 
 
-def parse_endpoint(url: str) -> tuple[str, str, int] | None:
+class Endpoint(NamedTuple):
+    """The server of an image URL."""
+
+    scheme: str
+    host: str
+    port: int
+
+
+def parse_endpoint(url: str) -> Endpoint | None:
     """Return the canonical scheme, host and port of an image URL, or None if it is invalid."""
     try:
         parts = urlsplit(url)
@@ -159,7 +167,7 @@ def parse_endpoint(url: str) -> tuple[str, str, int] | None:
         return None
     if parts.scheme not in _PORTS or not parts.hostname or parts.username is not None:
         return None
-    return parts.scheme, parts.hostname.lower().rstrip("."), _PORTS[parts.scheme] if port is None else port
+    return Endpoint(parts.scheme, parts.hostname.lower().rstrip("."), _PORTS[parts.scheme] if port is None else port)
 
 
 def _check_sources(plan: PlanSpec, required_keys: frozenset[str]) -> Iterator[PlanProblem]:
@@ -188,9 +196,11 @@ def _check_endpoint(spec: ImageSourceSpec) -> Iterator[PlanProblem]:
     endpoint = parse_endpoint(spec.url)
     if endpoint is None:
         yield PlanProblem(PlanReason.SOURCES_INVALID, f"source {spec.name} has no valid https or sftp URL")
-    elif (endpoint[0] == "sftp") is not bool(spec.secret):
-        needs = "needs" if endpoint[0] == "sftp" else "must not have"
-        yield PlanProblem(PlanReason.SOURCES_INVALID, f"source {spec.name} uses {endpoint[0]} and {needs} urlSecretRef")
+    elif (endpoint.scheme == "sftp") is not bool(spec.secret):
+        needs = "needs" if endpoint.scheme == "sftp" else "must not have"
+        yield PlanProblem(
+            PlanReason.SOURCES_INVALID, f"source {spec.name} uses {endpoint.scheme} and {needs} urlSecretRef"
+        )
 
 
 def _check_secret(spec: ImageSourceSpec, secret: SourceSecret | None, namespace: str) -> Iterator[PlanProblem]:
@@ -202,7 +212,7 @@ def _check_secret(spec: ImageSourceSpec, secret: SourceSecret | None, namespace:
         yield PlanProblem(PlanReason.SOURCE_SECRET_INVALID, f"{where} {wrong}")
 
 
-def _check_allowed_endpoint(secret: SourceSecret, endpoint: tuple[str, str, int]) -> str:
+def _check_allowed_endpoint(secret: SourceSecret, endpoint: Endpoint) -> str:
     if secret.labels.get(PURPOSE) != PURPOSE_IMAGE_SOURCE:
         return f"lacks the label {PURPOSE}={PURPOSE_IMAGE_SOURCE}"
     scheme, host, port = endpoint
@@ -214,3 +224,9 @@ def _check_allowed_endpoint(secret: SourceSecret, endpoint: tuple[str, str, int]
     return (
         f"does not allow {scheme}://{host}:{port}: {format_list([key for key, have, want in desired if have != want])}"
     )
+
+
+def list_source_secrets(rollout: JsonObject) -> list[str]:
+    """Return the sorted names of the Secrets that a plan's image sources use."""
+    sources = get_objects(rollout, "spec", "plan", "image", "sources")
+    return sorted({name for source in sources if (name := get_str(source, "urlSecretRef", "name"))})

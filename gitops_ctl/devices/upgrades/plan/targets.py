@@ -7,6 +7,7 @@ initializing must not be reported as broken.
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
+from itertools import chain
 from typing import Final
 
 from gitops_ctl.core.errors import Refused
@@ -188,9 +189,7 @@ def freeze_target(target: ObservedTarget, context: PlanContext, *, source: Froze
 
 def check_target(target: ObservedTarget, context: PlanContext, *, observed: bool = True) -> Iterator[PlanProblem]:
     """Yield a device's problems in deciding order. Without `observed`, check only its document."""
-    for problem in check_declared(target, context):
-        yield replace(problem, device=target.name)
-    for problem in _check_observed(target, context) if observed else ():
+    for problem in chain(check_declared(target, context), _check_observed(target, context) if observed else ()):
         yield replace(problem, device=target.name)
 
 

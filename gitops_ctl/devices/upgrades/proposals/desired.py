@@ -15,6 +15,7 @@ from gitops_ctl.devices.model.device import Preflight
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.devices.model.receipt import validate_receipt
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_unused
+from gitops_ctl.devices.upgrades.evaluate.activation import build_receipt_reference
 from gitops_ctl.devices.upgrades.evaluate.status import RolloutPhase
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_control
@@ -166,11 +167,7 @@ def _collect_receipts(inputs: ProposalInputs) -> dict[str, JsonObject]:
     for target in inputs.rollout.targets:
         upgrade = prepared.get(target.device_uid)
         if upgrade is not None and upgrade.receipt is not None and not validate_receipt(upgrade.receipt):
-            receipts[target.device_name] = {
-                "deviceUID": target.device_uid,
-                "upgradeUID": upgrade.uid,
-                "receiptHash": get_str(upgrade.receipt, "receiptHash"),
-            }
+            receipts[target.device_name] = build_receipt_reference(upgrade)
     return receipts
 
 

@@ -6,7 +6,6 @@ The rollout's location in Git comes from the accepted revision. While it is unkn
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
-from typing import Final
 
 import structlog
 
@@ -17,7 +16,7 @@ from gitops_ctl.devices.model.device import Device, Preflight
 from gitops_ctl.devices.model.names import CAMPAIGN_UID
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, decode_upgrade, upgrade_path
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
-from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
+from gitops_ctl.devices.upgrades.plan.frozen import ENDED, FrozenRollout, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.proposals.desired import (
     PURPOSES,
@@ -41,8 +40,6 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import PROPOSAL
 from gitops_ctl.trust.attribution.declared import Declaration
 from gitops_ctl.trust.provenance import AcceptedRevision
-
-_ENDED: Final = frozenset({"Succeeded", "Cancelled"})
 
 ReadFile = Callable[[AcceptedRevision, str], bytes]
 """Returns the contents of a file at a revision. Called in a thread."""
@@ -111,7 +108,7 @@ class ProposalWriter:
 
     async def _read_inputs(self, rollout: FrozenRollout) -> ProposalInputs:
         upgrades: tuple[Upgrade, ...] = ()
-        if rollout.plan.strategy == PREPARE_ONLY and get_str(rollout.obj, "status", "phase") in _ENDED:
+        if rollout.plan.strategy == PREPARE_ONLY and get_str(rollout.obj, "status", "phase") in ENDED:
             page = await self._deps.client.list_all(
                 upgrade_path(rollout.namespace), label_selector=f"{CAMPAIGN_UID}={rollout.uid}"
             )

@@ -6,12 +6,13 @@ lock releases exactly this acquisition. A step with a lost response releases not
 out what happened.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from gitops_ctl.core.errors import GitopsError, ReplyLost, TransientError
+from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
 from gitops_ctl.devices.model.ledger.codec import Ledger
-from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.names import service_account_username
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.evaluate.budgets import BudgetPrecheck
 from gitops_ctl.devices.upgrades.evaluate.preconditions import (
@@ -28,7 +29,6 @@ from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import (
     UpgradePlan,
     control_patch,
     get_admitted_acquisition,
-    service_account_username,
 )
 from gitops_ctl.devices.upgrades.ledger.budgets import reserve
 from gitops_ctl.devices.upgrades.ledger.lock import ReleaseFirst, check_held, get_lock_acquisition
@@ -41,7 +41,6 @@ from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain_node import NodeWorkloads
 from gitops_ctl.devices.upgrades.steps.fence import Revocation, fence
 from gitops_ctl.devices.upgrades.steps.release import release_unclaimed
-from gitops_ctl.kube.errors import AlreadyExists
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
 
@@ -97,7 +96,6 @@ async def admit(
     `budgets`, nothing is written for a target that has no capacity.
 
     Raises:
-        TransientError, Conflict: the next reconcile repeats the same steps.
         Refused: the ledger is not the bound one, or the API server rejects the upgrade.
     """
     context = _AdmissionContext(deps, rollout, target, activation)
@@ -150,7 +148,7 @@ async def _release_leftover(context: _AdmissionContext, inputs: TargetInputs) ->
         return
     if lock is None:
         return
-    if not any(_is_live(upgrade) or (upgrade.claims and not upgrade.is_released) for upgrade in own):
+    if not any(upgrade.is_admitted or (upgrade.claims and not upgrade.is_released) for upgrade in own):
         await context.release(get_lock_acquisition(lock))
 
 
@@ -163,10 +161,6 @@ async def _create_tombstone(context: _AdmissionContext, inputs: TargetInputs) ->
     )
     plan = UpgradePlan(context.rollout, context.target, account, context.activation)
     await fence(context.deps, plan, Revocation.TARGET, control=context.rollout.control)
-
-
-def _is_live(upgrade: Upgrade) -> bool:
-    return upgrade.admission is not None and upgrade.admission.state in {"Pending", "Granted"}
 
 
 async def _admit_locked(
@@ -184,11 +178,9 @@ async def _admit_locked(
         return bind_child(ledger, acquisition, child_uid=upgrade.uid)
 
     bound = await context.deps.ledger(context.rollout).update(bind)
-    return (
-        bound
-        if isinstance(bound, Blocker)
-        else await set_admission_pending(context.deps, plan, upgrade.uid, acquisition)
-    )
+    if isinstance(bound, Blocker):
+        return bound
+    return await set_admission_pending(context.deps, plan, upgrade.uid, acquisition)
 
 
 async def _reserve(context: _AdmissionContext, acquisition: Acquisition) -> Blocker | None:
@@ -219,21 +211,9 @@ async def _ensure_upgrade(
     context: _AdmissionContext, plan: UpgradePlan, valid: ValidTarget, acquisition: Acquisition
 ) -> Upgrade | Blocker:
     """Create the upgrade, or compare the existing one. Return it only if it may be admitted."""
-    obj: JsonObject | None
-    try:
-        body = plan.to_manifest(device=valid.device, node=valid.node)
-        obj = await context.deps.client.create(upgrade_path(context.rollout.namespace), body, manager=FIELD_MANAGER)
-    except (AlreadyExists, ReplyLost) as error:
-        obj = await context.deps.client.find(plan.path)
-        if obj is None:
-            raise TransientError(f"cannot tell whether upgrade {plan.name} was created: {error.message}") from error
-    difference = plan.diff(obj)
-    if difference:
-        return Blocker(
-            BlockReason.CHILD_CONFLICT,
-            f"upgrade {plan.name} differs from the plan in {difference}",
-            holders=(get_str(obj, "metadata", "uid"),),
-        )
+    obj = await context.deps.create_upgrade(plan, plan.to_manifest(device=valid.device, node=valid.node))
+    if conflict := plan.check_stored(obj):
+        return replace(conflict, holders=(get_str(obj, "metadata", "uid"),))
     upgrade = decode_upgrade(obj)
     if upgrade.deleting:
         return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} is being deleted")
@@ -250,7 +230,7 @@ async def set_admission_pending(
         upgrade = decode_upgrade(obj)
         if upgrade.uid != upgrade_uid:
             return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} was recreated")
-        if _is_live(upgrade) and get_admitted_acquisition(upgrade) == acquisition:
+        if upgrade.is_admitted and get_admitted_acquisition(upgrade) == acquisition:
             return AdmittedTarget(plan.name, upgrade_uid, acquisition)
         blocker = _check_not_admitted(upgrade, acquisition)
         if blocker is not None:
@@ -263,7 +243,7 @@ async def set_admission_pending(
 
 def _check_not_admitted(upgrade: Upgrade, acquisition: Acquisition) -> Blocker | None:
     """Return a blocker if the upgrade has another acquisition's admission and cannot be re-armed."""
-    is_this = _is_live(upgrade) and get_admitted_acquisition(upgrade) == acquisition
+    is_this = upgrade.is_admitted and get_admitted_acquisition(upgrade) == acquisition
     if upgrade.admission is None or is_this or may_rearm(upgrade, epoch=acquisition.policy_epoch):
         return None
     return Blocker(

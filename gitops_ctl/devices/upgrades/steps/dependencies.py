@@ -5,18 +5,18 @@ from dataclasses import dataclass, field
 from urllib.parse import quote
 
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import Refused, ReplyLost, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model.device import Device, decode_device
-from gitops_ctl.devices.model.node import decode_node
+from gitops_ctl.devices.model.node import DeviceNode, decode_node
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
 from gitops_ctl.devices.upgrades.evaluate.preconditions import TargetInputs, list_active_pods
-from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION, UpgradePlan
 from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
 from gitops_ctl.devices.upgrades.ledger.lock import DeviceLocks, device_path
-from gitops_ctl.devices.upgrades.ledger.store import LedgerRef, LedgerSize, LedgerStore, config_map_path
+from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerRef, LedgerSize, LedgerStore, config_map_path
 from gitops_ctl.devices.upgrades.plan.epochs import ObservedFleetPolicy
 from gitops_ctl.devices.upgrades.plan.fleet_scan import EvidenceLimits, FleetScan
 from gitops_ctl.devices.upgrades.plan.freeze import is_history_lost
@@ -24,6 +24,7 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_
 from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.errors import AlreadyExists
 
 ScanFleet = Callable[[FleetPolicy, EvidenceLimits], FleetScan | None]
 """Scans the cached fleet with a policy and evidence limits. Returns None until the informers have synced."""
@@ -68,51 +69,69 @@ class StepDependencies:
     async def read_policy(self, initial: FrozenRollout) -> ObservedFleetPolicy:
         """Read the policy ConfigMap that the plan was frozen with."""
         obj = await self.client.find(config_map_path(initial.frozen.namespace, initial.frozen.name))
-        if obj is None:
-            return ObservedFleetPolicy("", None, "it does not exist")
-        try:
-            return ObservedFleetPolicy(get_str(obj, "metadata", "uid"), parse_policy_record(obj))
-        except Refused as error:
-            return ObservedFleetPolicy(get_str(obj, "metadata", "uid"), None, error.message)
+        return observe_policy(obj)
 
     async def read_upgrade(self, namespace: str, name: str) -> Upgrade | None:
         """Read an upgrade, if it exists."""
         obj = await self.client.find(upgrade_path(namespace, name))
         return None if obj is None else decode_upgrade(obj)
 
+    async def read_device(self, namespace: str, name: str) -> Device | None:
+        """Read a device, if it exists."""
+        obj = await self.client.find(device_path(namespace, name))
+        return None if obj is None else decode_device(obj)
+
+    async def read_node(self, name: str) -> DeviceNode | None:
+        """Read a Node, if it exists."""
+        obj = await self.client.find(node_path(name))
+        return None if obj is None else decode_node(obj)
+
+    async def create_upgrade(self, plan: UpgradePlan, manifest: JsonObject) -> JsonObject:
+        """Create the upgrade, or return the object that has its name. The caller must compare that with the plan."""
+        try:
+            return await self.client.create(upgrade_path(plan.rollout.namespace), manifest, manager=FIELD_MANAGER)
+        except (AlreadyExists, ReplyLost) as error:
+            obj = await self.client.find(plan.path)
+            if obj is None:
+                raise TransientError(f"cannot tell whether upgrade {plan.name} was created: {error.message}") from error
+            return obj
+
     async def read_inputs(self, initial: FrozenRollout, target: FrozenTarget) -> TargetInputs:
         """Read everything that the target depends on. Only the fleet comes from the informers."""
         rollout, policy = await self.read_rollout(initial), await self.read_policy(initial)
-        device = await self.client.find(device_path(initial.namespace, target.device_name))
-        node = await self.client.find(node_path(target.node_name))
+        device = await self.read_device(initial.namespace, target.device_name)
+        node = await self.read_node(target.node_name)
         upgrades = tuple(map(decode_upgrade, (await self.client.list_all(upgrade_path(initial.namespace))).items))
-        parsed = None if device is None else decode_device(device)
+        live = None if policy.record is None else policy.record.policy
         return TargetInputs(
             rollout=rollout,
             policy=policy,
-            device=parsed,
-            node=None if node is None else decode_node(node),
-            active_pods=list_active_pods(await self._list_pods(target)),
+            device=device,
+            node=node,
+            active_pods=list_active_pods(await list_node_pods(self.client, target.node_name)),
             upgrades=upgrades,
             secrets=await self.secrets(initial),
-            fleet=self._scan_fleet(policy, initial),
-            history_lost=parsed is not None and is_history_lost(upgrades, parsed),
+            fleet=None if live is None else self.fleet(live, initial.evidence_limits(live)),
+            history_lost=device is not None and is_history_lost(upgrades, device),
             now=self.clock.wall(),
         )
 
-    def _scan_fleet(self, policy: ObservedFleetPolicy, initial: FrozenRollout) -> FleetScan | None:
-        return (
-            None
-            if policy.record is None
-            else self.fleet(policy.record.policy, initial.evidence_limits(policy.record.policy))
-        )
 
-    async def _list_pods(self, target: FrozenTarget) -> list[JsonObject]:
-        """List the Pods on the target's Node, in all namespaces."""
-        pods: list[JsonObject] = []
-        async for page in self.client.list_pages("/api/v1/pods", field_selector=f"spec.nodeName={target.node_name}"):
-            pods.extend(page.items)
-        return pods
+def observe_policy(config_map: JsonObject | None) -> ObservedFleetPolicy:
+    """Parse the policy ConfigMap. A missing or invalid one is a result too, which fences a rollout."""
+    if config_map is None:
+        return ObservedFleetPolicy("", None, "it does not exist")
+    uid = get_str(config_map, "metadata", "uid")
+    try:
+        return ObservedFleetPolicy(uid, parse_policy_record(config_map))
+    except Refused as error:
+        return ObservedFleetPolicy(uid, None, error.message)
+
+
+async def list_node_pods(client: KubeClient, node: str) -> list[JsonObject]:
+    """List the Pods on a Node, in all namespaces."""
+    pages = client.list_pages("/api/v1/pods", field_selector=f"spec.nodeName={node}")
+    return [pod async for page in pages for pod in page.items]
 
 
 def node_path(name: str) -> str:

@@ -55,11 +55,7 @@ _PHASE_TIMES: Final = {
 
 
 async def recover_drain(deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> str:
-    """End the drain of an upgrade that can no longer change its device. Return what it still waits for, or "".
-
-    Raises:
-        TransientError, Conflict: the next reconcile continues.
-    """
+    """End the drain of an upgrade that can no longer change its device. Return what it still waits for, or ""."""
     drain = get_drain(upgrade)
     if drain is None or drain.state == "Settled":
         return ""
@@ -77,14 +73,10 @@ class DrainSession:
         """The drain for which this process last set a cordon or a finalizer."""
 
     async def advance(self, limits: WorkloadDrain, authorize: Authorize) -> _Stop:
-        """Drain as far as possible. Return None once the upgrade may be granted.
-
-        Raises:
-            TransientError, Conflict: the next reconcile continues.
-        """
+        """Drain as far as possible. Return None once the upgrade may be granted."""
 
         async def run() -> _Stop:
-            while self._upgrade.admission is not None and self._upgrade.admission.state == "Pending":
+            while self._upgrade.admission_state == "Pending":
                 drain = get_drain(self._upgrade)
                 if drain is not None and drain.state == "Promoting" and not await self._is_interrupted(drain):
                     return None

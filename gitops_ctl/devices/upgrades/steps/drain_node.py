@@ -7,14 +7,14 @@ from urllib.parse import quote
 
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_list, get_object, get_str
+from gitops_ctl.devices.model.placement import accepts_pod
 from gitops_ctl.devices.model.policy.model import WorkloadDrain
 from gitops_ctl.devices.upgrades.drain.eligibility import Workload, check_recovered, get_controller, select_pod
 from gitops_ctl.devices.upgrades.drain.model import CORDON_OWNER, FINALIZER, SESSION, format_name
-from gitops_ctl.devices.upgrades.drain.placement import accepts_pod
 from gitops_ctl.devices.upgrades.evaluate.preconditions import is_active_pod
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
-from gitops_ctl.devices.upgrades.steps.dependencies import node_path
+from gitops_ctl.devices.upgrades.steps.dependencies import list_node_pods, node_path
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.retry import with_preconditions
 
@@ -38,8 +38,7 @@ class NodeWorkloads:
 
     async def list_pods(self) -> list[JsonObject]:
         """List the running and terminating Pods on the Node, sorted by namespace and name."""
-        pages = self.client.list_pages("/api/v1/pods", field_selector=f"spec.nodeName={self.target.node_name}")
-        pods = [pod async for page in pages for pod in page.items if is_active_pod(pod)]
+        pods = filter(is_active_pod, await list_node_pods(self.client, self.target.node_name))
         return sorted(pods, key=lambda pod: format_name(get_object(pod, "metadata")))
 
     async def select_all(self, limits: WorkloadDrain) -> list[JsonObject] | str:

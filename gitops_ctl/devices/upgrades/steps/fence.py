@@ -10,23 +10,22 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
-from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, ReplyLost, TerminalError, TransientError
+from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, TerminalError, TransientError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.ledger.codec import Ledger
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.evaluate.preconditions import build_lock_claim
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan, control_patch, get_admitted_acquisition
-from gitops_ctl.devices.upgrades.ledger.lock import device_path, get_lock_acquisition
+from gitops_ctl.devices.upgrades.ledger.lock import get_lock_acquisition
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition, get_record_acquisition, revoke
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain import recover_drain
 from gitops_ctl.devices.upgrades.steps.release import release_unclaimed
-from gitops_ctl.kube.errors import AlreadyExists, NamespaceMissing
+from gitops_ctl.kube.errors import NamespaceMissing
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
 
@@ -104,9 +103,6 @@ async def fence(
     Args:
         plan: the upgrade of the current stage.
         control: written to the upgrade if its revision is higher.
-
-    Raises:
-        TransientError, Conflict: the next reconcile repeats the same steps.
     """
     try:
         upgrade = await _revoke(deps, plan, revocation, control)
@@ -114,7 +110,7 @@ async def fence(
         return await release_target(deps, plan, is_attested=False) or FenceResult(None, released=True)
     if isinstance(upgrade, Blocker):
         return upgrade
-    if upgrade.admission is not None and upgrade.admission.state == "Settled":
+    if upgrade.is_released:
         return FenceResult(upgrade, released=True)
     if upgrade.claims:
         return await _fence_claimed(deps, plan, upgrade, control)
@@ -151,20 +147,15 @@ async def settle_admission(deps: StepDependencies, namespace: str, name: str) ->
     async def attempt() -> Upgrade | Blocker:
         obj = await deps.client.get(path)
         upgrade = decode_upgrade(obj)
-        state = upgrade.admission.state if upgrade.admission is not None else ""
+        state = upgrade.admission_state
         if state == "Settled":
             return upgrade
         if state not in {"Granted", "Revoked"}:
             return Blocker(
                 BlockReason.TRANSITION, f"the admission of upgrade {name} is {state or 'missing'} and cannot be settled"
             )
-        admission = {
-            key: value
-            for key, value in get_object(obj, "status", "managerAdmission").items()
-            if key != "revocationReason"
-        }
         cleared: JsonObject = {
-            **admission,
+            **get_object(obj, "status", "managerAdmission"),
             "state": "Settled",
             "revocationReason": None,
             "updatedAt": to_rfc3339(deps.clock.wall()),
@@ -180,10 +171,9 @@ async def _revoke(
     """Write the revocation and the control together, creating a tombstone if there is no upgrade."""
 
     async def attempt() -> Upgrade | Blocker:
-        obj = await deps.client.find(plan.path) or await _create_tombstone(deps, plan)
-        difference = plan.diff(obj)
-        if difference:
-            return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} differs from the plan in {difference}")
+        obj = await deps.client.find(plan.path) or await deps.create_upgrade(plan, plan.to_manifest())
+        if conflict := plan.check_stored(obj):
+            return conflict
         upgrade = decode_upgrade(obj)
         change = await _build_revocation(deps, plan, upgrade, revocation, control)
         return await _patch_status(deps, plan.path, obj, change) if change else upgrade
@@ -195,10 +185,9 @@ async def _build_revocation(
     deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, revocation: Revocation, control: RolloutControl
 ) -> dict[str, JsonValue]:
     change: dict[str, JsonValue] = {}
-    state = upgrade.admission.state if upgrade.admission is not None else ""
     keeps = upgrade.has_unresolved_claim and revocation in KEEPS_CLAIMED
     now, current = deps.clock.wall(), upgrade.manager_control
-    if state not in {"Revoked", "Settled"} and not keeps:
+    if upgrade.admission_state not in {"Revoked", "Settled"} and not keeps:
         change["managerAdmission"] = {
             **_base_admission(plan, upgrade, await _get_lock(deps, plan), now),
             "state": "Revoked",
@@ -225,16 +214,6 @@ def _base_admission(plan: UpgradePlan, upgrade: Upgrade, locked: Acquisition | N
     return {key: value for key, value in stored.items() if value != ""}
 
 
-async def _create_tombstone(deps: StepDependencies, plan: UpgradePlan) -> JsonObject:
-    try:
-        return await deps.client.create(upgrade_path(plan.rollout.namespace), plan.to_manifest(), manager=FIELD_MANAGER)
-    except (AlreadyExists, ReplyLost) as error:
-        obj = await deps.client.find(plan.path)
-        if obj is None:
-            raise TransientError(f"cannot tell whether upgrade {plan.name} was created: {error.message}") from error
-        return obj
-
-
 async def _patch_status(deps: StepDependencies, path: str, obj: JsonObject, status: JsonObject) -> Upgrade:
     return decode_upgrade(await patch_status(deps.client, path, obj, status, manager=FIELD_MANAGER))
 
@@ -244,7 +223,7 @@ async def _fence_claimed(
 ) -> FenceResult | Blocker:
     """Keep the lock and the record, and store a higher control revision in the ledger."""
     acquisition = get_admitted_acquisition(upgrade)
-    if acquisition is None or upgrade.admission is None or upgrade.admission.state != "Revoked":
+    if acquisition is None or upgrade.admission_state != "Revoked":
         return FenceResult(upgrade, released=False)
 
     async def on(ledger: Ledger) -> Ledger | Blocker:
@@ -271,7 +250,7 @@ async def _list_acquisitions(deps: StepDependencies, plan: UpgradePlan) -> tuple
 
 async def _get_lock(deps: StepDependencies, plan: UpgradePlan) -> Acquisition | None:
     """Return the acquisition under which this rollout has locked the target's device, if any."""
-    obj = await deps.client.find(device_path(plan.rollout.namespace, plan.target.device_name))
-    lock = decode_device(obj).lock if obj is not None else None
+    device = await deps.read_device(plan.rollout.namespace, plan.target.device_name)
+    lock = device.lock if device is not None else None
     reservation_id = plan.rollout.get_reservation_id(plan.target)
     return get_lock_acquisition(lock) if lock is not None and lock.reservation_id == reservation_id else None

@@ -123,7 +123,6 @@ async def grant(
     """Grant one upgrade, ledger first. Idempotent.
 
     Raises:
-        TransientError, Conflict: the next reconcile repeats the same steps.
         Refused: the ledger is not the bound one.
     """
     context = _GrantContext(deps, rollout, target, upgrade_name, activation)
@@ -183,8 +182,7 @@ class _GrantContext:
 
     async def check(self) -> _Grantable | Blocker:
         """Run all checks on fresh inputs. The upgrade is read first, so a later revocation fails the write."""
-        account = ""
-        plan = UpgradePlan(self.rollout, self.target, account, self.activation)
+        plan = UpgradePlan(self.rollout, self.target, "", self.activation)
         obj = await self.deps.client.find(plan.path)
         if obj is None or plan.name != self.upgrade_name:
             return Blocker(
@@ -197,10 +195,8 @@ class _GrantContext:
         return self._evaluate(inputs, valid, obj)
 
     def _evaluate(self, inputs: TargetInputs, valid: ValidTarget, obj: JsonObject) -> _Grantable | Blocker:
-        plan = UpgradePlan(self.rollout, self.target, valid.account, self.activation)
-        difference = plan.diff(obj)
-        if difference:
-            return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} differs from the plan in {difference}")
+        if conflict := UpgradePlan(self.rollout, self.target, valid.account, self.activation).check_stored(obj):
+            return conflict
         upgrade = decode_upgrade(obj)
         acquisition = check_acknowledged(upgrade, valid.device, valid.rollout)
         if isinstance(acquisition, Blocker):
@@ -255,7 +251,7 @@ class _GrantContext:
         status: dict[str, JsonValue] = {"managerAdmission": admission}
         if self.rollout.plan.drain is not None:
             status["managerDrain"] = {"state": "Promoted", "updatedAt": to_rfc3339(checked.now)}
-        path = UpgradePlan(self.rollout, self.target, "", self.activation).path
+        path = upgrade_path(self.rollout.namespace, self.upgrade_name)
         await patch_status(self.deps.client, path, checked.obj, status, manager=FIELD_MANAGER)
         return GrantResult(checked.acquisition, checked.authorization)
 
@@ -263,11 +259,7 @@ class _GrantContext:
 async def renew_network_authorization(
     deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, *, upgrade_name: str
 ) -> bool:
-    """Update a grant to the latest accepted sample if that expires later. Return True if it was written.
-
-    Raises:
-        TransientError, Conflict: the next reconcile tries again.
-    """
+    """Update a grant to the latest accepted sample if that expires later. Return True if it was written."""
     path = upgrade_path(rollout.namespace, upgrade_name)
 
     async def attempt() -> bool:

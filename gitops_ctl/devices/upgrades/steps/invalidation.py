@@ -72,9 +72,6 @@ async def invalidate(
     Args:
         authorization: `/spec/preparationInvalidation` in Git.
         upgrades: the rollout's upgrades by name, as read in this reconcile.
-
-    Raises:
-        TransientError, Conflict: the next reconcile tries again.
     """
     block = get_object(rollout.obj, "spec", BLOCK)
     if not block or rollout.plan.strategy != PREPARE_ONLY or not authorization.known:

@@ -10,6 +10,7 @@ from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.evaluate.budgets import BudgetPrecheck
 from gitops_ctl.devices.upgrades.evaluate.status import (
+    BLOCKING_PHASES,
     RolloutPhase,
     RolloutProgress,
     TargetPhase,
@@ -22,7 +23,6 @@ from gitops_ctl.devices.upgrades.steps.admission import admit
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
 from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED, StepResult, TargetSteps
 
-_BLOCKING_PHASES: Final = frozenset({TargetPhase.SOAKING, TargetPhase.BLOCKED})
 _ACTIVE_PHASES: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.RUNNING})
 
 
@@ -39,7 +39,7 @@ async def admit_next(
         The rollout's progress, or a blocker that stops the whole rollout.
     """
     rollout, budgets = steps.rollout, BudgetPrecheck()
-    stopping = next((result.progress for result in results.values() if result.progress.phase in _BLOCKING_PHASES), None)
+    stopping = next((result.progress for result in results.values() if result.progress.phase in BLOCKING_PHASES), None)
     if stopping is not None:
         return _build_progress(rollout, results, f"waiting for {stopping.device_name}: {stopping.reason}")
     waiting, wait_message = _list_waiting(rollout, results), ""
@@ -70,15 +70,14 @@ def merge_waiting(
     rollout: FrozenRollout, results: Mapping[str, StepResult], *, message: str = "", reason: str = ""
 ) -> list[TargetProgress]:
     """Return the progress of all targets. Those without a result are marked as waiting."""
-    targets = [
+    targets = (
         results[target.device_uid].progress
         if target.device_uid in results
         else build_target_progress(target, TargetPhase.WAITING)
         for target in rollout.targets
-    ]
+    )
     return [
-        replace(target, reason=reason, message=message) if target.phase is TargetPhase.WAITING else target
-        for target in targets
+        replace(item, reason=reason, message=message) if item.phase is TargetPhase.WAITING else item for item in targets
     ]
 
 

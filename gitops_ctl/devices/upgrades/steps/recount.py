@@ -6,10 +6,8 @@ reservation ID order. If each counted all the others, none would ever proceed (A
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.health import is_healthy
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation
-from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, upgrade_path
 from gitops_ctl.devices.upgrades.blockers import Blocker
 from gitops_ctl.devices.upgrades.ledger.budgets import (
@@ -19,10 +17,9 @@ from gitops_ctl.devices.upgrades.ledger.budgets import (
     merge_members,
     recount_unavailable,
 )
-from gitops_ctl.devices.upgrades.ledger.lock import device_path
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
-from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies, node_path
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 
 
 async def check_unavailable_budget(
@@ -45,21 +42,15 @@ async def _is_waiting_in_service(deps: StepDependencies, record: Reservation) ->
     upgrade = await deps.read_upgrade(record.child_namespace, record.child_name)
     if upgrade is None or upgrade.is_terminal or upgrade.has_activation_claim:
         return False
-    obj = await deps.client.find(device_path(upgrade.namespace, upgrade.device_name))
-    node = await deps.client.find(node_path(upgrade.binding.node_name))
-    if obj is None or node is None:
-        return False
-    device = decode_device(obj)
-    return not device.is_journal_lost and is_healthy(device, decode_node(node))
+    device = await deps.read_device(upgrade.namespace, upgrade.device_name)
+    node = await deps.read_node(upgrade.binding.node_name)
+    return device is not None and node is not None and not device.is_journal_lost and is_healthy(device, node)
 
 
 async def hold_reload(deps: StepDependencies, rollout: FrozenRollout, upgrade: Upgrade) -> str:
     """Annotate a granted upgrade while its reload would exceed a budget. Return the message, or "".
 
     The patch changes the resourceVersion, so a claim that was evaluated before it fails.
-
-    Raises:
-        TransientError, Conflict: the next reconcile tries again.
     """
     if upgrade.has_activation_claim or upgrade.strategy == PREPARE_ONLY:
         return ""

@@ -67,13 +67,6 @@ class RecoveryHold:
     message: str
 
 
-@dataclass(frozen=True, slots=True)
-class AcceptedRecovery:
-    """A recovery that is recorded on its upgrade."""
-
-    upgrade: Upgrade
-
-
 def parse_recovery(rollout: JsonObject, *, people: Collection[str], commit: str) -> RecoveryRequest | None:
     """Parse `spec.recovery`, or return None if there is none."""
     block = get_object(rollout, "spec", "recovery")
@@ -104,7 +97,7 @@ def validate_recovery(
         return RecoveryHold(HeldReason.PERSONS, f"two people are required, but the history names {names}")
     if recovery.leaf_uid not in known or upgrade is None or upgrade.uid != recovery.leaf_uid:
         return _unknown_upgrade(recovery)
-    if upgrade.admission is not None and upgrade.admission.state == "Settled":
+    if upgrade.is_released:
         return RecoveryHold(HeldReason.SETTLED, f"upgrade {upgrade.name} is settled, so there is nothing to recover")
     stored = {(claim.stage, claim.claimed_at) for claim in upgrade.claims}
     if stored != {(stage, get_time({"at": at}, "at")) for stage, at in recovery.claims}:
@@ -129,19 +122,15 @@ async def accept_recovery(
     *,
     known: Collection[str],
     upgrade_name: str,
-) -> AcceptedRecovery | RecoveryHold:
-    """Record the recovery on its upgrade, unless validation holds it. Idempotent.
-
-    Raises:
-        TransientError, Conflict: the next reconcile repeats the same steps.
-    """
+) -> Upgrade | RecoveryHold:
+    """Record the recovery on its upgrade and return that, unless validation holds it. Idempotent."""
     path = upgrade_path(rollout.namespace, upgrade_name)
 
-    async def attempt() -> AcceptedRecovery | RecoveryHold:
+    async def attempt() -> Upgrade | RecoveryHold:
         obj = await deps.client.find(path)
         upgrade = decode_upgrade(obj) if obj is not None else None
         if upgrade is not None and upgrade.uid == recovery.leaf_uid and _has_recovery(upgrade, recovery):
-            return AcceptedRecovery(upgrade)
+            return upgrade
         record = (await deps.ledger(rollout).read()).get(rollout.get_reservation_id(target))
         held = validate_recovery(recovery, known=known, upgrade=upgrade, record=record)
         if held is not None or obj is None or upgrade is None:
@@ -153,7 +142,7 @@ async def accept_recovery(
             )
         status = _build_status(deps, upgrade, recovery)
         written = await patch_status(deps.client, path, obj, status, manager=FIELD_MANAGER)
-        return AcceptedRecovery(decode_upgrade(written))
+        return decode_upgrade(written)
 
     return await retry_on_conflict(deps.client, attempt)
 
@@ -192,11 +181,7 @@ def _build_status(deps: StepDependencies, upgrade: Upgrade, recovery: RecoveryRe
 async def retire(
     deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, *, upgrade_name: str
 ) -> Upgrade | Blocker:
-    """Execute an accepted DeviceRetired recovery: mark the device first, then release it.
-
-    Raises:
-        TransientError, Conflict: the next reconcile repeats the same steps.
-    """
+    """Execute an accepted DeviceRetired recovery: mark the device first, then release it."""
     upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
     if upgrade is None or upgrade.recovery is None or upgrade.recovery.outcome != RETIRED:
         return Blocker(BlockReason.NOT_PROVEN, f"the device of upgrade {upgrade_name} was not declared retired")
@@ -244,14 +229,11 @@ async def execute_recovery(
     Args:
         upgrades: the target and name of each upgrade, by UID.
         before: the stored entry. A Settled one is returned unchanged.
-
-    Raises:
-        TransientError, Conflict: the next reconcile repeats the same steps.
     """
     if before is not None and get_str(before, "state") == "Settled":
         return before
     target, name = upgrades.get(recovery.leaf_uid, (None, ""))
-    outcome: AcceptedRecovery | RecoveryHold
+    outcome: Upgrade | RecoveryHold
     if target is None:
         outcome = validate_recovery(recovery, known=upgrades.keys(), upgrade=None, record=None) or _unknown_upgrade(
             recovery
@@ -268,7 +250,7 @@ async def execute_recovery(
         "commit": recovery.commit,
         "recordedAt": get_str(before or {}, "recordedAt") or to_rfc3339(deps.clock.wall()),
     }
-    if target is None or isinstance(outcome, RecoveryHold) or not await _finish(deps, rollout, target, outcome.upgrade):
+    if target is None or isinstance(outcome, RecoveryHold) or not await _finish(deps, rollout, target, outcome):
         return entry
     return entry | {"state": "Settled", "settledAt": to_rfc3339(deps.clock.wall())}
 
@@ -277,7 +259,7 @@ async def _finish(deps: StepDependencies, rollout: FrozenRollout, target: Frozen
     """Release a retired device, and return True if it is released. Others are released when they settle."""
     if upgrade.recovery is not None and upgrade.recovery.outcome == RETIRED:
         return isinstance(await retire(deps, rollout, target, upgrade_name=upgrade.name), Upgrade)
-    return upgrade.admission is not None and upgrade.admission.state == "Settled"
+    return upgrade.is_released
 
 
 async def reconcile_recovery(
@@ -288,9 +270,6 @@ async def reconcile_recovery(
     Args:
         block: `/spec/recovery` in Git.
         upgrades: the rollout's upgrades, by name.
-
-    Raises:
-        TransientError, Conflict: the next reconcile repeats the same steps.
     """
     live = get_object(rollout.obj, "spec", "recovery")
     entries = {get_str(item, "leafUID"): item for item in get_objects(rollout.obj, "status", "recoveries")}

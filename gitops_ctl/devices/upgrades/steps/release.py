@@ -8,11 +8,10 @@ Removing the record needs a proof about its upgrade, read inside the ledger's co
 from collections.abc import Awaitable, Callable
 from typing import Final
 
-from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
-from gitops_ctl.devices.upgrades.ledger.lock import LockClaim, device_path
+from gitops_ctl.devices.upgrades.ledger.lock import LockClaim
 from gitops_ctl.devices.upgrades.ledger.store import LedgerStore
 from gitops_ctl.devices.upgrades.ledger.transitions import (
     Acquisition,
@@ -52,8 +51,8 @@ def prove_unclaimed(upgrade: Upgrade | None, *, uid: str) -> UnclaimedProof | Bl
 
 async def check_journal(deps: StepDependencies, device_namespace: str, device_name: str) -> Blocker | None:
     """Return a blocker if the worker lost its claim journal, because a missing claim then proves nothing."""
-    obj = await deps.client.find(device_path(device_namespace, device_name))
-    if obj is None or not decode_device(obj).is_journal_lost:
+    device = await deps.read_device(device_namespace, device_name)
+    if device is None or not device.is_journal_lost:
         return None
     return Blocker(BlockReason.NOT_PROVEN, NO_JOURNAL.format(device_name), check=HISTORY_LOST)
 

@@ -14,7 +14,7 @@ from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.health import HealthProblem, MemberHealth, evaluate_health
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation, ReservationState
 from gitops_ctl.devices.model.network_gate import NetworkRules, check_accepted_sample, parse_sample
-from gitops_ctl.devices.model.node import DeviceNode, decode_node
+from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
@@ -32,7 +32,7 @@ from gitops_ctl.devices.upgrades.ledger.transitions import (
 )
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
-from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies, node_path
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain import recover_drain
 from gitops_ctl.devices.upgrades.steps.fence import release_target, settle_admission
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST, NO_JOURNAL, RemoveRecord, release_device
@@ -197,11 +197,7 @@ async def settle_target(
     upgrade_name: str,
     soaking_since: datetime | None,
 ) -> Upgrade | Unsettled | SoakInProgress | Blocker:
-    """Settle one target as far as possible. Return the settled upgrade, or what is still missing.
-
-    Raises:
-        TransientError, Conflict: the next reconcile repeats the same steps.
-    """
+    """Settle one target as far as possible. Return the settled upgrade, or what is still missing."""
 
     async def evaluate() -> tuple[Upgrade, Unsettled | SoakInProgress | SoakComplete] | Blocker:
         upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
@@ -216,7 +212,7 @@ async def settle_target(
     if isinstance(result, Blocker):
         return result
     upgrade, decision = result
-    if upgrade.admission is not None and upgrade.admission.state == "Settled":
+    if upgrade.is_released:
         return upgrade
     if upgrade.is_outcome_resolved and (waiting := await recover_drain(deps, rollout, target, upgrade)):
         return Unsettled(RECOVERING, waiting)
@@ -237,17 +233,15 @@ async def settle_target(
 async def settle_retired(
     deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, *, upgrade_name: str
 ) -> Upgrade | Blocker:
-    """Release a retired device's lock, record and admission. The caller must set `status.retired` first.
-
-    Raises:
-        TransientError, Conflict: the next reconcile repeats the same steps.
-    """
+    """Release a retired device's lock, record and admission. The caller must set `status.retired` first."""
     upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
     if upgrade is None:
         return Blocker(BlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
     proof = prove_attested(upgrade)
-    if isinstance(proof, Blocker) or (upgrade.admission is not None and upgrade.admission.state == "Settled"):
-        return upgrade if not isinstance(proof, Blocker) else proof
+    if isinstance(proof, Blocker):
+        return proof
+    if upgrade.is_released:
+        return upgrade
     if waiting := await recover_drain(deps, rollout, target, upgrade):
         return Blocker(BlockReason.DRAIN, waiting)
 
@@ -267,17 +261,11 @@ def _remove_record(
     acquisition = get_admitted_acquisition(upgrade)
     if acquisition is None:
         return Blocker(BlockReason.NOT_PROVEN, f"upgrade {upgrade.name} does not name a lock")
-    if (
-        record is None
-        and ledger.last_release_fence is not None
-        and ledger.last_release_fence.topology_lock_id == acquisition.lock_id
-    ):
+    last = ledger.last_release_fence
+    if record is None and last is not None and last.topology_lock_id == acquisition.lock_id:
         return ledger
-    if (
-        record is not None
-        and upgrade.recovery is not None
-        and record.state in {ReservationState.RESERVED, ReservationState.BOUND}
-    ):
+    is_ungranted = record is not None and record.state in {ReservationState.RESERVED, ReservationState.BOUND}
+    if record is not None and is_ungranted and upgrade.recovery is not None:
         # After a restore, a recovery may cover an upgrade that this ledger never granted. Revoke the record like the
         # admission.
         revoked = revoke(ledger, acquisition, child_uid=upgrade.uid, revision=record.control_revision + 1)
@@ -328,12 +316,6 @@ async def read_settlement_inputs(
     deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget
 ) -> SettlementInputs:
     """Read the device, the Node and the policy, uncached."""
-    device = await deps.client.find(device_path(rollout.namespace, target.device_name))
-    node = await deps.client.find(node_path(target.node_name))
-    policy = await deps.read_policy(rollout)
-    return SettlementInputs(
-        device=None if device is None else decode_device(device),
-        node=None if node is None else decode_node(node),
-        policy=policy.record.policy if policy.record is not None else None,
-        now=deps.clock.wall(),
-    )
+    device = await deps.read_device(rollout.namespace, target.device_name)
+    node, record = await deps.read_node(target.node_name), (await deps.read_policy(rollout)).record
+    return SettlementInputs(device, node, record.policy if record is not None else None, deps.clock.wall())

@@ -6,22 +6,27 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.blockers import SURFACED_CHECKS, Blocker, BlockReason
 from gitops_ctl.devices.upgrades.drain.model import DRAINING, RECOVERING
 from gitops_ctl.devices.upgrades.evaluate.active_upgrades import PREPARATION, RolloutStage
-from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, TargetProgress
+from gitops_ctl.devices.upgrades.evaluate.status import (
+    TargetPhase,
+    TargetProgress,
+    build_target_progress,
+    get_soak_start,
+)
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan
 from gitops_ctl.devices.upgrades.plan.epochs import may_rearm
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.admission import admit
-from gitops_ctl.devices.upgrades.steps.bindings import renew_binding
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain import DrainSession
 from gitops_ctl.devices.upgrades.steps.fence import Revocation
 from gitops_ctl.devices.upgrades.steps.grant import check_grantable_if_drained, grant, renew_network_authorization
+from gitops_ctl.devices.upgrades.steps.propagation import renew_binding
 from gitops_ctl.devices.upgrades.steps.recount import hold_reload
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST, check_journal
 from gitops_ctl.devices.upgrades.steps.settlement import SoakInProgress, Unsettled, settle_target
@@ -80,8 +85,8 @@ class TargetSteps:
         plan = UpgradePlan(self.rollout, target, self.account, self.stage.activation(target))
         difference = self.check_conflict(plan, upgrade)
         if difference is not None:
-            return StepResult(self._progress(target, upgrade, TargetPhase.BLOCKED, difference.reason), difference)
-        state = upgrade.admission.state if upgrade.admission is not None else ""
+            return StepResult(_build_progress(target, upgrade, TargetPhase.BLOCKED, difference.reason), difference)
+        state = upgrade.admission_state
         if state == "Settled":
             return StepResult(self._settled_progress(target, upgrade))
         await renew_binding(self.deps, upgrade)
@@ -117,8 +122,8 @@ class TargetSteps:
         if isinstance(stop, Blocker):
             return self._block_grant(target, upgrade, stop)
         if stop.reason not in {DRAINING, RECOVERING}:
-            return StepResult(self._progress(target, upgrade, TargetPhase.BLOCKED, stop.reason, stop.message))
-        progress = self._progress(target, upgrade, TargetPhase.RUNNING, stop.reason, stop.message)
+            return StepResult(_build_progress(target, upgrade, TargetPhase.BLOCKED, stop.reason, stop.message))
+        progress = _build_progress(target, upgrade, TargetPhase.RUNNING, stop.reason, stop.message)
         return StepResult(progress, until=self.deps.clock.wall() + _DRAIN_POLL)
 
     async def _step_revoked(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
@@ -131,7 +136,7 @@ class TargetSteps:
         # A re-armed target waits like one without an upgrade: for the canaries, their pause and any soak.
         waits = may_rearm(upgrade, epoch=self.rollout.effective.number)
         return StepResult(
-            self._progress(target, upgrade, TargetPhase.WAITING if waits else TargetPhase.BLOCKED, reason)
+            _build_progress(target, upgrade, TargetPhase.WAITING if waits else TargetPhase.BLOCKED, reason)
         )
 
     async def _step_running(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
@@ -143,7 +148,7 @@ class TargetSteps:
         if full:
             # Not Blocked: that would stop admissions, including an unfinished one that this target waits for.
             return StepResult(
-                self._progress(target, upgrade, TargetPhase.RUNNING, BlockReason.UNAVAILABLE_BUDGET, full)
+                _build_progress(target, upgrade, TargetPhase.RUNNING, BlockReason.UNAVAILABLE_BUDGET, full)
             )
         return StepResult(self._running_progress(target, upgrade))
 
@@ -157,10 +162,7 @@ class TargetSteps:
             },
             "spec": upgrade.spec,
         }
-        difference = plan.diff(obj)
-        if not difference:
-            return None
-        return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {upgrade.name} differs from the plan in {difference}")
+        return plan.check_stored(obj)
 
     async def _grant(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
         """Admit the upgrade if needed, and grant it once the worker has acknowledged it."""
@@ -168,7 +170,7 @@ class TargetSteps:
             result = await admit(self.deps, self.rollout, target, activation=self.stage.activation(target))
             if isinstance(result, Blocker):
                 return self._block(target, upgrade, TargetPhase.BLOCKED, result.target_reason, result)
-            return StepResult(self._progress(target, upgrade, TargetPhase.ADMITTED, "AdmissionBindingRecovered"))
+            return StepResult(_build_progress(target, upgrade, TargetPhase.ADMITTED, "AdmissionBindingRecovered"))
         activation = self.stage.activation(target)
         granted = await grant(self.deps, self.rollout, target, upgrade_name=upgrade.name, activation=activation)
         if isinstance(granted, Blocker):
@@ -181,20 +183,19 @@ class TargetSteps:
         return self._block(target, upgrade, TargetPhase.ADMITTED, blocker.reason, blocker)
 
     async def _settle(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
-        result = await settle_target(
-            self.deps, self.rollout, target, upgrade_name=upgrade.name, soaking_since=self._soaking_since(target)
-        )
+        since = get_soak_start(self.before.get(target.device_uid))
+        result = await settle_target(self.deps, self.rollout, target, upgrade_name=upgrade.name, soaking_since=since)
         if isinstance(result, Blocker):
             return self._block(target, upgrade, TargetPhase.BLOCKED, result.reason, result)
         if isinstance(result, SoakInProgress):
             message = f"healthy since the change; soaking until {to_rfc3339(result.until)}"
-            progress = self._progress(target, upgrade, TargetPhase.SOAKING, "HealthyPostMutationSoak", message)
+            progress = _build_progress(target, upgrade, TargetPhase.SOAKING, "HealthyPostMutationSoak", message)
             return StepResult(progress, until=result.until)
         if isinstance(result, Unsettled):
             phase = (
                 TargetPhase.BLOCKED if result.reason in {HEALTH_GATE, HISTORY_LOST, RECOVERING} else TargetPhase.RUNNING
             )
-            return StepResult(self._progress(target, upgrade, phase, result.reason, result.message))
+            return StepResult(_build_progress(target, upgrade, phase, result.reason, result.message))
         return StepResult(self._settled_progress(target, result))
 
     async def settle_cancelled(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
@@ -204,7 +205,7 @@ class TargetSteps:
             if not upgrade.claims and (lost := await check_journal(self.deps, upgrade.namespace, upgrade.device_name)):
                 return self._block(target, upgrade, TargetPhase.CANCELLING, lost.check, lost)
             new_reason = "AcceptedMutationConverging" if upgrade.claims else "CancelledBeforeMutation"
-            return StepResult(self._progress(target, upgrade, TargetPhase.CANCELLING, new_reason))
+            return StepResult(_build_progress(target, upgrade, TargetPhase.CANCELLING, new_reason))
         result = await self._settle(target, upgrade)
         phase, reason = result.progress.phase, result.progress.reason
         if phase is TargetPhase.BLOCKED or phase is TargetPhase.RUNNING:
@@ -217,36 +218,31 @@ class TargetSteps:
         before = self.before.get(target.device_uid)
         if before is not None and before.leaf_uid in {"", upgrade.uid} and before.phase in _NOT_BEGUN:
             return StepResult(replace(before, leaf_name=upgrade.name, leaf_uid=upgrade.uid))
-        return StepResult(self._progress(target, upgrade, TargetPhase.ADMITTED, ""))
-
-    def _soaking_since(self, target: FrozenTarget) -> datetime | None:
-        before = self.before.get(target.device_uid)
-        if before is None or before.phase is not TargetPhase.SOAKING or not before.since:
-            return None
-        return from_rfc3339(before.since)
+        return StepResult(_build_progress(target, upgrade, TargetPhase.ADMITTED, ""))
 
     def _settled_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
         if upgrade.recovery is not None:
             # A recovery ends a target, but never as a success.
-            return self._progress(target, upgrade, TargetPhase.FAILED, upgrade.recovery.outcome)
+            return _build_progress(target, upgrade, TargetPhase.FAILED, upgrade.recovery.outcome)
         if upgrade.is_failed:
-            return self._progress(target, upgrade, TargetPhase.FAILED, upgrade.phase)
+            return _build_progress(target, upgrade, TargetPhase.FAILED, upgrade.phase)
         # Success alone would suggest that a staged device runs the target.
         message = get_str(upgrade.status, "message") if upgrade.phase == "StagedForNextBoot" else ""
-        return self._progress(target, upgrade, TargetPhase.SUCCEEDED, "HealthGatePassed", message)
+        return _build_progress(target, upgrade, TargetPhase.SUCCEEDED, "HealthGatePassed", message)
 
     def _running_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
         """An interrupted install is observed until its deadline, so show its message on what is unproven."""
         message = get_str(upgrade.status, "message") if upgrade.phase == TRANSFER_INTERRUPTED else ""
-        return self._progress(target, upgrade, TargetPhase.RUNNING, upgrade.phase or "Granted", message)
+        return _build_progress(target, upgrade, TargetPhase.RUNNING, upgrade.phase or "Granted", message)
 
     def _block(
         self, target: FrozenTarget, upgrade: Upgrade, phase: TargetPhase, reason: str, blocker: Blocker
     ) -> StepResult:
-        progress = self._progress(target, upgrade, phase, reason, blocker.message)
+        progress = _build_progress(target, upgrade, phase, reason, blocker.message)
         return StepResult(progress, blocker if blocker.reason in ROLLOUT_WIDE_REASONS else None)
 
-    def _progress(
-        self, target: FrozenTarget, upgrade: Upgrade, phase: TargetPhase, reason: str, message: str = ""
-    ) -> TargetProgress:
-        return TargetProgress(target.device_name, target.device_uid, phase, reason, message, upgrade.name, upgrade.uid)
+
+def _build_progress(
+    target: FrozenTarget, upgrade: Upgrade, phase: TargetPhase, reason: str, message: str = ""
+) -> TargetProgress:
+    return build_target_progress(target, phase, reason, message, upgrade)

@@ -9,7 +9,7 @@ from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import TAINT_KEY
-from gitops_ctl.devices.upgrades.drain.placement import REQUIRED
+from gitops_ctl.devices.model.placement import REQUIRED
 from gitops_ctl.devices.upgrades.validation.rules import EXTERNAL_HINT, is_run_externally
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.shape import ObjectDiagnostic

@@ -19,8 +19,7 @@ from gitops_ctl.devices.model.ledger.codec import decode_ledger
 from gitops_ctl.devices.model.policy.evaluate import parse_policy, semantic_hash, structural_hash
 from gitops_ctl.devices.model.receipt import invalidation_hash, receipt_hash, source_identity_hash
 from gitops_ctl.devices.upgrades.evaluate.activation import authorization_hash
-from gitops_ctl.devices.upgrades.plan.hashing import hash_and_size, order_snapshot, published_hash_input
-from gitops_ctl.devices.upgrades.plan.intent import intent_hash
+from gitops_ctl.devices.upgrades.plan.hashing import hash_and_size, intent_hash, order_snapshot, published_hash_input
 from gitops_ctl.devices.upgrades.verify.mismatch import explain_mismatch
 
 

@@ -13,6 +13,7 @@ from gitops_ctl.devices.model.encoding import compact_json, sha256_json
 from gitops_ctl.devices.model.identity import child_name, reservation_id
 from gitops_ctl.devices.upgrades.plan.field_order import order_plan
 from gitops_ctl.devices.upgrades.plan.hashing import published_hash_input
+from gitops_ctl.documents.pointer import format_pointer
 
 FieldPath = tuple[str | int, ...]
 Variant = tuple[FieldPath, JsonValue, str]
@@ -41,23 +42,13 @@ _PLAN_DEFAULTS: Final[tuple[tuple[FieldPath, JsonValue], ...]] = (
 )
 
 
-def explain_mismatch(rollout: JsonObject, published: str, others: Iterable[Variant] = ()) -> str:
-    """Describe the single field change that gives the published hash, if there is one.
-
-    Args:
-        published: the expected hash.
-        others: additional candidates, taken from related objects.
-    """
+def explain_mismatch(rollout: JsonObject, published: str) -> str:
+    """Describe the single field change that gives the published hash, if there is one."""
     plan_input = published_hash_input(rollout)
-    for path, value, description in (*others, *_iter_variants(rollout, plan_input)):
+    for path, value, description in _iter_variants(rollout, plan_input):
         if sha256_json(_apply_variant(plan_input, path, value)) == published:
-            return f"the published hash matches with {pointer(path)} {description}"
+            return f"the published hash matches with {format_pointer(path)} {description}"
     return _NO_SINGLE_FIELD
-
-
-def pointer(path: FieldPath) -> str:
-    """Return the JSON pointer of a field in the hash input."""
-    return "".join(f"/{str(step).replace('~', '~0').replace('/', '~1')}" for step in path)
 
 
 def build_variant(path: FieldPath, value: JsonValue) -> Variant:

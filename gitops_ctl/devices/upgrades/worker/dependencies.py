@@ -6,7 +6,7 @@ The worker process injects real clients. Tests inject an in-memory API server an
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
-from typing import NamedTuple, Protocol, TypeAlias
+from typing import Protocol, TypeAlias
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.devices.access.credentials import SshEndpoint
@@ -23,6 +23,7 @@ from gitops_ctl.devices.drivers.operations import (
 )
 from gitops_ctl.devices.model.claim_gate import WorkerRuntime
 from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.model.worker_revision import DeviceSecrets
 from gitops_ctl.devices.worker.device_context import NetconfSessionFactory
 from gitops_ctl.kube.client import KubeClient
 
@@ -39,14 +40,6 @@ class MaintenanceLease(Protocol):
         ...
 
 
-class SecretVersions(NamedTuple):
-    """The resourceVersions of the device's Secrets, empty where there is none. Field names are hashed."""
-
-    credential: str = ""
-    tls: str = ""
-    provisioning: str = ""
-
-
 @dataclass(frozen=True, slots=True)
 class UpgradeAccess:
     """Everything needed to reach one device for one action.
@@ -57,6 +50,7 @@ class UpgradeAccess:
         open_download: starts a download of the image; None for an upgrade without one.
         chassis: the declared identity, in canonical form. A session with any other chassis is rejected.
         driver: the `spec.driver` that the credentials were loaded for.
+        secret_versions: the resourceVersions of the device's Secrets.
         maintenance: the device's maintenance Lease.
         lock: held during sessions with the device, except for a transfer.
     """
@@ -64,7 +58,7 @@ class UpgradeAccess:
     runtime: WorkerRuntime
     gnoi: GnoiTarget | None
     netconf: SshEndpoint | None
-    secret_versions: SecretVersions
+    secret_versions: DeviceSecrets
     chassis: str
     driver: str
     maintenance: MaintenanceLease

@@ -4,7 +4,7 @@ Secrets are read again for every action. The gate compares the loaded revision w
 session uses a rotated credential.
 """
 
-from contextlib import AbstractAsyncContextManager
+from functools import partial
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
@@ -12,7 +12,6 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.core.url_policy import parse_image_url
 from gitops_ctl.devices.access.images.credentials import parse_image_login
-from gitops_ctl.devices.access.images.download import Download
 from gitops_ctl.devices.access.images.spool import DownloadOpener
 from gitops_ctl.devices.drivers.operations import (
     UPGRADE,
@@ -20,7 +19,7 @@ from gitops_ctl.devices.drivers.operations import (
 from gitops_ctl.devices.drivers.registry import list_drivers
 from gitops_ctl.devices.model.claim_gate import WorkerRuntime
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.worker.dependencies import SecretVersions, UpgradeAccess, UpgradeDependencies
+from gitops_ctl.devices.upgrades.worker.dependencies import UpgradeAccess, UpgradeDependencies
 from gitops_ctl.devices.upgrades.worker.reconciler import UpgradeReconciler
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.devices.worker.network import maintenance
@@ -59,20 +58,11 @@ class UpgradeExecutor:
         Raises:
             GitopsError: the caller should retry.
         """
-
-        async def access(current: Upgrade) -> UpgradeAccess:
-            return await self._build_access(context, current)
-
+        access = partial(self._build_access, context)
         return await self._reconciler.reconcile(access, namespace=key.namespace, name=key.name)
 
     async def _build_access(self, context: DeviceContext, upgrade: Upgrade) -> UpgradeAccess:
-        is_current = True
-        try:
-            credentials = await context.reload_credentials()
-        except GitopsError:
-            if context.credentials is None:
-                raise
-            credentials, is_current = context.credentials, False
+        credentials, error = await context.reload_or_keep()
         open_download, source_problem = await self._resolve_source(upgrade)
         uid, generation = credentials.device_version
         is_bound = uid == upgrade.binding.device_uid and upgrade.accepts_generation(generation)
@@ -84,13 +74,13 @@ class UpgradeExecutor:
                 pod_name=identity.pod_name,
                 pod_uid=identity.pod_uid,
                 loaded_revision=credentials.revision,
-                has_current_secrets=is_current,
+                has_current_secrets=error is None,
                 drivers=tuple(list_drivers(UPGRADE.name)),
                 source_problem=source_problem,
             ),
             gnoi=credentials.target if is_bound else None,
             netconf=credentials.endpoint if is_bound else None,
-            secret_versions=SecretVersions(*credentials.versions),
+            secret_versions=credentials.versions,
             chassis=upgrade.admission.physical_identity if upgrade.admission is not None else "",
             driver=credentials.driver,
             maintenance=_DeviceMaintenance(self._deps, context),
@@ -116,10 +106,7 @@ class UpgradeExecutor:
         except GitopsError as error:
             return None, error.message
 
-        def open_download() -> AbstractAsyncContextManager[Download]:
-            return self._deps.sources.download(endpoint, login)
-
-        return open_download, ""
+        return partial(self._deps.sources.download, endpoint, login), ""
 
 
 class _DeviceMaintenance:

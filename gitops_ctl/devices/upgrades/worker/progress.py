@@ -8,9 +8,9 @@ from typing import Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.access.gnoi.install_stream import InstallProgress
 from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.upgrades.worker.status import set_progress
 from gitops_ctl.devices.upgrades.worker.store import UpgradeStore
 
 PROGRESS_INTERVAL_S: Final = 5.0
@@ -40,12 +40,6 @@ class ProgressReporter:
             self._changed.clear()
             self._reported_s = self._clock.boot_s()
             try:
-                await self._store.patch_status_unchecked(self._upgrade, self._build_patch())
+                await self._store.patch_status_unchecked(self._upgrade, set_progress(self._sent, self._total))
             except GitopsError:
                 continue
-
-    def _build_patch(self) -> JsonObject:
-        percent = min(100, self._sent * 100 // self._total) if self._total else 0
-        return {
-            "transferProgress": {"bytesTransferred": self._sent, "totalBytes": self._total, "percent": percent},
-        }

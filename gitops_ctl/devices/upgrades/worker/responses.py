@@ -14,6 +14,7 @@ from gitops_ctl.devices.upgrades.worker.status import (
     StatusPatch,
     mark_ended,
     set_conditions,
+    set_progress,
 )
 from gitops_ctl.devices.upgrades.worker.steps.evaluate import COMMIT_ACCEPTED
 
@@ -76,10 +77,7 @@ def _describe_transfer(upgrade: Upgrade, stage: str, version: str, sent: int) ->
 
 
 def _set_progress(sent: int, total: object) -> StatusPatch:
-    if not sent or not isinstance(total, int):
-        return {}
-    percent = min(100, sent * 100 // total)
-    return {"transferProgress": {"bytesTransferred": sent, "totalBytes": total, "percent": percent}}
+    return set_progress(sent, total) if sent and isinstance(total, int) else {}
 
 
 def _build_reason(call: str, kind: str) -> str:

@@ -105,10 +105,9 @@ def report_waiting(upgrade: Upgrade, reason: str, message: str, *, now: datetime
     """Report why the upgrade is waiting; empty if the status already says so."""
     shortened = truncate(message, limit=MESSAGE_LIMIT)
     stored = get_condition(upgrade.status, "Ready") or {}
-    if (get_str(stored, "reason"), get_str(stored, "message"), get_str(upgrade.status, "message")) == (
-        reason,
-        shortened,
-        shortened,
+    if (
+        get_str(stored, "reason") == reason
+        and get_str(stored, "message") == get_str(upgrade.status, "message") == shortened
     ):
         return {}
     return {"message": shortened, **set_conditions(upgrade, Condition("Ready", "False", reason, shortened), now=now)}
@@ -170,12 +169,17 @@ def add_claims(upgrade: Upgrade, claims: Iterable[JournalClaim]) -> StatusPatch:
         patch[MARKER_FIELDS[stage]] = True
         if stage in INSTALL_STAGES:
             # The progress of an earlier install says nothing about this one.
-            total = get_int(upgrade.status, "sourceSize")
-            patch["transferProgress"] = {"bytesTransferred": 0, "totalBytes": total, "percent": 0}
+            patch |= set_progress(0, get_int(upgrade.status, "sourceSize"))
         starts = [name for name in _START_FIELDS[stage] if not get_str(upgrade.status, name)]
         patch |= {name: claim.claimed_at for name in starts if name not in patch}
     ordered: list[JsonValue] = [entries[stage] for stage in sorted(entries)]
     return patch | {"managedMutationClaims": ordered}
+
+
+def set_progress(sent: int, total: int) -> StatusPatch:
+    """Set the progress of a transfer, in bytes."""
+    percent = min(100, sent * 100 // total) if total else 0
+    return {"transferProgress": {"bytesTransferred": sent, "totalBytes": total, "percent": percent}}
 
 
 def get_last_stage(upgrade: Upgrade) -> str:

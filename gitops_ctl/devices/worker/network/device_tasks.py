@@ -1,60 +1,31 @@
 """The network worker's periodic tasks for one device: report, samples, preflights and Lease."""
 
 import asyncio
-from collections.abc import Callable
-from dataclasses import dataclass
 from functools import partial
 
 from gitops_ctl.core.periodic import PeriodicTask
-from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.devices.worker.network.images import ImageChecker
 from gitops_ctl.devices.worker.network.maintenance import release_if_orphaned
-from gitops_ctl.devices.worker.network.preflight import PreflightQueries, PreflightRunner
-from gitops_ctl.devices.worker.network.report import ReservationQueries, WorkerReporter
-from gitops_ctl.devices.worker.network.rollout_requests import PreflightRequest, SampleRequirements
+from gitops_ctl.devices.worker.network.preflight import PreflightRunner
+from gitops_ctl.devices.worker.network.report import WorkerReporter
+from gitops_ctl.devices.worker.network.rollout_requests import CachedRollouts
 from gitops_ctl.devices.worker.network.sampler import NetworkSampler
-
-
-@dataclass(frozen=True, slots=True)
-class CacheQueries:
-    """Queries of the worker's caches. The first argument is the UID of a device."""
-
-    get_sample_requirements: Callable[[str], SampleRequirements]
-    list_requests: Callable[[str], tuple[PreflightRequest, ...]]
-    list_ended_rollouts: Callable[[], frozenset[str]]
-    find_unsupported_call: Callable[[str, str], str]
-    list_upgrades: Callable[[str], tuple[Upgrade, ...]]
-    is_reserved: Callable[[str], bool]
 
 
 class DeviceTasks:
     """Runs the periodic tasks of one device until it is cancelled."""
 
     def __init__(
-        self, deps: NetworkWorkerDependencies, context: DeviceContext, *, images: ImageChecker, queries: CacheQueries
+        self, deps: NetworkWorkerDependencies, context: DeviceContext, *, images: ImageChecker, cached: CachedRollouts
     ) -> None:
         self.context = context
         self._deps = deps
-        reservations = ReservationQueries(
-            lambda: queries.list_upgrades(self._uid),
-            lambda: queries.is_reserved(self._uid),
-            lambda: queries.list_requests(self._uid),
-        )
-        reporter = WorkerReporter(deps, context, queries=reservations)
-        sampler = NetworkSampler(deps, context, get_requirements=queries.get_sample_requirements)
-        preflights = PreflightRunner(
-            deps,
-            context,
-            images=images,
-            queries=PreflightQueries(queries.list_requests, queries.list_ended_rollouts, queries.find_unsupported_call),
-        )
-        lease = partial(release_if_orphaned, deps, context)
         actions = (
-            ("report", reporter.run_once),
-            ("sample", sampler.run_once),
-            ("preflight", preflights.run_once),
-            ("lease", lease),
+            ("report", WorkerReporter(deps, context, cached=cached).run_once),
+            ("sample", NetworkSampler(deps, context, cached=cached).run_once),
+            ("preflight", PreflightRunner(deps, context, images=images, cached=cached).run_once),
+            ("lease", partial(release_if_orphaned, deps, context)),
         )
         retry_s = deps.intervals.worker_poll_s
         self._tasks = tuple(
@@ -63,11 +34,6 @@ class DeviceTasks:
         )
         context.on_reload = self.on_rollout_change
         self._last_inputs = ""
-
-    @property
-    def _uid(self) -> str:
-        device = self.context.device
-        return device.uid if device is not None else ""
 
     async def run(self) -> None:
         """Run all tasks. Their starts are spread out, except for the report."""

@@ -71,9 +71,5 @@ def find_history_problem(journal: ClaimJournal, device: Device | None, upgrade: 
     report = device.worker_report.journal if device.worker_report is not None else None
     if report is not None and report.state != JOURNAL_READY:
         return f"the device's journal state is {report.state}"
-    return describe_unknown_claims(journal, list_unknown_claims(journal, (upgrade,)))
-
-
-def describe_unknown_claims(journal: ClaimJournal, unknown: tuple[str, ...]) -> str:
-    """Return a message about claims that the journal lacks; empty if there are none."""
+    unknown = list_unknown_claims(journal, (upgrade,))
     return f"journal {journal.id} lacks claims that the cluster has: {format_list(unknown)}" if unknown else ""

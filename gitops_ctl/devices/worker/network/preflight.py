@@ -4,7 +4,7 @@ It runs for each new plan, when the device, its Secrets or the plan change, and 
 that cannot be evaluated is Unknown and counts as failed.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Final
 
@@ -35,7 +35,12 @@ from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
 from gitops_ctl.devices.worker.network.images import ImageChecker, ImageCheckResult
-from gitops_ctl.devices.worker.network.rollout_requests import PreflightRequest
+from gitops_ctl.devices.worker.network.rollout_requests import (
+    CachedRollouts,
+    PreflightRequest,
+    find_unsupported_call,
+    list_ended_rollouts,
+)
 
 MAX_ENTRIES: Final = 8
 _UNKNOWN_SIZE: Final = "the image size is unknown"
@@ -64,36 +69,16 @@ class PreflightObservation:
     unsupported_call: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class PreflightQueries:
-    """Queries of the worker's caches. The first argument is the UID of a device.
-
-    Attributes:
-        list_requests: returns the preflights to run.
-        list_ended_rollouts: returns the UIDs of the rollouts that have ended.
-        find_unsupported_call: returns a message if an upgrade found that the given version lacks a gNOI call.
-    """
-
-    list_requests: Callable[[str], tuple[PreflightRequest, ...]]
-    list_ended_rollouts: Callable[[], frozenset[str]]
-    find_unsupported_call: Callable[[str, str], str]
-
-
 class PreflightRunner:
     """Runs the preflights of one device."""
 
     def __init__(
-        self,
-        deps: NetworkWorkerDependencies,
-        context: DeviceContext,
-        *,
-        images: ImageChecker,
-        queries: PreflightQueries,
+        self, deps: NetworkWorkerDependencies, context: DeviceContext, *, images: ImageChecker, cached: CachedRollouts
     ) -> None:
         self._deps = deps
         self._context = context
         self._images = images
-        self._queries = queries
+        self._cached = cached
         self._last_runs: dict[str, _LastRun] = {}
 
     async def run_once(self) -> float | None:
@@ -105,12 +90,9 @@ class PreflightRunner:
         device, credentials = self._context.device, self._context.credentials
         if device is None or credentials is None or device.deleting or device.retired is not None:
             return None
-        requests = self._queries.list_requests(device.uid)
-        self._last_runs = {
-            uid: last_run
-            for uid, last_run in self._last_runs.items()
-            if uid in {request.rollout_uid for request in requests}
-        }
+        requests = self._cached.list_requests(device.uid)
+        wanted = {request.rollout_uid for request in requests}
+        self._last_runs = {uid: last_run for uid, last_run in self._last_runs.items() if uid in wanted}
         for request in requests:
             if self._get_seconds_left(device, credentials, request) <= 0:
                 await self._run_preflight(device, credentials, request)
@@ -129,7 +111,8 @@ class PreflightRunner:
     async def _run_preflight(self, device: Device, credentials: DeviceCredentials, request: PreflightRequest) -> None:
         observed = await self._observe(credentials)
         image = ImageCheckResult((), None) if request.preinstalled else await self._images.check(request)
-        observed = replace(observed, unsupported_call=self._queries.find_unsupported_call(device.uid, observed.running))
+        unsupported = find_unsupported_call(device.uid, observed.running, self._cached.upgrades())
+        observed = replace(observed, unsupported_call=unsupported)
         checks = build_checks(observed, image, request, block=self._deps.block_on_unsaved)
         if self._context.credentials is not credentials:
             return  # the credentials changed; the next run uses the new ones
@@ -200,7 +183,7 @@ class PreflightRunner:
         stored = get_objects(await self._deps.client.get(path), "status", "preflight")
         if any(self._is_up_to_date(item, entry) for item in stored):
             return
-        entries = merge_entry(stored, entry, ended=self._queries.list_ended_rollouts())
+        entries = merge_entry(stored, entry, ended=list_ended_rollouts(self._cached.rollouts()))
         await self._deps.patch_device_status(device, {"preflight": list(entries)})
 
     def _is_up_to_date(self, stored: JsonObject, entry: JsonObject) -> bool:

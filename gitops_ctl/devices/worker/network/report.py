@@ -4,8 +4,6 @@ The report is written when one of its fields changes, never on a timer.
 """
 
 import asyncio
-from collections.abc import Callable
-from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
@@ -29,42 +27,23 @@ from gitops_ctl.devices.worker.network.journal_check import (
     list_unknown_claims,
     may_be_activating,
 )
-from gitops_ctl.devices.worker.network.rollout_requests import PreflightRequest
+from gitops_ctl.devices.worker.network.rollout_requests import CachedRollouts, is_reserved
 
 HISTORY_LOST: Final = "HistoryLost"
-
-
-@dataclass(frozen=True, slots=True)
-class ReservationQueries:
-    """Queries of the worker's caches about who has reserved a device.
-
-    Attributes:
-        list_upgrades: returns the upgrades of the device.
-        is_reserved: returns True if a rollout's status says that it has started on the device.
-        list_requests: returns the rollouts that target the device and have no upgrade for it in the cluster.
-    """
-
-    list_upgrades: Callable[[], tuple[Upgrade, ...]]
-    is_reserved: Callable[[], bool]
-    list_requests: Callable[[], tuple[PreflightRequest, ...]]
-
-    def list_pending_versions(self) -> set[str]:
-        """Return the versions that a rollout may still activate.
-
-        The approval for a prepared device may be in Git but missing from a restored cluster.
-        """
-        return {item.version for item in self.list_requests()} | {
-            item.target_version for item in find_retained(self.list_upgrades())
-        }
 
 
 class WorkerReporter:
     """Writes the report of one device."""
 
-    def __init__(self, deps: NetworkWorkerDependencies, context: DeviceContext, *, queries: ReservationQueries) -> None:
+    def __init__(self, deps: NetworkWorkerDependencies, context: DeviceContext, *, cached: CachedRollouts) -> None:
         self._deps = deps
         self._context = context
-        self._queries = queries
+        self._cached = cached
+
+    @property
+    def _uid(self) -> str:
+        device = self._context.device
+        return device.uid if device is not None else ""
 
     async def run_once(self) -> float | None:
         """Reload the credentials, write the report, and return the seconds until the next run.
@@ -72,14 +51,7 @@ class WorkerReporter:
         Raises:
             GitopsError: a read or write failed. As much as possible is reported first.
         """
-        unreadable: GitopsError | None = None
-        try:
-            credentials = await self._context.reload_credentials()
-        except GitopsError as error:
-            unreadable, kept = error, self._context.credentials
-            if kept is None:
-                raise
-            credentials = kept
+        credentials, unreadable = await self._context.reload_or_keep()
         device = self._context.device
         if device is not None:
             await self._write(device, credentials)
@@ -147,13 +119,12 @@ class WorkerReporter:
         journal = self._deps.journal
         if journal.get_state(device.uid, get_reported_journal(device)) != JOURNAL_READY:
             return False
-        return not list_unknown_claims(journal, self._queries.list_upgrades())
+        return not list_unknown_claims(journal, self._cached.list_upgrades(self._uid))
 
     def _is_reserved(self, device: Device) -> bool:
         """Return True if a lock, a rollout or an upgrade shows that the device is reserved."""
-        return (
-            device.lock is not None or self._queries.is_reserved() or any(map(_is_open, self._queries.list_upgrades()))
-        )
+        is_started = device.lock is not None or is_reserved(self._uid, self._cached.rollouts())
+        return is_started or any(map(_is_open, self._cached.list_upgrades(self._uid)))
 
     async def _is_quiescent(self) -> bool:
         """Return True if the device is idle at a known version, with no sign of a pending activation."""
@@ -176,7 +147,10 @@ class WorkerReporter:
                 verified = await software.verify()
         if find_quiescence_problem(install, verified=verified.version):
             return False
-        return not any(may_be_activating(install.value, version=item) for item in self._queries.list_pending_versions())
+        # The approval for a prepared device may be in Git but missing from a restored cluster.
+        prepared = (item.target_version for item in find_retained(self._cached.list_upgrades(self._uid)))
+        pending = {*prepared, *(item.version for item in self._cached.list_requests(self._uid))}
+        return not any(may_be_activating(install.value, version=version) for version in pending)
 
 
 def _is_open(upgrade: Upgrade) -> bool:

@@ -3,15 +3,15 @@
 These are pure functions over the cached rollouts and upgrades.
 """
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S, freshness_limit
 from gitops_ctl.devices.model.network_gate import NetworkRules
-from gitops_ctl.devices.model.upgrade import INSTALL_S, PREPARE_ONLY, TERMINAL, decode_upgrade
+from gitops_ctl.devices.model.upgrade import INSTALL_S, PREPARE_ONLY, TERMINAL, Upgrade, decode_upgrade
 
 ENDED_PHASES: Final = ("Succeeded", "Failed", "Cancelled")
 """Phases in which a rollout starts nothing more."""
@@ -58,6 +58,22 @@ class PreflightRequest:
     install_s: int
     max_bytes_per_s: int = 0
     prepares: bool = False
+
+
+class CachedRollouts(NamedTuple):
+    """Return the rollouts and the upgrades of the namespace, as the worker's informers have them at the moment."""
+
+    rollouts: Callable[[], Sequence[JsonObject]]
+    upgrades: Callable[[], Sequence[JsonObject]]
+
+    def list_requests(self, device_uid: str) -> tuple[PreflightRequest, ...]:
+        return list_preflight_requests(device_uid, self.rollouts(), self.upgrades())
+
+    def list_upgrades(self, device_uid: str) -> tuple[Upgrade, ...]:
+        own = (
+            obj for obj in self.upgrades() if get_str(obj, "metadata", "annotations", names.DEVICE_UID) == device_uid
+        )
+        return tuple(map(decode_upgrade, own))
 
 
 def get_sample_requirements(

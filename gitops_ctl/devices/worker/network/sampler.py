@@ -4,17 +4,10 @@ A sample is written only into a `healthObservation` that the manager has created
 incomplete sample, and is not contacted again until the next one is due.
 """
 
-from collections.abc import Callable
-
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading
-from gitops_ctl.devices.access.operational.network_sample import (
-    SampleCollector,
-    SampleRun,
-    build_failed_sample,
-    build_sample,
-)
+from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
 from gitops_ctl.devices.drivers.operations import (
     STATE,
     require_capability,
@@ -24,7 +17,11 @@ from gitops_ctl.devices.model.identity import canonical_identity, device_identit
 from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
-from gitops_ctl.devices.worker.network.rollout_requests import SampleRequirements
+from gitops_ctl.devices.worker.network.rollout_requests import (
+    CachedRollouts,
+    SampleRequirements,
+    get_sample_requirements,
+)
 
 OPTIONAL_FIELDS = ("unknownReason",)
 """Fields that a sample may omit. The patch clears them, so that no old value remains."""
@@ -33,17 +30,10 @@ OPTIONAL_FIELDS = ("unknownReason",)
 class NetworkSampler:
     """Collects the samples of one device."""
 
-    def __init__(
-        self,
-        deps: NetworkWorkerDependencies,
-        context: DeviceContext,
-        *,
-        get_requirements: Callable[[str], SampleRequirements],
-    ) -> None:
-        """`get_requirements` returns the requirements for the device with a given UID."""
+    def __init__(self, deps: NetworkWorkerDependencies, context: DeviceContext, *, cached: CachedRollouts) -> None:
         self._deps = deps
         self._context = context
-        self._get_requirements = get_requirements
+        self._cached = cached
         self._latest: JsonObject = {}
 
     async def run_once(self) -> float | None:
@@ -55,7 +45,9 @@ class NetworkSampler:
         device, credentials = self._context.device, self._context.credentials
         if device is None or credentials is None or not _needs_samples(device):
             return None
-        requirements = self._get_requirements(device.uid)
+        requirements = get_sample_requirements(
+            device.uid, self._cached.rollouts(), policy_s=self._deps.freshness_s, is_ready=device.phase == "Ready"
+        )
         if (left_s := self._get_seconds_left(device, credentials, requirements)) > 0:
             return left_s
         sample = await self._collect(device, credentials, requirements)
@@ -82,24 +74,18 @@ class NetworkSampler:
     async def _collect(
         self, device: Device, credentials: DeviceCredentials, requirements: SampleRequirements
     ) -> JsonObject:
-        chassis, started, problem = canonical_identity(device.physical_identity), self._deps.clock.wall(), ""
-        reading: DeviceReading[Connectivity] | None = None
+        chassis, started = canonical_identity(device.physical_identity), self._deps.clock.wall()
         try:
-            connectivity, serial = await self._context.run_until_rotated(self._read(credentials, chassis))
+            reading, serial = await self._context.run_until_rotated(self._read(credentials, chassis))
             if serial.value:
                 chassis = canonical_identity(serial.value)
-            reading = (
-                connectivity if serial.value else DeviceReading(connectivity.value, (*serial.gaps, *connectivity.gaps))
-            )
+            else:
+                reading = DeviceReading(reading.value, (*serial.gaps, *reading.gaps))
         except GitopsError as error:
-            reading, problem = None, f"{error.reason}: {error.message}"
+            reading = DeviceReading(Connectivity(), (f"{error.reason}: {error.message}",))
         collector = SampleCollector(self._deps.identity.pod_uid, credentials.revision, device_identity_hash(chassis))
         run = SampleRun(started, self._deps.clock.wall(), self._get_next_sequence(device), requirements.interfaces)
-        return (
-            build_failed_sample(problem, collector=collector, run=run)
-            if reading is None
-            else build_sample(reading, collector=collector, run=run)
-        )
+        return build_sample(reading, collector=collector, run=run)
 
     async def _read(
         self, credentials: DeviceCredentials, declared: str

@@ -6,21 +6,20 @@ reports, but claims nothing.
 
 import asyncio
 from collections.abc import Callable, Iterable
+from functools import partial
 from typing import Final, Protocol
 
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.periodic import PeriodicTask
-from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import get_handoff_phase
-from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.devices.worker.network import rollout_requests
-from gitops_ctl.devices.worker.network.device_tasks import CacheQueries, DeviceTasks
+from gitops_ctl.devices.worker.network.device_tasks import DeviceTasks
 from gitops_ctl.devices.worker.network.images import ImageChecker
 from gitops_ctl.devices.worker.watches import KeyedTasks
-from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE
+from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE, Resource
 from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming, run_informers
 
@@ -29,7 +28,7 @@ DRAIN_S: Final = 25.0
 
 
 class UpgradeRunner(Protocol):
-    """Executes upgrades. `rollout.worker` implements it."""
+    """Executes upgrades. `upgrades.worker` implements it."""
 
     async def reconcile(self, context: DeviceContext, key: NamespacedName) -> float | None:
         """Reconcile an upgrade. Return the seconds until the next reconcile, or None to wait for a change."""
@@ -129,34 +128,15 @@ class NetworkWorker:
         self._images.retain(rollout_requests.list_sources_in_use(self._list_cached(ROLLOUT)))
 
     def _start_device(self, key: NamespacedName) -> None:
-        queries = CacheQueries(
-            get_sample_requirements=lambda uid: rollout_requests.get_sample_requirements(
-                uid, self._list_cached(ROLLOUT), policy_s=self._deps.freshness_s, is_ready=self._is_device_ready(key)
-            ),
-            list_requests=lambda uid: rollout_requests.list_preflight_requests(
-                uid, self._list_cached(ROLLOUT), self._list_cached(UPGRADE)
-            ),
-            find_unsupported_call=lambda uid, running: rollout_requests.find_unsupported_call(
-                uid, running, self._list_cached(UPGRADE)
-            ),
-            list_ended_rollouts=lambda: rollout_requests.list_ended_rollouts(self._list_cached(ROLLOUT)),
-            list_upgrades=self._list_upgrades,
-            is_reserved=lambda uid: rollout_requests.is_reserved(uid, self._list_cached(ROLLOUT)),
-        )
-        tasks = DeviceTasks(self._deps, self._get_context(key), images=self._images, queries=queries)
+        cached = rollout_requests.CachedRollouts(lambda: self._list_cached(ROLLOUT), lambda: self._list_cached(UPGRADE))
+        tasks = DeviceTasks(self._deps, self._get_context(key), images=self._images, cached=cached)
         self._devices[key] = tasks
         self._device_tasks.start(key, tasks.run(), name=f"device {key}")
 
     def _start_upgrade(self, key: NamespacedName, obj: JsonObject) -> None:
         device = NamespacedName(key.namespace, get_str(obj, "spec", "deviceRef", "name"))
-        retry_s = self._deps.intervals.worker_poll_s
-        task = PeriodicTask(
-            "upgrade",
-            lambda: self._reconcile_upgrade(device, key),
-            clock=self._deps.clock,
-            retry_s=retry_s,
-            subject=str(key),
-        )
+        reconcile, retry_s = partial(self._reconcile_upgrade, device, key), self._deps.intervals.worker_poll_s
+        task = PeriodicTask("upgrade", reconcile, clock=self._deps.clock, retry_s=retry_s, subject=str(key))
         self._upgrades[key] = device, task
         self._upgrade_tasks.start(key, task.run(), name=f"upgrade {key}")
 
@@ -177,21 +157,11 @@ class NetworkWorker:
             self._contexts[key].on_new_login = lambda: self.on_new_login(key)
         return self._contexts[key]
 
-    def _list_cached(self, resource: object) -> tuple[JsonObject, ...]:
-        return tuple(
-            obj for kind, informer in self._informers.items() if kind is resource for obj in _list_objects(informer)
-        )
-
-    def _is_device_ready(self, key: NamespacedName) -> bool:
-        return get_str(self._informers[DEVICE].cache.get(key) or {}, "status", "phase") == "Ready"
+    def _list_cached(self, resource: Resource) -> tuple[JsonObject, ...]:
+        return tuple(obj for _, obj in self._informers[resource].cache.items())
 
     def _get_uid(self, key: NamespacedName) -> str:
         return get_str(self._informers[DEVICE].cache.get(key) or {}, "metadata", "uid")
-
-    def _list_upgrades(self, uid: str) -> tuple[Upgrade, ...]:
-        objects = self._list_cached(UPGRADE)
-        own = (obj for obj in objects if get_str(obj, "metadata", "annotations", names.DEVICE_UID) == uid)
-        return tuple(map(decode_upgrade, own))
 
     def _on_device_change(self, change: CacheChange[JsonObject]) -> None:
         old, new = change.values
@@ -223,10 +193,6 @@ class NetworkWorker:
 
 def _is_served(device: JsonObject | None) -> bool:
     return device is not None and not get_handoff_phase(device).is_released
-
-
-def _list_objects(informer: Informer[JsonObject]) -> list[JsonObject]:
-    return [obj for _, obj in informer.cache.items()]
 
 
 def _get_phase(entry: CacheEntry[JsonObject] | None) -> str:

@@ -1,6 +1,7 @@
 """Computes what the Node of a device that hosts applications offers. No I/O."""
 
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object
 from gitops_ctl.devices.apps.model import AppInventory, Resources
@@ -13,32 +14,44 @@ PREPARING = "Preparing"
 _DEFAULT_MAX_PODS = 16
 
 
+class Verdict(NamedTuple):
+    """A condition of the Node, without its type and times."""
+
+    is_true: bool
+    reason: str
+    message: str
+
+
 @dataclass(frozen=True, slots=True)
 class NodeOffer:
     """A Node's capacity and allocatable resources, and the verdict of its app hosting condition."""
 
     capacity: JsonObject
     allocatable: JsonObject
-    verdict: tuple[bool, str, str]
+    verdict: Verdict
 
 
 def plan_offer(device: Device, node: JsonObject, inventory: AppInventory | None, *, is_watching: bool) -> NodeOffer:
     """Return the offer. `inventory` is None if it could not be read, which keeps the previous amounts."""
     if not get_list(device.spec, "appHosting", "namespaces"):
-        return NodeOffer(NO_PODS, NO_PODS, (False, "NoNamespaces", "spec.appHosting.namespaces is empty"))
+        return NodeOffer(NO_PODS, NO_PODS, Verdict(False, "NoNamespaces", "spec.appHosting.namespaces is empty"))
     if not is_watching or decode_node(node).taint(TAINT_KEY) is None:
         message = "waiting for the taint and the right to read Pods, which needs the chart's managedTopology.appHosting"
-        return NodeOffer(NO_PODS, NO_PODS, (False, PREPARING, message))
+        return NodeOffer(NO_PODS, NO_PODS, Verdict(False, PREPARING, message))
     if inventory is None:
         capacity, allocatable = (get_object(node, "status", name) or NO_PODS for name in ("capacity", "allocatable"))
-        return NodeOffer(capacity, allocatable, (False, "InventoryIncomplete", "the applications cannot be listed"))
+        return NodeOffer(
+            capacity, allocatable, Verdict(False, "InventoryIncomplete", "the applications cannot be listed")
+        )
     if inventory.quota is None or inventory.available is None:
-        return NodeOffer(NO_PODS, NO_PODS, (False, "IOxUnavailable", "IOx is not running: configure `iox`"))
+        return NodeOffer(NO_PODS, NO_PODS, Verdict(False, "IOxUnavailable", "IOx is not running: configure `iox`"))
     # The scheduler subtracts the requests of Pods itself, so only foreign applications reduce what is allocatable.
     own = [app.reserved for app in inventory.apps.values() if app.node == device.node_name]
     usable = Resources(*map(min, inventory.quota, map(sum, zip(inventory.available, *own, strict=True))))
     pods = get_int(device.spec, "maxPods", default=_DEFAULT_MAX_PODS)
-    return NodeOffer(_format(inventory.quota, pods), _format(usable, pods), (True, "Available", "the Node offers Pods"))
+    return NodeOffer(
+        _format(inventory.quota, pods), _format(usable, pods), Verdict(True, "Available", "the Node offers Pods")
+    )
 
 
 def _format(resources: Resources, pods: int) -> JsonObject:

@@ -9,13 +9,14 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.operational.model import DeviceReading, HostedApps, InstallState, Platform
 from gitops_ctl.devices.apps.model import AppInventory
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import APP_HOSTING
-from gitops_ctl.devices.worker.node.capacity import NO_PODS, NodeOffer
+from gitops_ctl.devices.worker.node.capacity import NO_PODS, NodeOffer, Verdict
 
 _MAX_MESSAGE_LENGTH: Final = 256
 _MAX_APPS_SHOWN: Final = 8
@@ -58,10 +59,13 @@ def build_node_status(
     """Return the manifest to apply to the status of `node`."""
     old = {get_str(item, "type"): item for item in get_objects(node, "status", "conditions")}
     conditions = [
-        _build_condition(old.get(kind, {}), kind, *verdict, now=now)
+        _build_condition(old.get(kind, {}), kind, verdict, now=now)
         for kind, verdict in (
             ("Ready", _evaluate_ready(observed)),
-            (names.MANAGED_WRITER, (True, names.MANAGED_WRITER_REASON, "this worker writes the status of the Node")),
+            (
+                names.MANAGED_WRITER,
+                Verdict(True, names.MANAGED_WRITER_REASON, "this worker writes the status of the Node"),
+            ),
             (names.APP_INVENTORY, _evaluate_apps(observed.apps)),
             *([(APP_HOSTING, offer.verdict)] if offer else []),
         )
@@ -84,38 +88,32 @@ def build_node_status(
     }
 
 
-def _evaluate_ready(observed: NodeObservation) -> tuple[bool, str, str]:
+def _evaluate_ready(observed: NodeObservation) -> Verdict:
     if observed.problem:
-        return False, "DeviceUnreachable", observed.problem
+        return Verdict(False, "DeviceUnreachable", observed.problem)
     if not observed.platform.value.serial:
-        return (
-            False,
-            "IdentityUnknown",
-            observed.platform.gap_summary or "the device does not report the serial number of its chassis",
-        )
-    return True, "DeviceReachable", "the device responds over NETCONF"
+        message = observed.platform.gap_summary or "the device does not report the serial number of its chassis"
+        return Verdict(False, "IdentityUnknown", message)
+    return Verdict(True, "DeviceReachable", "the device responds over NETCONF")
 
 
-def _evaluate_apps(apps: DeviceReading[HostedApps]) -> tuple[bool, str, str]:
+def _evaluate_apps(apps: DeviceReading[HostedApps]) -> Verdict:
     if not apps.is_complete:
-        return False, "Incomplete", apps.gap_summary
+        return Verdict(False, "Incomplete", apps.gap_summary)
     app_names = sorted({*apps.value.configured, *(name for name, _ in apps.value.present)})
     if not app_names:
-        return True, "Empty", "the device has no applications"
-    more = f" and {len(app_names) - _MAX_APPS_SHOWN} more" if len(app_names) > _MAX_APPS_SHOWN else ""
-    return True, "Present", f"{len(app_names)} on the device: {', '.join(app_names[:_MAX_APPS_SHOWN])}{more}"
+        return Verdict(True, "Empty", "the device has no applications")
+    return Verdict(True, "Present", f"{len(app_names)} on the device: {format_list(app_names, limit=_MAX_APPS_SHOWN)}")
 
 
-def _build_condition(
-    old: JsonObject, kind: str, is_true: bool, reason: str, message: str, *, now: datetime
-) -> JsonObject:
-    timestamp, status = to_rfc3339(now), "True" if is_true else "False"
+def _build_condition(old: JsonObject, kind: str, verdict: Verdict, *, now: datetime) -> JsonObject:
+    timestamp, status = to_rfc3339(now), "True" if verdict.is_true else "False"
     since = get_str(old, "lastTransitionTime") if get_str(old, "status") == status else ""
     return {
         "type": kind,
         "status": status,
-        "reason": reason,
-        "message": message[:_MAX_MESSAGE_LENGTH],
+        "reason": verdict.reason,
+        "message": verdict.message[:_MAX_MESSAGE_LENGTH],
         "lastHeartbeatTime": timestamp,
         "lastTransitionTime": since or timestamp,
     }

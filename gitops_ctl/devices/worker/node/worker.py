@@ -5,7 +5,8 @@ its Ready condition shows that the device responds. Only a device that opts in t
 """
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
+from functools import partial
 from typing import Final
 
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
@@ -138,7 +139,7 @@ class NodeTasks:
             self._bound_node = device.node_name
             self._lease.trigger()
         self._deps.count_result("node", not observed.problem)
-        is_preparing = offer is not None and offer.verdict[1] == PREPARING
+        is_preparing = offer is not None and offer.verdict.reason == PREPARING
         return min(intervals.worker_poll_s, intervals.heartbeat_s) if is_preparing else intervals.heartbeat_s
 
     async def _sync_pods(self, device: Device) -> PodRunner | None:
@@ -173,12 +174,7 @@ class NodeTasks:
         Raises:
             GitopsError: the Secrets cannot be read, and none were loaded before.
         """
-        try:
-            credentials = await self.context.reload_credentials()
-        except GitopsError:
-            if self.context.credentials is None:
-                raise
-            credentials = self.context.credentials
+        credentials, _ = await self.context.reload_or_keep()
         try:
             return credentials, await self.context.run_until_rotated(self._read(credentials))
         except GitopsError as error:
@@ -279,14 +275,11 @@ class NodeWorker:
             await self._tasks.cancel(key)
             del self._nodes[key]
         for key in sorted(devices - set(self._tasks.keys)):
-            context = self._deps.create_context(key, get_cached=self._build_getter(key))
+            context = self._deps.create_context(key, get_cached=partial(self._devices.cache.get, key))
             self._nodes[key] = NodeTasks(
                 self._deps, context, netconf=self._netconf, admission_check=self._admission_check
             )
             self._tasks.start(key, self._nodes[key].run(), name=f"node {key}")
-
-    def _build_getter(self, key: NamespacedName) -> Callable[[], JsonObject | None]:
-        return lambda: self._devices.cache.get(key)
 
     def _on_device_change(self, change: CacheChange[JsonObject]) -> None:
         if change.kind != "modified":

@@ -21,9 +21,10 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.identity import device_identity_hash
 from gitops_ctl.devices.model.ledger.codec import Ledger, decode_ledger, encode_ledger
+from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.upgrades.blockers import Blocker
-from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import Activation, UpgradePlan, service_account_username
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import Activation, UpgradePlan
 from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
 from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScanner
 from gitops_ctl.devices.upgrades.plan.freeze import FrozenPlan, freeze

@@ -15,7 +15,8 @@ from gitops_ctl.devices.access.journal.store import ClaimJournal
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.claim_gate import WorkerRuntime
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.worker.dependencies import SecretVersions, UpgradeAccess, UpgradeDependencies
+from gitops_ctl.devices.model.worker_revision import DeviceSecrets
+from gitops_ctl.devices.upgrades.worker.dependencies import UpgradeAccess, UpgradeDependencies
 from gitops_ctl.devices.upgrades.worker.reconciler import UpgradeReconciler
 from gitops_ctl.kube.request import ApiRequest
 from gitops_ctl.lab.simulators.gnoi.package import write_package
@@ -176,7 +177,7 @@ class UpgradeHarness(AdmissionHarness):
             runtime=WorkerRuntime(**runtime),
             gnoi=GnoiTarget(name, 9339),
             netconf=endpoint,
-            secret_versions=SecretVersions("11", "12", ""),
+            secret_versions=DeviceSecrets("11", "12", ""),
             chassis=self.chassis.get(name, name),
             driver="XE",
             maintenance=self.maintenance,

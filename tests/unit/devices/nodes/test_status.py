@@ -51,7 +51,7 @@ class Story:
         self.now: datetime = NOW
         self.node: Any = None
         self.identity: DeviceProblem | None = None
-        self.gnoi: Condition | None = VALIDATED
+        self.gnoi = VALIDATED
         self.freshness_s = 300
 
     @property
@@ -197,21 +197,6 @@ def test_a_changed_condition_is_observed_in_the_same_write() -> None:
     assert {"conditions", "healthObservation"} <= set(written)
     health = scenario.status["healthObservation"]
     assert health["deviceConditionsHash"] == conditions_hash("Ready", scenario.status["conditions"])
-
-
-def test_what_could_not_be_checked_keeps_its_condition_and_its_time() -> None:
-    scenario = Story().settle()
-    before = {
-        each["type"]: each["observedAt"] for each in scenario.status["healthObservation"]["conditionObservations"]
-    }
-    scenario.gnoi = None
-    scenario.pulse()
-    scenario.step(200)
-    scenario.pulse()
-    scenario.step(200)
-    after = {each["type"]: each["observedAt"] for each in scenario.status["healthObservation"]["conditionObservations"]}
-    assert after[names.GNOI_READY] == before[names.GNOI_READY]
-    assert after[names.TOPOLOGY_READY] > before[names.TOPOLOGY_READY]
 
 
 def test_an_approved_reclassification_guards_the_node_until_the_writer_answers() -> None:

@@ -8,6 +8,7 @@ import pytest
 
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
+from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import (
     GnoiInputs,
     RevisionProof,
@@ -29,7 +30,6 @@ from gitops_ctl.devices.nodes.workers.plan import (
     pod_labels,
     pod_template,
     template_digest,
-    username,
 )
 from tests.support.devices.nodes.objects import (
     APP_ACCOUNT,
@@ -233,7 +233,7 @@ def workplace(plane: Plane = Plane.NETWORK, **changes: Any) -> WorkerDeployment:
     made = WorkerDeployment(
         plane=plane,
         account=account,
-        username=username(NAMESPACE, account),
+        username=service_account_username(NAMESPACE, account),
         digest=digest,
         deployment=deployment(account, digest=digest),
         pods=(pod(account, digest=digest, labels=pod_labels(account, plane)),),

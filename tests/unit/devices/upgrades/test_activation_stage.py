@@ -103,10 +103,10 @@ def test_the_next_reconcile_continues() -> None:
 def test_what_was_accepted_is_not_undone_by_a_clock() -> None:
     told = Prepared(target={"phase": "Blocked", "reason": "ActivationWindowClosed"}, taken_up=True)
     run = told.run(later_s=OPENS_IN_S + 7200)
-    assert not run.rejection[0]
+    assert not run.rejection.reason
     assert run.activations
     late = Prepared().run(later_s=OPENS_IN_S + 7200)
-    assert late.rejection[0] == "ActivationAuthorizationInvalid"
+    assert late.rejection.reason == "ActivationAuthorizationInvalid"
 
 
 def test_an_approval_that_came_too_late_does_not_look_like_a_success() -> None:
@@ -140,14 +140,14 @@ def test_what_was_accepted_stands_although_git_does_not_hold_it_any_more() -> No
 
 def test_the_word_of_a_target_takes_no_approval_up() -> None:
     prepared = Prepared(target={"phase": "Blocked", "reason": "ActivationWindowNotOpen"})
-    assert prepared.run(block=GitBlock()).rejection[0] == "NotFromGit"
+    assert prepared.run(block=GitBlock()).rejection.reason == "NotFromGit"
     assert prepared.run(block=GitBlock(known=False)) == PREPARATION
 
 
 def test_a_record_counts_for_the_approval_that_it_names_only() -> None:
     prepared = Prepared(taken_up=True)
     prepared.tree["status"]["activation"]["authorizationHash"] = f"sha256:{'0' * 64}"
-    assert prepared.run(block=GitBlock()).rejection[0] == "NotFromGit"
+    assert prepared.run(block=GitBlock()).rejection.reason == "NotFromGit"
 
 
 @pytest.mark.parametrize("has_begun", [False, True], ids=["nothing-began", "a-leaf-is-there"])
@@ -165,7 +165,7 @@ def test_a_revocation_is_recorded_and_stays_when_nobody_can_look_at_the_commit_a
     )
     for block in (GitBlock(known=False), GitBlock(message="since the pinned root"), revoked):
         run = prepared.run(block=block)
-        assert run.rejection[0] == "ApproverRevoked"
+        assert run.rejection.reason == "ApproverRevoked"
         assert run.record is None
         assert bool(run.activations) is has_begun
 
@@ -175,10 +175,10 @@ def test_a_receipt_that_does_not_fit_for_the_moment_takes_nothing_back() -> None
     name, upgrade = next(iter(prepared.leaves.items()))
     prepared.leaves[name] = replace(upgrade, phase="Failed")
     run = prepared.run(later_s=OPENS_IN_S + 7200)
-    assert run.rejection[0] == "ActivationAuthorizationInvalid"
+    assert run.rejection.reason == "ActivationAuthorizationInvalid"
     assert run.record is None
     prepared.leaves[name] = upgrade
-    assert not prepared.run(later_s=OPENS_IN_S + 7200).rejection[0]
+    assert not prepared.run(later_s=OPENS_IN_S + 7200).rejection.reason
 
 
 def test_an_approval_without_a_commit_changes_nothing_and_says_so() -> None:
@@ -206,7 +206,7 @@ def test_a_run_that_has_begun_without_its_approval_any_more_still_names_its_upgr
     name = activation_child_name(prepared.state.targets[0].child_name)
     prepared.leaves[name] = replace(next(iter(prepared.leaves.values())), name=name)
     run = prepared.run(block=GitBlock(declared=prepared.approval, introduced=by("activate"), revoked=True))
-    assert run.rejection[0] == "ApproverRevoked"
+    assert run.rejection.reason == "ApproverRevoked"
     assert run.upgrade_name(prepared.state.targets[0]) == name
     waits = run.check_wait(prepared.state, parse_target_progress(prepared.tree), now=NOW)
     assert waits is not None

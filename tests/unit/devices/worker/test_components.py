@@ -28,6 +28,7 @@ from gitops_ctl.devices.worker.node.status import (
 )
 from gitops_ctl.devices.worker.secret_reader import ObservedSecret
 from tests.support.api.rollouts import HTTPS, a_frozen_plan, a_planned_target, a_rollout, an_activation
+from tests.support.devices.access.gnoi_pki import GnoiPki
 from tests.support.devices.access.workers import HOST_KEY, SHA256
 from tests.support.devices.nodes.objects import device, node
 from tests.support.simulation.loop import LoopClock, run_virtually
@@ -202,6 +203,16 @@ def test_plaintext_carries_no_login_and_has_its_own_port():
     assert (material.target.port, material.target.login) == (50052, None)
     assert material.endpoint is not None
     assert material.endpoint.port == 830
+
+
+@pytest.mark.parametrize(("gnoi", "port"), [({}, 9339), ({"transportSecurity": "auto", "port": 1234}, 1234)])
+def test_tls_is_the_default_transport_and_carries_the_login(gnoi: Any, port: int, tmp_path):
+    obj = device()
+    obj["spec"]["gnoi"] = {**gnoi, "tls": {"secretRef": {"name": "login"}}}
+    secret = a_secret(**{"ca.crt": GnoiPki(tmp_path).material().ca.decode()})
+    target = build_credentials(decode_device(obj), {"login": secret}, template_digest=DIGEST).target
+    assert target is not None
+    assert (target.port, target.tls is not None, target.metadata[0]) == (port, True, ("username", "operator"))
 
 
 def a_look(**members: Any) -> NodeObservation:

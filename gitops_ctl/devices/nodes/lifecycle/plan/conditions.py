@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.core.conditions import Condition, Status, get_condition
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.conditions import Condition
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
 from gitops_ctl.devices.model.projection import Projection
@@ -104,13 +104,3 @@ def compute_phase(device: JsonObject, topology: TopologyState, conditions: tuple
         return "Pending"
     true_types = {condition.type for condition in conditions if condition.status == "True"}
     return "Ready" if {names.NODE_IDENTITY_READY, names.TOPOLOGY_READY} <= true_types else "Provisioning"
-
-
-def get_stored_condition(device: JsonObject, kind: str) -> Condition | None:
-    """Return a stored condition, for use when it could not be checked in this reconcile."""
-    stored = get_condition(get_object(device, "status"), kind)
-    if stored is None:
-        return None
-    statuses: dict[str, Status] = {"True": "True", "False": "False"}
-    status = statuses.get(get_str(stored, "status"), "Unknown")
-    return Condition(kind, status, get_str(stored, "reason"), get_str(stored, "message"))

@@ -76,14 +76,12 @@ class SnapshotInputs:
 
     Attributes:
         phase, conditions: the values written together with the snapshot.
-        checked: the condition types that this reconcile checked.
         freshness_s: the effective limit.
         upgraded_at: the completion time of an unsettled upgrade.
     """
 
     phase: str
     conditions: Collection[JsonObject]
-    checked: Collection[str]
     node: JsonObject
     now: datetime
     freshness_s: int
@@ -112,21 +110,16 @@ def plan_snapshot(old: JsonObject, inputs: SnapshotInputs) -> JsonObject:
         "observedAt": to_rfc3339(inputs.now),
         "nodeReadyHeartbeatTime": heartbeat,
         "deviceConditionsHash": digest,
-        "conditionObservations": [*_build_observations(old, inputs)],
+        "conditionObservations": [*_build_observations(inputs)],
     }
 
 
-def _build_observations(old: JsonObject, inputs: SnapshotInputs) -> Iterable[JsonValue]:
-    """Yield one entry per required condition. An unchecked condition keeps its old time."""
-    before = {get_str(item, "type"): item for item in get_objects(old, "conditionObservations")}
+def _build_observations(inputs: SnapshotInputs) -> Iterable[JsonValue]:
+    """Yield one entry per required condition. Every reconcile checks them all."""
     for condition in sorted(inputs.conditions, key=lambda item: get_str(item, "type")):
-        kind = get_str(condition, "type")
-        if kind not in names.REQUIRED_CONDITIONS:
-            continue
-        at = to_rfc3339(inputs.now) if kind in inputs.checked else get_str(before.get(kind, {}), "observedAt")
-        if at:
+        if (kind := get_str(condition, "type")) in names.REQUIRED_CONDITIONS:
             fields = {name: condition[name] for name in ("status", "observedGeneration") if name in condition}
-            yield {"type": kind, **fields, "observedAt": at}
+            yield {"type": kind, **fields, "observedAt": to_rfc3339(inputs.now)}
 
 
 def became_ready_again(old: JsonObject, node: JsonObject) -> bool:
@@ -175,8 +168,5 @@ def select_accepted_sample(
     """
     if not sample or not is_newer_sample(accepted, sample):
         return accepted
-    return (
-        accepted
-        if check_sample(sample, rules=_NO_RULES, expected=expected, now=now, freshness_s=freshness_s)
-        else sample
-    )
+    problem = check_sample(sample, rules=_NO_RULES, expected=expected, now=now, freshness_s=freshness_s)
+    return accepted if problem else sample

@@ -207,14 +207,8 @@ def plan_node_patch(device: JsonObject, node: JsonObject, desired: DesiredNode) 
         labels |= desired.projection.labels
         annotations |= _projection_annotations(desired.projection, taints)
     guards = (*((GUARD,) if desired.guard else ()), *((MAINTENANCE,) if desired.maintenance else ()))
-    metadata: dict[str, JsonValue] = {
-        name: patch
-        for name, patch in (
-            ("labels", build_merge_patch(_labels(node), labels)),
-            ("annotations", build_merge_patch(_annotations(node), annotations)),
-        )
-        if patch
-    }
+    before = {"labels": _labels(node), "annotations": _annotations(node)}
+    metadata = build_merge_patch(before, {"labels": labels, "annotations": annotations})
     after = plan_taints(node, desired=(*guards, *taints), managed=managed)
     body: dict[str, JsonValue] = {} if after == list(get_list(node, "spec", "taints")) else {"spec": {"taints": after}}
     if not metadata and not body:

@@ -9,9 +9,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Final
+from typing import Final, NamedTuple
 
-from gitops_ctl.core.conditions import Condition, get_condition
+from gitops_ctl.core.conditions import Condition, get_condition, is_true
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.drivers.registry import list_drivers
@@ -21,7 +21,7 @@ from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret
 from gitops_ctl.devices.model.worker_revision import get_device_secrets, worker_revision
 from gitops_ctl.devices.nodes.lifecycle.plan.node import WorkerIdentity
 from gitops_ctl.devices.nodes.reasons import DeviceReason
-from gitops_ctl.devices.nodes.workers.plan import Plane, get_template_digest, pod_labels
+from gitops_ctl.devices.nodes.workers.plan import Plane, get_template_digest, is_worker_pod
 
 _TIMES: Final = ("readyHeartbeatTime", "podReadyTime", "observedAt")
 
@@ -70,28 +70,20 @@ class WorkerDeployment:
     def sole_pod(self) -> JsonObject | None:
         """The plane's only ready Pod, or None if there is none or another Pod is still running."""
         alive = [pod for pod in self.pods if get_str(pod, "status", "phase") not in ("Succeeded", "Failed")]
-        ready = [pod for pod in alive if _is_ready(pod) and not get_str(pod, "metadata", "deletionTimestamp")]
+        ready = [
+            pod
+            for pod in alive
+            if is_true(get_object(pod, "status"), "Ready") and not get_str(pod, "metadata", "deletionTimestamp")
+        ]
         return ready[0] if len(ready) == 1 == len(alive) and self._is_own(ready[0]) else None
 
     def _is_own(self, pod: JsonObject) -> bool:
         """Check the Pod's template digest, ServiceAccount, labels and owning ReplicaSet."""
-        labels = get_object(pod, "metadata", "labels")
         return (
             get_str(pod, "metadata", "annotations", names.WORKER_TEMPLATE_DIGEST) == self.digest
             and get_str(pod, "spec", "serviceAccountName") == self.account
-            and all(labels.get(key) == value for key, value in pod_labels(self.account, self.plane).items())
-            and any(
-                get_str(owner, "kind") == "ReplicaSet"
-                and get_str(owner, "name").startswith(f"{self.account}-")
-                and get_bool(owner, "controller")
-                for owner in get_objects(pod, "metadata", "ownerReferences")
-            )
+            and is_worker_pod(pod, self.account, self.plane)
         )
-
-
-def _is_ready(pod: JsonObject) -> bool:
-    condition = get_condition(get_object(pod, "status"), "Ready")
-    return condition is not None and get_str(condition, "status") == "True"
 
 
 def desired_revision(device: JsonObject, *, digest: str, versions: Mapping[str, str]) -> str:
@@ -112,6 +104,15 @@ class RevisionProof:
     problem: str
 
 
+class _Evidence(NamedTuple):
+    """The revision that a Pod reported, the status field and value of the report's time, and what is missing."""
+
+    observed: str
+    time_field: str
+    since: str
+    problem: str
+
+
 def prove_network_revision(
     device: JsonObject, worker: WorkerDeployment, *, desired: str, now: datetime
 ) -> RevisionProof:
@@ -125,7 +126,7 @@ def prove_network_revision(
     since = get_str(ready, "lastTransitionTime")
     message = "the worker has not reported for this device yet" if not observed else ""
     old = get_object(device, "status", "networkWorkerRevision")
-    return _build_proof(worker, old, (desired, observed, "podReadyTime", since, message), now=now)
+    return _build_proof(worker, old, _Evidence(observed, "podReadyTime", since, message), desired=desired, now=now)
 
 
 def prove_app_revision(
@@ -144,13 +145,15 @@ def prove_app_revision(
     observed = "" if message else get_str(annotations, names.WORKER_OBSERVED_REVISION)
     old = get_object(device, "status", "workerRevision")
     since = get_str(writer, "lastHeartbeatTime") if not message else ""
-    return _build_proof(worker, old, (desired, observed, "readyHeartbeatTime", since, message), now=now)
+    return _build_proof(
+        worker, old, _Evidence(observed, "readyHeartbeatTime", since, message), desired=desired, now=now
+    )
 
 
 def _build_proof(
-    worker: WorkerDeployment, old: JsonObject, inputs: tuple[str, str, str, str, str], *, now: datetime
+    worker: WorkerDeployment, old: JsonObject, evidence: _Evidence, *, desired: str, now: datetime
 ) -> RevisionProof:
-    desired, observed, time_field, since, message = inputs
+    observed, time_field, since, message = evidence
     pod, deployment = worker.sole_pod or {}, worker.deployment or {}
     fields: dict[str, JsonValue] = {
         "desiredRevision": desired,

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from typing import Final, TypeAlias
 
 from gitops_ctl.core.conditions import format_list, get_condition
-from gitops_ctl.core.json_value import get_bool, get_int, get_object, get_str
+from gitops_ctl.core.json_value import get_bool, get_int, get_objects, get_str
 from gitops_ctl.devices.access.operational.install import CommitState, explain_unproven_add, observe_commit
 from gitops_ctl.devices.access.operational.model import InstallState, get_inventory_state
 from gitops_ctl.devices.access.preflight import is_same_version
@@ -70,20 +70,6 @@ class EndUpgrade:
 StageVerdict: TypeAlias = KeepWaiting | StageProven | EndUpgrade | NeedsCommit | NeedsRollback
 
 
-@dataclass(frozen=True, slots=True)
-class ActivationInputs:
-    """The inputs for evaluating an activation, besides the upgrade and the observation.
-
-    Attributes:
-        stable_s: how long a switch must show the same state before it counts as done acting.
-        may_commit: no commit has been sent yet.
-    """
-
-    now: datetime
-    stable_s: float
-    may_commit: bool
-
-
 def evaluate_install(
     upgrade: Upgrade, device: DeviceObservation, *, now: datetime, stable_s: float
 ) -> KeepWaiting | StageProven | EndUpgrade:
@@ -94,11 +80,7 @@ def evaluate_install(
     """
     is_late = has_passed(get_install_deadline(upgrade), now)
     if device.quiescence_problem:
-        return (
-            _fail_unproven(INSTALL_UNKNOWN, device.quiescence_problem)
-            if is_late
-            else KeepWaiting(device.quiescence_problem)
-        )
+        return _wait_or_fail(INSTALL_UNKNOWN, device.quiescence_problem, is_late=is_late)
     target = upgrade.target_version
     state = get_inventory_state(device.install, target)
     if state in _NOT_ADDED_STATES:
@@ -107,15 +89,11 @@ def evaluate_install(
         listed = (
             "" if state == "Absent" else f"; the device lists {target} as {state}: remove it before the next attempt"
         )
-        return EndUpgrade(
-            "Failed",
-            "InstallInterrupted",
-            f"the install was interrupted and {target} was not added{listed}",
-            settled=True,
-        )
+        message = f"the install was interrupted and {target} was not added{listed}"
+        return EndUpgrade("Failed", "InstallInterrupted", message, settled=True)
     if not (problem := _explain_unproven_install(upgrade, device, now=now)):
         return StageProven(f"all bytes were sent, this install added {target}, and the device is idle")
-    return _fail_unproven(INSTALL_UNKNOWN, problem) if is_late else KeepWaiting(problem)
+    return _wait_or_fail(INSTALL_UNKNOWN, problem, is_late=is_late)
 
 
 def _explain_unproven_install(upgrade: Upgrade, device: DeviceObservation, *, now: datetime) -> str:
@@ -136,11 +114,7 @@ def _explain_unproven_install(upgrade: Upgrade, device: DeviceObservation, *, no
 
 def is_fully_sent(upgrade: Upgrade) -> bool:
     """Return True if every byte of the pinned image was sent."""
-    sent, size = (
-        get_int(get_object(upgrade.status, "transferProgress"), "bytesTransferred"),
-        get_int(upgrade.status, "sourceSize"),
-    )
-    return 0 < size == sent
+    return 0 < get_int(upgrade.status, "sourceSize") == get_int(upgrade.status, "transferProgress", "bytesTransferred")
 
 
 def evaluate_standby(
@@ -149,7 +123,7 @@ def evaluate_standby(
     """Evaluate the standby's activation. A failure may be stale until it has lasted for `stable_s`."""
     is_late = has_passed(get_activation_deadline(upgrade), now)
     if device.verified is None:
-        return _fail_unproven("StandbyActivationUnknown", device.problem) if is_late else KeepWaiting(device.problem)
+        return _wait_or_fail("StandbyActivationUnknown", device.problem, is_late=is_late)
     standby = device.verified.standby
     if matches_target(standby.version, upgrade.target_version):
         return StageProven(f"the standby supervisor runs {standby.version}")
@@ -161,22 +135,22 @@ def evaluate_standby(
     return KeepWaiting(problem)
 
 
-def evaluate_activation(upgrade: Upgrade, device: DeviceObservation, inputs: ActivationInputs) -> StageVerdict:
-    """Evaluate the activation of the target version."""
-    is_late = has_passed(get_activation_deadline(upgrade), inputs.now)
+def evaluate_activation(
+    upgrade: Upgrade, device: DeviceObservation, *, now: datetime, stable_s: float, may_commit: bool
+) -> StageVerdict:
+    """Evaluate the activation of the target version. `may_commit` is True if no commit was sent yet."""
+    is_late = has_passed(get_activation_deadline(upgrade), now)
     if device.verified is None:
         if is_late:
             return EndUpgrade("RebootTimeout", "RebootTimeout", f"the device did not come back: {device.problem}")
         return KeepWaiting(device.problem, is_unreachable=device.is_unreachable)
     running, previous = device.running, get_str(upgrade.status, "previousVersion")
     if matches_target(device.full_running, upgrade.target_version):
-        return _evaluate_target_version(upgrade, device, is_late=is_late, may_commit=inputs.may_commit)
+        return _evaluate_target_version(upgrade, device, is_late=is_late, may_commit=may_commit)
     if not previous or is_same_version(running, previous):
         # A restored cluster may have lost the previous version. The running one may then be the one that the switch is
         # about to leave.
-        return _evaluate_previous_version(
-            upgrade, device, is_late=is_late, is_stable=device.stable_s >= inputs.stable_s
-        )
+        return _evaluate_previous_version(upgrade, device, is_late=is_late, is_stable=device.stable_s >= stable_s)
     return _evaluate_third_version(upgrade, device, previous, is_late=is_late)
 
 
@@ -190,7 +164,7 @@ def _evaluate_third_version(
     upgrade: Upgrade, device: DeviceObservation, previous: str, *, is_late: bool
 ) -> StageVerdict:
     if problem := find_third_version_problem(device):
-        return _fail_unproven("ActivationOutcomeUnknown", problem) if is_late else KeepWaiting(problem)
+        return _wait_or_fail("ActivationOutcomeUnknown", problem, is_late=is_late)
     message = f"the device runs {device.running}, which is neither {upgrade.target_version} nor {previous}"
     if upgrade.rollback_on_failure:
         return NeedsRollback(message)
@@ -242,11 +216,7 @@ def _evaluate_previous_version(
             return EndUpgrade("StagedForNextBoot", "", message, settled=True)
         return KeepWaiting(f"{message}, but may still reload")
     if device.quiescence_problem:
-        return (
-            _fail_unproven("ActivationOutcomeUnknown", device.quiescence_problem)
-            if is_late
-            else KeepWaiting(device.quiescence_problem)
-        )
+        return _wait_or_fail("ActivationOutcomeUnknown", device.quiescence_problem, is_late=is_late)
     if is_stable and (failed or has_rebooted(upgrade) or is_late):
         cause = failed or (
             "it reverted automatically" if has_rebooted(upgrade) else "it did not activate the target in time"
@@ -270,19 +240,12 @@ def evaluate_rollback(upgrade: Upgrade, device: DeviceObservation, *, now: datet
     """Evaluate the rollback to the previous version. `may_commit` is True if no commit was sent yet."""
     is_late, previous = has_passed(get_rollback_deadline(upgrade), now), get_str(upgrade.status, "previousVersion")
     if device.verified is None:
-        message = f"the device did not come back: {device.problem}"
-        return (
-            _fail_unproven("RollbackTimeout", message)
-            if is_late
-            else KeepWaiting(device.problem, is_unreachable=device.is_unreachable)
-        )
+        if is_late:
+            return EndUpgrade("Failed", "RollbackTimeout", f"the device did not come back: {device.problem}")
+        return KeepWaiting(device.problem, is_unreachable=device.is_unreachable)
     if not matches_target(device.full_running, previous):
-        problem = (
-            f"the device runs {device.running}, not {previous}"
-            if previous
-            else f"the device runs {device.running}; {_PREVIOUS_VERSION_LOST}"
-        )
-        return EndUpgrade("Failed", "RollbackFailed", problem) if is_late else KeepWaiting(problem)
+        detail = f", not {previous}" if previous else f"; {_PREVIOUS_VERSION_LOST}"
+        return _wait_or_fail("RollbackFailed", f"the device runs {device.running}{detail}", is_late=is_late)
     done = EndUpgrade("RolledBack", "RolledBack", f"{device.running} is running again and committed", settled=True)
     return _evaluate_commit(upgrade, device, previous, done=done, is_late=is_late, may_commit=may_commit)
 
@@ -295,7 +258,7 @@ def _evaluate_commit(
     if device.install.is_complete and (missing := find_missing_members(upgrade, device.install.value)):
         # Without a commit, the auto-abort timer returns the stack to the version that all members ran.
         problem = f"{missing}; {_MANUAL_COMMIT_HINT}" if commit.state is CommitState.NEEDED else missing
-        return _fail_unproven(MEMBER_MISSING, problem) if is_late else KeepWaiting(problem)
+        return _wait_or_fail(MEMBER_MISSING, problem, is_late=is_late)
     if commit.state is CommitState.DONE:
         return done
     is_needed = commit.state is CommitState.NEEDED
@@ -305,18 +268,16 @@ def _evaluate_commit(
     problem = "; ".join(
         filter(None, (commit.message, _MANUAL_COMMIT_HINT if is_needed and (response or is_late) else "", response))
     )
-    return _fail_unproven("CommitNotObserved", problem) if is_late else KeepWaiting(problem)
+    return _wait_or_fail("CommitNotObserved", problem, is_late=is_late)
 
 
 def evaluate_quiescence(device: DeviceObservation, *, stable_s: float) -> KeepWaiting | StageProven:
     """Return StageProven if the device is idle and has been stable for `stable_s`."""
-    if not device.quiescence_problem and device.stable_s < stable_s:
+    if device.quiescence_problem:
+        return KeepWaiting(device.quiescence_problem)
+    if device.stable_s < stable_s:
         return KeepWaiting(f"the device is idle on {device.running}, but may still act")
-    return (
-        KeepWaiting(device.quiescence_problem)
-        if device.quiescence_problem
-        else StageProven(f"the device is idle on {device.running}")
-    )
+    return StageProven(f"the device is idle on {device.running}")
 
 
 def evaluate_ended(
@@ -351,19 +312,11 @@ def has_rebooted(upgrade: Upgrade) -> bool:
     """Return True if the device was observed unreachable, or on the target, since the activation."""
     reached = any(
         item.get("type") == REACHABLE and item.get("reason") in ("Rebooting", "Back")
-        for item in _list_conditions(upgrade)
+        for item in get_objects(upgrade.status, "conditions")
     )
     return reached or matches_target(get_str(upgrade.status, "runningVersion"), upgrade.target_version)
 
 
-def _list_conditions(upgrade: Upgrade) -> list[dict[str, object]]:
-    conditions = upgrade.status.get("conditions")
-    return (
-        [dict(condition) for condition in conditions if isinstance(condition, dict)]
-        if isinstance(conditions, list)
-        else []
-    )
-
-
-def _fail_unproven(reason: str, problem: str) -> EndUpgrade:
-    return EndUpgrade("Failed", reason, problem)
+def _wait_or_fail(reason: str, problem: str, *, is_late: bool) -> KeepWaiting | EndUpgrade:
+    """Wait for the proof until the deadline. After it, fail unsettled."""
+    return EndUpgrade("Failed", reason, problem) if is_late else KeepWaiting(problem)

@@ -23,7 +23,13 @@ from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT
 from gitops_ctl.devices.upgrades.worker import responses, status
 from gitops_ctl.devices.upgrades.worker.context import StepContext
 from gitops_ctl.devices.upgrades.worker.deadlines import get_install_deadline, get_install_timeout_s
-from gitops_ctl.devices.upgrades.worker.gate import reobserve_upgrade
+from gitops_ctl.devices.upgrades.worker.gate import (
+    GateClosed,
+    StepTimeout,
+    reobserve_upgrade,
+    run_while_allowed,
+    watch_gate,
+)
 from gitops_ctl.devices.upgrades.worker.model import ClaimDenial, Requeue, StepResult, UpgradeAction, UpgradeObservation
 from gitops_ctl.devices.upgrades.worker.progress import ProgressReporter
 from gitops_ctl.devices.upgrades.worker.steps.claim import claim_commit, claim_stage
@@ -36,7 +42,6 @@ from gitops_ctl.devices.upgrades.worker.steps.preconditions import (
     check_unchanged,
 )
 from gitops_ctl.devices.upgrades.worker.steps.start import get_image_spec
-from gitops_ctl.devices.upgrades.worker.watchdog import GateClosed, StepTimeout, run_while_allowed, watch_gate
 
 
 async def send_stage(ctx: StepContext, observed: UpgradeObservation, action: UpgradeAction) -> StepResult:

@@ -25,7 +25,6 @@ from gitops_ctl.devices.upgrades.worker.model import (
 from gitops_ctl.devices.upgrades.worker.status import INSTALL_STAGES, StatusPatch, get_last_stage
 from gitops_ctl.devices.upgrades.worker.steps.evaluate import (
     REACHABLE,
-    ActivationInputs,
     EndUpgrade,
     KeepWaiting,
     StageProven,
@@ -79,8 +78,8 @@ async def settle_activation(ctx: StepContext, observed: UpgradeObservation, _act
     """Determine the outcome of the activation. The finding may call for a commit or a rollback."""
     upgrade = observed.upgrade
     device = await _observe(ctx, upgrade)
-    inputs = ActivationInputs(ctx.now, ctx.deps.stable_s, _may_commit(ctx, observed))
-    verdict = evaluate_activation(upgrade, device, inputs)
+    may_commit = _may_commit(ctx, observed)
+    verdict = evaluate_activation(upgrade, device, now=ctx.now, stable_s=ctx.deps.stable_s, may_commit=may_commit)
     return _build_result(upgrade, device, verdict, phase="AwaitingReachability", now=ctx.now)
 
 

@@ -18,15 +18,14 @@ from gitops_ctl.devices.access.images.download import Download
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.records import ClaimKey, JournalClaim, JournalStep
 from gitops_ctl.devices.access.journal.store import ClaimJournal, JournalDisk
-from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.model.worker_revision import DeviceSecrets
 from gitops_ctl.devices.upgrades.worker.executor import UpgradeExecutor
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.devices.worker.identity import WorkerIdentity
 from gitops_ctl.devices.worker.network.maintenance import release_if_orphaned
-from gitops_ctl.devices.worker.network.report import ReservationQueries, WorkerReporter
-from gitops_ctl.devices.worker.network.rollout_requests import is_reserved, list_preflight_requests
+from gitops_ctl.devices.worker.network.report import WorkerReporter
+from gitops_ctl.devices.worker.network.rollout_requests import CachedRollouts
 from gitops_ctl.devices.worker.secret_reader import SecretReader
 from gitops_ctl.lab.simulators.gnoi.package import Package, write_package
 from tests.doubles.gnoi import DirectGnoi
@@ -212,16 +211,10 @@ class Worker:
         cached = partial(store.get, DEVICES, (NAMESPACE, device))
         key, secrets = NamespacedName(NAMESPACE, device), self._equipment.secrets
         place = _DeviceContext(key, get_cached=cached, secrets=secrets, template_digest="")
-        taken = ReservationQueries(
-            lambda: tuple(map(decode_upgrade, harness.upgrades(device))),
-            lambda: is_reserved(f"{device}-uid", [obj for _, obj in store.all(ROLLOUTS)]),
-            lambda: list_preflight_requests(
-                f"{device}-uid", [obj for _, obj in store.all(ROLLOUTS)], harness.upgrades(device)
-            ),
-        )
+        known = CachedRollouts(lambda: [obj for _, obj in store.all(ROLLOUTS)], lambda: harness.upgrades(device))
         steps = [
             partial(self._executor.reconcile, place, NamespacedName.from_object(upgrade))
             for upgrade in harness.upgrades(device)
         ]
         lease = partial(release_if_orphaned, self._equipment, place)
-        return [*steps, WorkerReporter(self._equipment, place, queries=taken).run_once, lease]
+        return [*steps, WorkerReporter(self._equipment, place, cached=known).run_once, lease]

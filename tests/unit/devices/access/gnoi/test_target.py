@@ -1,4 +1,4 @@
-"""Transport and port follow from the spec alone. TLS material is parsed strictly and never shown."""
+"""TLS material is parsed strictly and never shown."""
 
 import pytest
 from cryptography.hazmat.primitives import serialization
@@ -7,44 +7,11 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.credentials import Login
-from gitops_ctl.devices.access.gnoi.target import (
-    GnoiTarget,
-    TlsMaterial,
-    parse_tls_material,
-    select_port,
-    select_transport,
-)
+from gitops_ctl.devices.access.gnoi.target import GnoiTarget, TlsMaterial, parse_tls_material
 from tests.support.devices.access.gnoi_fixtures import pki
 from tests.support.devices.access.gnoi_pki import GnoiPki
 
 __all__ = ["pki"]
-
-
-@pytest.mark.parametrize(
-    ("security", "tls", "credentials", "expected"),
-    [
-        ("auto", False, False, "plaintext"),
-        ("auto", True, False, "tls"),
-        ("auto", False, True, "tls"),
-        ("", False, True, "tls"),
-        ("tls", False, False, "tls"),
-        ("plaintext", True, True, "plaintext"),
-    ],
-)
-def test_transport_is_resolved_from_the_spec(security: str, tls: bool, credentials: bool, expected: str) -> None:
-    assert select_transport(security, has_tls_field=tls, has_credentials=credentials) == expected
-
-
-def test_an_omitted_port_is_that_of_the_transport() -> None:
-    assert [
-        select_port(0, transport="tls"),
-        select_port(0, transport="plaintext"),
-        select_port(1234, transport="tls"),
-    ] == [
-        9339,
-        50052,
-        1234,
-    ]
 
 
 def test_material_is_read_with_and_without_a_client_certificate(pki: GnoiPki) -> None:

@@ -8,12 +8,7 @@ import pytest
 
 from gitops_ctl.api.cisco.device_status import NetworkSample
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Interface, Neighbor
-from gitops_ctl.devices.access.operational.network_sample import (
-    SampleCollector,
-    SampleRun,
-    build_failed_sample,
-    build_sample,
-)
+from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
 from gitops_ctl.devices.model.network_gate import ExpectedProducer, NetworkRules, check_sample
 
 START = datetime(2026, 11, 30, 18, 0, tzinfo=UTC)
@@ -68,7 +63,7 @@ def test_a_complete_look_has_the_members_of_the_contract_in_their_order():
 def test_a_sample_is_what_the_kind_allows():
     for sample in (
         build_sample(seen(UPLINK, neighbors=(CORE,)), collector=BY, run=LOOK),
-        build_failed_sample("late", collector=BY, run=LOOK),
+        build_sample(seen(gaps=("late",)), collector=BY, run=LOOK),
     ):
         assert NetworkSample.model_validate_json(json.dumps(sample)).complete is sample["complete"]
 
@@ -80,10 +75,9 @@ def test_a_partial_look_is_incomplete_and_keeps_what_was_seen():
 
 
 def test_an_observation_that_did_not_happen_says_why():
-    sample = build_failed_sample("NetconfUnavailable: no connection to port 830", collector=BY, run=LOOK)
+    sample = build_sample(seen(gaps=("NetconfUnavailable: no connection to port 830",)), collector=BY, run=LOOK)
     assert (sample["complete"], sample["interfaces"], sample["neighbors"]) == (False, [], [])
     assert sample["unknownReason"].startswith("NetconfUnavailable")
-    assert build_failed_sample("", collector=BY, run=LOOK)["unknownReason"]
 
 
 @pytest.mark.parametrize(
@@ -164,7 +158,7 @@ class TestGate:
         assert self.judged(seen(UPLINK, neighbors=(CORE,), gaps=("a gap",))) == "EvidenceIncomplete"
 
     def test_an_observation_that_did_not_happen_does_not(self):
-        sample = build_failed_sample("NetconfUnavailable", collector=BY, run=LOOK)
+        sample = build_sample(seen(gaps=("NetconfUnavailable",)), collector=BY, run=LOOK)
         result = check_sample(sample, rules=self.RULES, expected=self.EXPECTED, now=LOOK.ended, freshness_s=300)
         assert result == "EvidenceIncomplete"
 

@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.devices.model.placement import REQUIRED, accepts_pod
 from gitops_ctl.devices.model.policy.model import WorkloadDrain
 from gitops_ctl.devices.upgrades.drain.eligibility import (
     Workload,
@@ -13,7 +14,6 @@ from gitops_ctl.devices.upgrades.drain.eligibility import (
     check_template,
     select_pod,
 )
-from gitops_ctl.devices.upgrades.drain.placement import REQUIRED, accepts_pod
 from tests.support.devices.upgrades.workloads import budget, deployment, pod_status
 
 LIMITS = WorkloadDrain(("edge",), max_timeout_s=900, max_pods=4, max_grace_s=60)

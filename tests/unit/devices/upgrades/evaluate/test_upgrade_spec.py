@@ -13,7 +13,7 @@ from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import Activation, Upgrad
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
 from gitops_ctl.devices.upgrades.plan.sources import FrozenSource
 from gitops_ctl.devices.upgrades.steps.admission import admit
-from gitops_ctl.devices.upgrades.steps.bindings import renew_binding
+from gitops_ctl.devices.upgrades.steps.propagation import renew_binding
 from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
     DEVICES,

@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.devices.model.encoding import compact_json, sha256_json
 from gitops_ctl.devices.upgrades.plan.field_order import order_intent, order_plan
-from gitops_ctl.devices.upgrades.plan.intent import intent_hash
+from gitops_ctl.devices.upgrades.plan.hashing import intent_hash
 
 VECTORS = Path(__file__).parents[4] / "vectors" / "rollouts"
 VECTOR = json.loads((VECTORS / "plan-hash.json").read_text())

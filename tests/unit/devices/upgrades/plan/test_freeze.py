@@ -10,9 +10,10 @@ import pytest
 from gitops_ctl.devices.model.policy.evaluate import parse_policy
 from gitops_ctl.devices.upgrades.plan.freeze import FreezeProblem, FrozenPlan, freeze, planning_digest
 from gitops_ctl.devices.upgrades.plan.hashing import published_hash_input
-from gitops_ctl.devices.upgrades.plan.problem import PlanReason
+from gitops_ctl.devices.upgrades.plan.problem import HELD, PlanReason
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicyRecord, parse_snapshot
 from gitops_ctl.devices.upgrades.plan.targets import parse_target
+from gitops_ctl.devices.upgrades.plan.warnings import WarningReason
 from tests.support.devices.upgrades.planning import (
     FAMILY,
     NOW,
@@ -168,11 +169,15 @@ def test_other_namespaces_and_other_labels_are_not_taken():
     assert [target.device_name for target in result.targets] == ["edge-1", "edge-2"]
 
 
+def list_blocking(result):
+    return [warning.device for warning in result.warnings if warning.reason is WarningReason.FLEET_BLOCKED]
+
+
 def test_a_retired_device_is_not_taken():
     gone = changed(device("edge-2"), "status", "retired", to={"rolloutName": "winter", "leafUID": "x"})
     result = frozen(freeze(given([device("edge-1"), gone])))
     assert [target.device_name for target in result.targets] == ["edge-1"]
-    assert result.fleet_problems == ()
+    assert list_blocking(result) == []
 
 
 OTHER = f"sha256:{'9' * 64}"
@@ -372,7 +377,7 @@ def test_a_plan_is_frozen_under_a_neutral_control_only(control, ok):
 )
 def test_what_this_version_does_not_run_is_held_and_not_failed(plan, reason):
     result = freeze(given(plan=plan))
-    assert result.is_held
+    assert reason in HELD
     assert reason in refused(result)
 
 
@@ -415,8 +420,10 @@ def test_a_badly_formed_device_of_another_namespace_is_named_before_anything_is_
     broken = changed(device("edge-9", namespace="lab"), "status", "nodeIdentity", to=None)
     nodes = [node(obj) for obj in fleet()]
     result = frozen(freeze(given(fleet(), nodes=nodes, everywhere=[*fleet(), broken])))
-    (problem,) = result.fleet_problems
-    assert (problem.device, problem.check) == ("lab/edge-9", "IdentityMissing")
+    assert list_blocking(result) == ["lab/edge-9"]
+    assert [problem.check for problem in given(fleet(), nodes=nodes, everywhere=[*fleet(), broken]).fleet.problems] == [
+        "IdentityMissing"
+    ]
     assert any("lab/edge-9: it blocks every admission" in str(warning) for warning in result.warnings)
     plain = frozen(freeze(given()))
     assert plain.hash == result.hash
@@ -438,7 +445,7 @@ def test_an_unhealthy_device_elsewhere_is_no_badly_formed_one():
     ill["status"]["phase"] = "Error"
     everywhere = [*fleet(), ill]
     result = frozen(freeze(given(fleet(), everywhere=everywhere, policy=policy_record(riskGroups=RISK))))
-    assert result.fleet_problems == ()
+    assert list_blocking(result) == []
 
 
 def test_planning_is_tried_again_only_when_something_changed():

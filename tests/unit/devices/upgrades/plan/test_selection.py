@@ -43,7 +43,7 @@ def said(problems):
     [(100, 100, 100), (7, 100, 7), (100, 3, 3), (0, 0, 100), (100, 0, 100), (5, 9, 5)],
 )
 def test_the_cap_is_the_smaller_one_and_never_above_a_hundred(plan, policy, cap):
-    assert target_cap(replace(planned(), max_targets=plan), policy) == cap
+    assert target_cap(plan, policy) == cap
 
 
 @pytest.mark.parametrize(("count", "cap", "ok"), [(3, 3, True), (4, 3, False), (0, 3, False)])

@@ -11,8 +11,9 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan, service_account_username
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, RolloutControl
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.admission import admit

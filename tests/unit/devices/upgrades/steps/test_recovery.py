@@ -11,7 +11,6 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.blockers import BlockReason
 from gitops_ctl.devices.upgrades.steps.recovery import (
-    AcceptedRecovery,
     HeldReason,
     RecoveryHold,
     RecoveryRequest,
@@ -82,7 +81,7 @@ async def retiring(harness: AdmissionHarness) -> Any:
 
 
 async def test_what_two_people_say_is_written_once_and_stops_the_worker(harness: AdmissionHarness) -> None:
-    assert isinstance(await taking_up(harness, said(harness)), AcceptedRecovery)
+    assert isinstance(await taking_up(harness, said(harness)), Upgrade)
     status = harness.upgrade()["status"]
 
     assert status["managerRecovery"]["persons"] == list(PERSONS)
@@ -90,7 +89,7 @@ async def test_what_two_people_say_is_written_once_and_stops_the_worker(harness:
     assert status["managerAdmission"]["state"] == "Revoked"
     assert status["managerAdmission"]["revocationReason"] == "RecoveryAttested"
     harness.faults.writes.clear()
-    assert isinstance(await taking_up(harness, said(harness)), AcceptedRecovery)
+    assert isinstance(await taking_up(harness, said(harness)), Upgrade)
     assert harness.faults.writes == []
 
 
@@ -142,7 +141,7 @@ async def test_a_recovery_that_breaks_off_is_ended_by_the_next_reconcile(
         await retiring(harness)
     except (Crash, GitopsError):
         harness.reborn()
-        assert isinstance(await taking_up(harness, recovery), AcceptedRecovery)
+        assert isinstance(await taking_up(harness, recovery), Upgrade)
         assert isinstance(await retiring(harness), Upgrade)
 
     assert harness.admission()["state"] == "Settled"
@@ -164,7 +163,7 @@ async def test_a_retired_device_is_never_admitted_again(harness: AdmissionHarnes
 
 
 async def test_a_device_that_was_looked_at_by_hand_waits_for_its_worker(harness: AdmissionHarness) -> None:
-    assert isinstance(await taking_up(harness, said(harness, outcome="OutcomeVerifiedByHand")), AcceptedRecovery)
+    assert isinstance(await taking_up(harness, said(harness, outcome="OutcomeVerifiedByHand")), Upgrade)
 
     refused(await retiring(harness), BlockReason.NOT_PROVEN)
     assert harness.states() == ["Granted"]
@@ -197,9 +196,7 @@ async def test_a_check_that_fails_leaves_everything_as_it_is(
 async def test_the_same_moment_written_otherwise_is_the_same_claim(harness: AdmissionHarness) -> None:
     timestamp = ago(0).replace("Z", "+00:00")
 
-    assert isinstance(
-        await taking_up(harness, said(harness, claims=(("PrimaryInstall", timestamp),))), AcceptedRecovery
-    )
+    assert isinstance(await taking_up(harness, said(harness, claims=(("PrimaryInstall", timestamp),))), Upgrade)
 
 
 async def test_a_claim_that_is_made_in_between_holds_the_recovery(harness: AdmissionHarness) -> None:

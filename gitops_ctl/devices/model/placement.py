@@ -1,4 +1,4 @@
-"""Tolerations and node affinity, as far as a drain needs them. No I/O."""
+"""Tolerations and node affinity, as far as drains and the check of DaemonSets need them. No I/O."""
 
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
@@ -25,11 +25,12 @@ def accepts_pod(node: JsonObject, spec: JsonObject) -> bool:
         and get_str(node, "status", "allocatable", "pods") != "0"
         and all(any(tolerates(item, taint) for item in tolerations) for taint in taints)
         and matches_labels(get_object(spec, "nodeSelector"), labels)
-        and (not terms or any(_matches_term(term, node) for term in terms))
+        and (not terms or any(matches_term(term, node) for term in terms))
     )
 
 
-def _matches_term(term: JsonObject, node: JsonObject) -> bool:
+def matches_term(term: JsonObject, node: JsonObject) -> bool:
+    """Return True if the Node meets all requirements of a node selector term."""
     labels, fields = get_object(node, "metadata", "labels"), {"metadata.name": get_str(node, "metadata", "name")}
     return all(_matches_requirement(item, labels) for item in get_objects(term, "matchExpressions")) and all(
         _matches_requirement(item, fields) for item in get_objects(term, "matchFields")
@@ -38,11 +39,8 @@ def _matches_term(term: JsonObject, node: JsonObject) -> bool:
 
 def _matches_requirement(requirement: JsonObject, labels: JsonObject) -> bool:
     """Node selectors have the operators of label selectors, and Gt and Lt."""
-    key, operator, values = (
-        get_str(requirement, "key"),
-        get_str(requirement, "operator"),
-        get_list(requirement, "values"),
-    )
+    key, operator = get_str(requirement, "key"), get_str(requirement, "operator")
+    values = get_list(requirement, "values")
     if operator in OPERATORS:
         return matches_expression(key, operator, values, labels)
     try:

@@ -1,16 +1,22 @@
-"""Propagates a rollout's control to its upgrades. An upgrade never receives an older revision."""
+"""Keeps a rollout's upgrades current: its control, its halt, and the annotations that name the worker Pods.
+
+An upgrade never receives an older control revision. An annotation is renewed only once its new value is proven, and
+never on a settled upgrade.
+"""
 
 import asyncio
 from collections.abc import Collection, Iterable
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
-from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import control_patch
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import control_patch, worker_binding
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
-from gitops_ctl.kube.retry import retry_on_conflict
+from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
 from gitops_ctl.kube.runtime.status import patch_status
 
 
@@ -73,4 +79,45 @@ async def _push_halt(deps: StepDependencies, upgrades: Iterable[Upgrade], *, hal
 
 
 def _may_claim(upgrade: Upgrade) -> bool:
-    return upgrade.admission is not None and upgrade.admission.state == "Granted" and not upgrade.is_terminal
+    return upgrade.admission_state == "Granted" and not upgrade.is_terminal
+
+
+def find_stale_annotations(upgrade: Upgrade, device: Device, node: DeviceNode) -> dict[str, str]:
+    """Return the proven Pod and configuration annotations that differ from the upgrade's."""
+    if upgrade.is_released:
+        return {}
+    if upgrade.binding.device_uid != device.uid or upgrade.binding.node_uid != node.uid:
+        return {}
+    revision, network = device.worker_revision, device.network_worker_revision
+    proven = {
+        names.APP_WORKER_POD_UID: revision.pod_uid if revision is not None and revision.is_proven else "",
+        names.NETWORK_WORKER_POD_UID: network.pod_uid if network is not None and network.is_proven else "",
+    }
+    current = worker_binding(device, node)
+    unproven = {key for key, uid in proven.items() if key in current and current[key] != uid}
+    return {
+        key: value
+        for key, value in current.items()
+        if upgrade.annotations.get(key) != value
+        and not any(key.startswith(item.removesuffix("pod-uid")) for item in unproven)
+    }
+
+
+async def renew_binding(deps: StepDependencies, upgrade: Upgrade) -> bool:
+    """Renew an upgrade's Pod annotations. Return True if it was written."""
+    binding, path = upgrade.binding, upgrade_path(upgrade.namespace, upgrade.name)
+
+    async def attempt() -> bool:
+        obj = await deps.client.find(path)
+        device = await deps.read_device(binding.device_namespace, binding.device_name)
+        node = await deps.read_node(binding.node_name)
+        if obj is None or device is None or node is None:
+            return False
+        stale = find_stale_annotations(decode_upgrade(obj), device, node)
+        if not stale:
+            return False
+        change: JsonObject = {"metadata": {"annotations": stale}}
+        await deps.client.patch_merge(path, with_preconditions(obj, change), manager=FIELD_MANAGER)
+        return True
+
+    return await retry_on_conflict(deps.client, attempt)
