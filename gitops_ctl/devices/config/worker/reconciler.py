@@ -8,7 +8,7 @@ import asyncio
 from concurrent.futures import Executor
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, PublishedPlan
 from gitops_ctl.core.backoff import compute_backoff_s
@@ -55,18 +55,27 @@ JITTER: Final = 0.1
 _STARTUP_POLL_S: Final = 0.5
 
 
+class _Inputs(NamedTuple):
+    """What the last reconcile saw. A change of any of them makes the next one due."""
+
+    uid: str
+    generation: int
+    request: str
+    sibling_keys: frozenset[str]
+    login_changes: int
+
+
 @dataclass(slots=True)
 class _Schedule:
     """When an object's device is contacted next. It is kept in memory only; a restart checks every device once.
 
     Attributes:
-        inputs: the UID, generation, request, sibling keys and number of login changes that the last reconcile saw.
         awaits_grant: the last reconcile could not go on without another grant.
         lacks_rollback, opt_in: the last plan needs the device's opt-in, and what the grant said about it then.
         unusable_secrets: the state of the Secrets that blocked the last plan, and the time of the next comparison.
     """
 
-    inputs: tuple[str, int, str, frozenset[str], int]
+    inputs: _Inputs
     due_s: float = 0.0
     failures: int = 0
     awaits_grant: bool = False
@@ -112,7 +121,7 @@ class ConfigReconciler:
         store = ConfigStore(self._deps, obj)
         context = self._deps.devices.find_context(NamespacedName(key.namespace, store.spec.device_ref.name))
         login_changes = context.login_changes if context else 0
-        inputs = (store.uid, store.generation, store.request, store.sibling_keys, login_changes)
+        inputs = _Inputs(store.uid, store.generation, store.request, store.sibling_keys, login_changes)
         schedule = self._schedules.get(key)
         if schedule is None or schedule.inputs != inputs:
             schedule = self._schedules[key] = _Schedule(inputs)

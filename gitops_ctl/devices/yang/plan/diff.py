@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -43,6 +43,14 @@ class NodePlan:
     pending: Ownership | None = None
 
 
+class ChildPlans(NamedTuple):
+    """The same for the children of a node."""
+
+    edits: list[EditNode]
+    owned: dict[str, Ownership]
+    pending: dict[str, Ownership]
+
+
 @dataclass(slots=True)
 class TreePlanner:
     """Walks the desired tree, the observed one and the ownership record together.
@@ -59,7 +67,7 @@ class TreePlanner:
 
     def plan_children(
         self, desired: ConfigNode | None, observed: ConfigNode | None, owned: Ownership, trail: Trail
-    ) -> tuple[list[EditNode], dict[str, Ownership], dict[str, Ownership]]:
+    ) -> ChildPlans:
         declared = desired.children if desired else {}
         present = observed.children if observed else {}
         plans: dict[str, NodePlan] = {}
@@ -87,7 +95,7 @@ class TreePlanner:
             edits = order_entries(_resolve_choices(edits, observed), desired, observed)
         # Removals come first, so that a value can move from one entry to another in one edit.
         edits.sort(key=lambda edit: edit.operation != "remove")
-        return (
+        return ChildPlans(
             edits,
             {key: plan.owned for key, plan in plans.items() if plan.owned},
             {key: plan.pending for key, plan in plans.items() if plan.pending},
@@ -271,13 +279,15 @@ def plan_remainder(plan: Plan, observed: ConfigNode) -> EditNode:
     """Return the part of a plan's result that the device does not show. Secrets are not compared."""
     planner = TreePlanner(plan.desired.mask, verifying=True)
     observed = observed.schema.rules.assume_written(observed, plan.ownership, plan.desired)
-    edits, _, _ = planner.plan_children(plan.desired, observed, plan.pending_ownership, ())
+    edits = planner.plan_children(plan.desired, observed, plan.pending_ownership, ()).edits
     return EditNode("merge", plan.desired, observed, [edit for edit in edits if is_change(edit)])
 
 
 def is_applied(plan: Plan, observed: ConfigNode) -> bool:
     """Return True if the device shows the result of the plan."""
-    return not plan_remainder(plan, apply_forms(plan.declared, observed, plan.pending_ownership.forms)[1]).children
+    return not plan_remainder(
+        plan, apply_forms(plan.declared, observed, plan.pending_ownership.forms).observed
+    ).children
 
 
 def settle_ownership(plan: Plan, observed: ConfigNode) -> Ownership:

@@ -5,6 +5,7 @@ form is owned and no longer declared, so the plan removes it.
 """
 
 from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 from gitops_ctl.devices.yang.plan.changes import format_owned_path
 from gitops_ctl.devices.yang.plan.model import Change
@@ -15,10 +16,16 @@ from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, NodeId
 from gitops_ctl.devices.yang.values import normalize_value
 
 
-def apply_forms(
-    desired: DesiredConfig, observed: ConfigNode, forms: Iterable[DeviceForm]
-) -> tuple[DesiredConfig, ConfigNode, list[DeviceForm]]:
-    """Return both trees as the planner must see them, and the records that still hold."""
+class AppliedForms(NamedTuple):
+    """Both trees as the planner must see them, and the records that still hold."""
+
+    desired: DesiredConfig
+    observed: ConfigNode
+    forms: list[DeviceForm]
+
+
+def apply_forms(desired: DesiredConfig, observed: ConfigNode, forms: Iterable[DeviceForm]) -> AppliedForms:
+    """Put the forms of the device in place of what was sent. The arguments are not changed."""
     wanted, seen, mask, valid = TreeOverlay(desired), TreeOverlay(observed), desired.mask, []
     for form in forms:
         if hash_shown(form, wanted.root, observed) != form.shown_hash:
@@ -44,7 +51,7 @@ def apply_forms(
             wanted.remove(trail)
         for trail in shown:
             wanted.put(trail, pointer=sent[0][-1].pointer if sent else f"/{form.key}")
-    return wanted.root, seen.root, valid
+    return AppliedForms(wanted.root, seen.root, valid)
 
 
 def hash_sent(form: DeviceForm, desired: DesiredConfig) -> str:

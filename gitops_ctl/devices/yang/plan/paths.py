@@ -17,7 +17,7 @@ class PathStep:
 
 
 def split_path(path: str, root: str) -> tuple[PathStep, ...]:
-    """Return the steps below the schema's root of `/vlan/list[id=10]` or `/rpc/edit-config/config/x:ROOT/x:vlan/x:list[x:id='10']`."""
+    """Return the steps below the node named `root` of `/vlans/vlan[id=10]` or `/x:ROOT/x:vlans/x:vlan[x:id='10']`."""
     steps = tuple(PathStep(name, tuple(_KEY_VALUE.findall(keys))) for name, keys in _STEP.findall(path))
     start = next((index for index, step in enumerate(steps) if step.name not in ("rpc", "edit-config", "config")), 0)
     if root == "config":  # the schema has several roots

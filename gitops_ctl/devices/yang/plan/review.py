@@ -59,7 +59,7 @@ class WriteReview:
             is_locked: nobody else could change the device since the write.
         """
         self._before = before
-        self._forms = apply_forms(self._plan.declared, after, self._forms)[2]
+        self._forms = apply_forms(self._plan.declared, after, self._forms).forms
         result, places = self._list_differences(before, after)
         is_final = not may_resend or self._resends >= _MAX_RESENDS
         for is_trusted in (False, True):
@@ -98,8 +98,8 @@ class WriteReview:
         ), list(list_differences(edit))
 
     def _plan_remainder(self, after: ConfigNode) -> tuple[Plan, EditNode]:
-        desired = apply_forms(self._plan.declared, after, self._forms)[0]
-        seen = apply_forms(self._plan.declared, after, (*self._pending.forms, *self._forms))[1]
+        desired = apply_forms(self._plan.declared, after, self._forms).desired
+        seen = apply_forms(self._plan.declared, after, (*self._pending.forms, *self._forms)).observed
         plan = replace(self._plan, desired=desired, pending_ownership=self._pending)
         return plan, plan_remainder(plan, seen)
 

@@ -9,10 +9,9 @@ from typing import Final, NamedTuple
 from lxml import etree
 
 from gitops_ctl.core.redact import REDACTED, redact_text
-from gitops_ctl.devices.drivers.iosxe.config.deprecated_leaves import REPLACED_LEAVES
 from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import read_moved_nodes
-from gitops_ctl.devices.drivers.iosxe.config.older_nodes import IMPLIED, NODE_PAIRS, read_older_nodes
+from gitops_ctl.devices.drivers.iosxe.config.older_nodes import IMPLIED, NODE_PAIRS, REPLACED_LEAVES, read_older_nodes
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode

@@ -8,9 +8,8 @@ from typing import Any, Final
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
 from gitops_ctl.devices.drivers.iosxe.config.commands.commands import render_commands
 from gitops_ctl.devices.drivers.iosxe.config.converters import VOCABULARY
-from gitops_ctl.devices.drivers.iosxe.config.deprecated_leaves import add_deprecated_settings, is_declared
 from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS, upgrade_record
-from gitops_ctl.devices.drivers.iosxe.config.older_nodes import require_flags
+from gitops_ctl.devices.drivers.iosxe.config.older_nodes import add_deprecated_settings, is_declared, require_flags
 from gitops_ctl.devices.drivers.iosxe.config.secret_types import find_mistyped_secrets
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
 from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses

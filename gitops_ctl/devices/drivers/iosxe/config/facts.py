@@ -85,7 +85,7 @@ _RULES: Final = _NativeRules()
 
 
 def _find_rules(node: YangNode) -> NodeRules:
-    if node.tag == NATIVE_TAG and "interface" in node.children:
+    if node.tag == NATIVE_TAG:
         return _RootRules()
     return _TrunkRules() if is_trunk_vlans(node) else _SetRules() if node.name in _SETS else _RULES
 

@@ -123,3 +123,8 @@ CHANGES = [
 )
 def test_a_refusal_is_mapped_back_to_a_pointer(paths, message, pointer):
     assert locate_refusal(CHANGES, paths, message, "native") == pointer
+
+
+def test_a_refusal_is_located_in_a_schema_with_several_roots():
+    paths = ["/nc:rpc/nc:edit-config/nc:config/v:vlan/v:vlan-list[v:id='10']/v:name"]
+    assert locate_refusal(CHANGES, paths, "", "config") == "/vlan/vlans/0/name"
