@@ -18,11 +18,10 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_obje
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import hosts_apps
 from gitops_ctl.devices.model.handoff import get_handoff_phase
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.jump_host import list_secret_names
 from gitops_ctl.devices.model.lease import get_holder
+from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
-from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import has_open_claim
 from gitops_ctl.kube.runtime.cache import Cache
 
 _encode: Final = msgspec.json.Encoder(order="deterministic").encode
@@ -220,17 +219,17 @@ class CachedUpgrade(NamedTuple):
 
 def trim_upgrade(obj: JsonObject) -> CachedUpgrade:
     """Build the informer entry for an upgrade."""
-    annotations, status = get_object(obj, "metadata", "annotations"), get_object(obj, "status")
-    device = NamespacedName(get_str(annotations, names.DEVICE_NAMESPACE), get_str(annotations, names.DEVICE_NAME))
-    step = (
-        get_str(status, "phase"),
-        get_str(status, "managerAdmission", "state"),
-        str(len(get_list(status, "managedMutationClaims"))),
-        str("managerRecovery" in status),
-        get_str(status, "completionTime"),
+    upgrade = decode_upgrade(obj)
+    device = NamespacedName(upgrade.binding.device_namespace, upgrade.binding.device_name)
+    progress = (
+        upgrade.phase,
+        upgrade.admission_state,
+        len(upgrade.claims),
+        bool(upgrade.recovery),
+        upgrade.completion_time,
     )
-    is_settled = get_str(status, "managerAdmission", "state") == "Settled"
-    return CachedUpgrade(device, step, has_open_claim(obj), None if is_settled else get_time(status, "completionTime"))
+    ended_at = None if upgrade.is_released else upgrade.completion_time
+    return CachedUpgrade(device, tuple(map(str, progress)), upgrade.has_unresolved_claim, ended_at)
 
 
 class SecretVersions(Mapping[str, str]):

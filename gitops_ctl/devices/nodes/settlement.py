@@ -5,7 +5,8 @@ from datetime import datetime
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.lease import get_holder, is_expired
-from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import has_open_claim, is_open
+from gitops_ctl.devices.model.upgrade import decode_upgrade
+from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import is_open
 
 
 def format_object(kind: str, obj: JsonObject) -> str:
@@ -16,13 +17,13 @@ def format_object(kind: str, obj: JsonObject) -> str:
 
 def awaits_outcome(upgrade: JsonObject) -> bool:
     """Return True if a worker is observing a claim. A retired device's claim stays open unobserved."""
-    return has_open_claim(upgrade) and get_str(upgrade, "status", "managerAdmission", "state") != "Settled"
+    decoded = decode_upgrade(upgrade)
+    return decoded.has_unresolved_claim and not decoded.is_released
 
 
 def find_upgrade_blocker(upgrade: JsonObject) -> str:
     """Return a message if the upgrade is admitted, or has a claim without an outcome."""
-    state = get_str(upgrade, "status", "managerAdmission", "state")
-    is_active = state in ("Pending", "Granted") or awaits_outcome(upgrade)
+    is_active = decode_upgrade(upgrade).is_admitted or awaits_outcome(upgrade)
     return f"{format_object(names.UPGRADE_KIND, upgrade)} is not settled" if is_active else ""
 
 

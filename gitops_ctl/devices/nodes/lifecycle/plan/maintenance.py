@@ -14,21 +14,16 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.core.conditions import Condition, is_true
-from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_str
+from gitops_ctl.core.conditions import Condition
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import OperationRef
 from gitops_ctl.devices.model.identity import device_key
 from gitops_ctl.devices.model.lease import get_holder, get_requester, parse_request
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.nodes.reasons import DeviceReason
 
-_TERMINAL: Final = frozenset(
-    {
-        *("Failed", "PreflightFailed", "ValidationFailed", "RolledBack", "RebootTimeout", "Cancelled"),
-        *("Succeeded", "Prepared", "PreparedInvalidated", "StagedForNextBoot"),
-    }
-)
 _DISRUPTIVE: Final = (names.HOLDER_UPGRADE, names.HOLDER_DRAIN, names.HOLDER_WRITE)
 _TOKEN: Final = re.compile(r"[A-Za-z0-9-]{16,64}")
 _REVISION: Final = re.compile(r"[0-9]{1,18}")
@@ -90,19 +85,17 @@ def plan_maintenance(inputs: MaintenanceInputs) -> MaintenanceStep:
 
 def _plan_session(inputs: MaintenanceInputs, session: JsonObject) -> MaintenanceStep:
     holder = get_holder(inputs.lease)
-    own = get_str(session, "lease", "holder")
-    if _is_over(inputs, session):
-        if holder != own or _is_gone(inputs, session):
+    own, upgrade = get_str(session, "lease", "holder"), decode_upgrade(inputs.upgrade or {})
+    is_gone = inputs.upgrade is None or upgrade.uid != get_str(session, "operation", "uid")
+    if _is_over(inputs.device, None if is_gone else upgrade):
+        if holder != own or is_gone:  # the worker of a deleted upgrade cannot release the Lease
             settled = {**session, "phase": "Settled", "message": "the outcome is resolved and the Lease was released"}
             guard = holder != own and is_disruptive(holder)
             return MaintenanceStep(
                 guard, settled, _blocked_condition(f"the Lease is held by {holder}") if guard else _idle_condition()
             )
         return _acknowledge(inputs, session, "the outcome is resolved; the worker still holds the Lease")
-    if (
-        get_list(inputs.upgrade or {}, "status", "managedMutationClaims")
-        and get_str(session, "phase") == "Acknowledged"
-    ):
+    if upgrade.claims and get_str(session, "phase") == "Acknowledged":
         session = {**session, "phase": "Active", "message": "a mutation is claimed"}
         return _acknowledge(inputs, session, "a mutation is claimed")
     if holder == own:
@@ -121,49 +114,18 @@ def _acknowledge(inputs: MaintenanceInputs, session: JsonObject, message: str) -
     return MaintenanceStep(guard=True, session=None if session == stored else session, condition=condition)
 
 
-def _is_over(inputs: MaintenanceInputs, session: JsonObject) -> bool:
+def _is_over(device: JsonObject, upgrade: Upgrade | None) -> bool:
     """Return True if the session's upgrade can no longer change the device."""
-    if _is_gone(inputs, session) or inputs.upgrade is None:
+    if upgrade is None:
         # An upgrade is deleted only after it settled. After a restore it may be missing while the lock is still set.
-        return not get_object(inputs.device, "status", "topologyLock")
-    if _is_closed(inputs.upgrade):
+        return not get_object(device, "status", "topologyLock")
+    if upgrade.is_released or "managerRecovery" in upgrade.status:
         return True
-    return (_is_resolved(inputs.upgrade) or _is_abandoned(inputs.upgrade)) and not _is_history_lost(inputs.device)
-
-
-def _is_gone(inputs: MaintenanceInputs, session: JsonObject) -> bool:
-    """Return True if the session's upgrade does not exist, so its worker cannot release the Lease."""
-    return inputs.upgrade is None or get_str(inputs.upgrade, "metadata", "uid") != get_str(session, "operation", "uid")
-
-
-def _is_abandoned(upgrade: JsonObject) -> bool:
-    """Return True if revoked before any claim. Both are writes to one object, so no claim can follow."""
-    status = get_object(upgrade, "status")
-    was_claimed = bool(get_list(status, "managedMutationClaims")) or "installCommit" in status
-    return get_str(status, "managerAdmission", "state") == "Revoked" and not was_claimed
+    return (upgrade.is_outcome_resolved or upgrade.is_abandoned) and not _is_history_lost(device)
 
 
 def _is_history_lost(device: JsonObject) -> bool:
     return get_str(device, "status", "workerReport", "journal", "state", default="Ready") != "Ready"
-
-
-def _is_closed(upgrade: JsonObject) -> bool:
-    """Return True if the upgrade released its device or has a recovery."""
-    status = get_object(upgrade, "status")
-    return get_str(status, "managerAdmission", "state") == "Settled" or "managerRecovery" in status
-
-
-def _is_resolved(upgrade: JsonObject) -> bool:
-    """Return True if the outcome of all the upgrade's claims is final."""
-    status = get_object(upgrade, "status")
-    is_ended = get_str(status, "phase") in _TERMINAL and bool(get_str(status, "completionTime"))
-    return is_ended and (not has_open_claim(upgrade))
-
-
-def has_open_claim(upgrade: JsonObject) -> bool:
-    """Return True if a mutation was claimed and its outcome has not been observed."""
-    status = get_object(upgrade, "status")
-    return bool(get_list(status, "managedMutationClaims")) and not is_true(status, names.MUTATION_SETTLED)
 
 
 def _plan_request(inputs: MaintenanceInputs) -> MaintenanceStep:
@@ -263,13 +225,13 @@ def _validate_formats(request: Mapping[str, str]) -> str:
 
 
 def _validate_upgrade(inputs: MaintenanceInputs, lease: JsonObject) -> str:
-    request, upgrade = parse_request(lease), inputs.upgrade
+    request, upgrade = parse_request(lease), decode_upgrade(inputs.upgrade or {})
     named = f"{request['operation-namespace']}/{request['operation-name']}"
-    if upgrade is None or get_str(upgrade, "metadata", "uid") != request["operation-uid"]:
+    if upgrade.uid != request["operation-uid"]:
         return f"there is no IOSXESoftwareUpgrade {named} with UID {request['operation-uid']}"
-    if get_str(upgrade, "metadata", "annotations", names.DEVICE_UID) != get_str(inputs.device, "metadata", "uid"):
+    if upgrade.binding.device_uid != get_str(inputs.device, "metadata", "uid"):
         return f"IOSXESoftwareUpgrade {named} is for another device"
-    state = get_str(upgrade, "status", "managerAdmission", "state")
+    state = upgrade.admission_state
     if state != "Granted":
         return f"IOSXESoftwareUpgrade {named} is {state or 'not admitted'}, not Granted"
     return ""
