@@ -179,8 +179,8 @@ async def _retry_denied(client: KubeClient, write: Callable[[], Awaitable[JsonOb
         try:
             return await write()
         except (Forbidden, ServerRefused) as error:
-            # A policy's denial is a 422 too, but unlike the rejection of an invalid object it names no field.
-            is_invalid = isinstance(error, ServerRefused) and (error.fields or error.status != 422)
+            # A policy denies with 403, or with 422 if it could not be evaluated. Only an invalid object has fields.
+            is_invalid = isinstance(error, ServerRefused) and (error.fields or error.status not in (403, 422))
             if is_invalid or client.clock.boot_s() > deadline_s:
                 raise
             await client.clock.sleep(_POLL_S)

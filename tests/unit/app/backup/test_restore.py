@@ -11,7 +11,9 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.kube.errors import ServerRefused
 
 
-@pytest.mark.parametrize("error", [Forbidden("denied"), ServerRefused("denied", status=422)])
+@pytest.mark.parametrize(
+    "error", [Forbidden("denied"), ServerRefused("denied", status=403), ServerRefused("denied", status=422)]
+)
 async def test_a_denied_write_is_repeated(error):
     denials = [error]
 
