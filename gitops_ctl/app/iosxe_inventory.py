@@ -5,9 +5,9 @@ from typing import Any, NamedTuple
 
 from gitops_ctl.app.fleet_view import ManagedFleet
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import get_bool, get_object
 from gitops_ctl.devices.config.model import DeviceState
-from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.cached import CachedDevice
 from gitops_ctl.devices.nodes.caches import TopologyCaches

@@ -5,6 +5,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.apps.model import (
@@ -18,7 +19,6 @@ from gitops_ctl.devices.apps.model import (
 )
 from gitops_ctl.devices.apps.plan import Removed, Running
 from gitops_ctl.devices.model.apps import DEVICE_CLEAN, get_app_name, get_container_id
-from gitops_ctl.devices.model.json_fields import get_time
 
 APP_STEP: Final = "cisco.vk/AppStep"
 """Pod condition that stores a `StepRecord`."""

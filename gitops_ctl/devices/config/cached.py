@@ -16,9 +16,9 @@ from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.config.model import ConfigState, GrantReason
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.trust.attribution.declared import OwnedObject, parse_owner
 
 

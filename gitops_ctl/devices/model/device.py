@@ -10,9 +10,7 @@ from typing import Final
 
 from msgspec import Struct, field
 
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object
-from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
-from gitops_ctl.devices.model.json_fields import (
+from gitops_ctl.core.json_fields import (
     Record,
     decode_list,
     decode_optional,
@@ -20,6 +18,8 @@ from gitops_ctl.devices.model.json_fields import (
     get_str_field,
     get_str_map,
 )
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object
+from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
 
 MAINTENANCE_PHASES: Final = frozenset({"Acknowledged", "Active"})
 """Session phases in which budgets count the device as unavailable."""

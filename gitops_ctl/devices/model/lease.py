@@ -21,10 +21,10 @@ device, once it has tainted the Node.
 
 from datetime import datetime
 
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import OperationRef
-from gitops_ctl.devices.model.json_fields import get_time
 
 
 def is_mutation_lease(lease: JsonObject) -> bool:

@@ -13,12 +13,12 @@ from typing import Annotated, Final
 from msgspec import field
 from msgspec.structs import replace
 
+from gitops_ctl.core.json_fields import Record, decode_record, get_strings
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_list, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.encoding import order_fields, sha256_json
 from gitops_ctl.devices.model.identity import device_identity_hash
-from gitops_ctl.devices.model.json_fields import Record, decode_record, get_strings
 from gitops_ctl.devices.model.upgrade import NetworkAuthorization
 
 READY: Final = "NetworkHealthReady"

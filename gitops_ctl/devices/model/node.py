@@ -6,8 +6,7 @@ from typing import Annotated
 
 from msgspec import Struct, field
 
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects
-from gitops_ctl.devices.model.json_fields import (
+from gitops_ctl.core.json_fields import (
     Record,
     decode_list,
     decode_optional,
@@ -15,6 +14,7 @@ from gitops_ctl.devices.model.json_fields import (
     get_str_map,
     get_time,
 )
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects
 from gitops_ctl.devices.model.names import MANAGED_WRITER, NO_SCHEDULE, UNINITIALIZED
 
 

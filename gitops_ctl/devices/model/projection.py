@@ -5,12 +5,12 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.canonical import digest_bytes
+from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.name_formats import is_label_value, is_qualified_name
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.encoding import encode_plain, sorted_map
-from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.model.policy.model import FleetPolicy
 
 LABELS_MISSING: Final = "RequiredLabelsMissing"

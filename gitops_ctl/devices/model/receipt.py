@@ -6,10 +6,10 @@ The worker writes the receipt and the manager validates it. It proves that an im
 from collections.abc import Iterator
 from typing import Final
 
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.name_formats import is_hash
 from gitops_ctl.devices.model.encoding import drop_empty, order_fields, sha256_json
-from gitops_ctl.devices.model.json_fields import get_time
 
 PREPARE_PROTOCOL: Final = "prepare-v1"
 CONTENT_BINDING: Final = "source-digest-install-claim-v1"

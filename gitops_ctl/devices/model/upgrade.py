@@ -12,9 +12,7 @@ from typing import Annotated, Final
 from msgspec import field
 
 from gitops_ctl.core.conditions import is_true
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
-from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.json_fields import (
+from gitops_ctl.core.json_fields import (
     Record,
     decode_list,
     decode_optional,
@@ -24,6 +22,8 @@ from gitops_ctl.devices.model.json_fields import (
     get_strings,
     get_time,
 )
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
+from gitops_ctl.devices.model import names
 
 ACTIVATION_PHASES: Final = frozenset({"Activating", "AwaitingReachability", "Verifying", "RollingBack"})
 FAILED: Final = frozenset({"Failed", "PreflightFailed", "ValidationFailed", "RolledBack", "RebootTimeout", "Cancelled"})

@@ -10,9 +10,9 @@ from typing import Final
 import structlog
 
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.model.placement import REQUIRED, matches_term, tolerates
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 

@@ -5,9 +5,9 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.kube.client import KubeClient
 
 _PATH: Final = "/apis/coordination.k8s.io/v1/leases"

@@ -8,8 +8,8 @@ import binascii
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import get_object, get_str
-from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.kube.client import KubeClient
 
 

@@ -16,10 +16,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import Condition, get_condition, is_true
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import get_str_map, get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import get_handoff_phase
-from gitops_ctl.devices.model.json_fields import get_str_map, get_time
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, matches_fleet
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 from gitops_ctl.devices.nodes.lifecycle import leases

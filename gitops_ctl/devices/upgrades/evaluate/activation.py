@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.encoding import order_fields, sha256_json
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.receipt import matches_target, source_identity_hash, validate_receipt
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade
 from gitops_ctl.devices.upgrades.evaluate.approval import REVOKED

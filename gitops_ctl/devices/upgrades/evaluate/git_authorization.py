@@ -6,8 +6,8 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
 from gitops_ctl.trust.attribution.declared import Declaration, DeclarationReader
 from gitops_ctl.trust.provenance import AcceptedRevision

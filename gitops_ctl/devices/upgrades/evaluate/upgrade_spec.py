@@ -9,12 +9,12 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import activation_child_name
-from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.trace_context import extract_trace_context
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, NetworkAuthorization, Upgrade, upgrade_path

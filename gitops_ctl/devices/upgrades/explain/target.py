@@ -8,10 +8,10 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.claim_gate import VERIFIED_BY_HAND
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.upgrade import ACTIVATION_PHASES, Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.drain.model import DRAINING, OUTSIDE_WINDOW, RECOVERING, TIMED_OUT

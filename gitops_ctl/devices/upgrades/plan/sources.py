@@ -10,8 +10,8 @@ from typing import Final, NamedTuple
 from urllib.parse import urlsplit
 
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
-from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.model.names import PURPOSE, PURPOSE_IMAGE_SOURCE
 from gitops_ctl.devices.upgrades.plan.problem import PlanProblem, PlanReason
 from gitops_ctl.devices.upgrades.plan.spec import ImageSourceSpec, PlanSpec

@@ -11,10 +11,10 @@ from datetime import timedelta
 from typing import Final
 
 from gitops_ctl.core.errors import Forbidden, RateLimited
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.model.policy.model import WorkloadDrain
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path

@@ -10,10 +10,10 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.core.json_fields import get_strings, get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.device import decode_device
-from gitops_ctl.devices.model.json_fields import get_strings, get_time
 from gitops_ctl.devices.model.ledger.codec import Reservation
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason

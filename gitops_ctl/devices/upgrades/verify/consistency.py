@@ -4,11 +4,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.model.identity import activation_child_name, canonical_identity
-from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.model.network_gate import sample_hash
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_risk_groups, matches_fleet, parse_policy
 from gitops_ctl.devices.upgrades.evaluate.activation import authorization_hash

@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.encoding import compact_json, sha256_json, sorted_map
 from gitops_ctl.devices.model.health import conditions_hash_input
 from gitops_ctl.devices.model.identity import canonical_identity, child_name, device_identity_hash, reservation_id
-from gitops_ctl.devices.model.json_fields import get_str_map
 from gitops_ctl.devices.model.ledger.codec import decode_ledger
 from gitops_ctl.devices.model.policy.evaluate import parse_policy, semantic_hash, structural_hash
 from gitops_ctl.devices.model.receipt import invalidation_hash, receipt_hash, source_identity_hash

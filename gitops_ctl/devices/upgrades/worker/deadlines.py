@@ -6,8 +6,8 @@ A deadline that has not started is None. Deadlines use the wall clock, because t
 from datetime import datetime, timedelta
 
 from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import get_int, get_object, get_str
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.upgrade import INSTALL_S, Upgrade
 from gitops_ctl.devices.upgrades.worker.status import CLAIM_BLOCKED
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.chassis import require_chassis
@@ -31,7 +32,6 @@ from gitops_ctl.devices.drivers.operations import (
 )
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
 from gitops_ctl.devices.worker.network.images import ImageChecker, ImageCheckResult

@@ -5,6 +5,7 @@ incomplete sample, and is not contacted again until the next one is due.
 """
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
@@ -14,7 +15,6 @@ from gitops_ctl.devices.drivers.operations import (
 )
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies, require_endpoint
 from gitops_ctl.devices.worker.network.rollout_requests import (

@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 from msgspec.structs import replace
 
 from gitops_ctl.api.cisco.upgrade import UpgradePhase
+from gitops_ctl.core.json_fields import get_optional_object, get_strings, get_time
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import LOCK_ACTIVE, WorkerRevision, decode_device
-from gitops_ctl.devices.model.json_fields import get_optional_object, get_strings, get_time
 from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.model.upgrade import (
     ACTIVATION_PHASES,

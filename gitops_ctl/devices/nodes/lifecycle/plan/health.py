@@ -10,11 +10,11 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S, conditions_hash, freshness_limit
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.network_gate import ExpectedProducer, NetworkRules, check_sample
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
 

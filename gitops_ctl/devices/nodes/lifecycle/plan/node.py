@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.handoff import NODE_MARKER
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.model.projection import Projection, ProjectionProblem, projected_labels
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import get_node_name

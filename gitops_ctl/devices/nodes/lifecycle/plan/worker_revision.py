@@ -12,11 +12,11 @@ from functools import cached_property
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.conditions import Condition, get_condition, is_true
+from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.drivers.registry import list_drivers
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.json_fields import get_time
 from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
 from gitops_ctl.devices.model.worker_revision import get_device_secrets, worker_revision
 from gitops_ctl.devices.nodes.lifecycle.plan.node import WorkerIdentity

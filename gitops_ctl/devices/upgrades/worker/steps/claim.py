@@ -7,11 +7,11 @@ after the function has returned.
 
 import asyncio
 
+from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.journal.records import INSTALL_COMMIT
 from gitops_ctl.devices.model.claim_gate import ClaimGate
-from gitops_ctl.devices.model.json_fields import get_strings
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.worker import status
 from gitops_ctl.devices.upgrades.worker.context import StepContext

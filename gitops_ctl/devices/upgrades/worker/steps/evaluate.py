@@ -9,11 +9,11 @@ from datetime import datetime, timedelta
 from typing import Final, TypeAlias
 
 from gitops_ctl.core.conditions import format_list, get_condition
+from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import get_bool, get_int, get_objects, get_str
 from gitops_ctl.devices.access.operational.install import CommitState, explain_unproven_add, observe_commit
 from gitops_ctl.devices.access.operational.model import InstallState, get_inventory_state
 from gitops_ctl.devices.access.preflight import is_same_version
-from gitops_ctl.devices.model.json_fields import get_strings
 from gitops_ctl.devices.model.receipt import matches_target
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.plan.spec import NO_REBOOT
