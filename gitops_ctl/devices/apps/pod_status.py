@@ -6,9 +6,10 @@ from typing import Final
 
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_fields import get_time
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.apps.model import (
+    DAEMON_SET,
     STEP_TIMEOUT_S,
     AppSpec,
     Problem,
@@ -28,6 +29,16 @@ _ENDED: Final = ("Succeeded", "Failed")
 TIMEOUT_ANNOTATION: Final = "cisco.io/apphost-package-timeout"
 _MAX_TIMEOUT_S: Final = 1800
 _TIMEOUT: Final = re.compile(r"([0-9]{1,5})([sm]?)")
+
+
+def find_refusal(pod: JsonObject, hosting: JsonObject) -> Problem | None:
+    """Return why a device with this `spec.appHosting` refuses a Pod, whatever its driver."""
+    if any(get_str(owner, "kind") == "DaemonSet" for owner in get_objects(pod, "metadata", "ownerReferences")):
+        return Problem(DAEMON_SET, "a device runs no DaemonSet: add nodeSelector {kubernetes.io/os: linux} to it")
+    namespace = get_str(pod, "metadata", "namespace")
+    if namespace not in get_list(hosting, "namespaces"):
+        return Problem("NamespaceNotAllowed", f"spec.appHosting.namespaces of the CiscoDevice lacks {namespace}")
+    return None
 
 
 def read_workload(pod: JsonObject, spec: AppSpec | Problem | None) -> Workload:

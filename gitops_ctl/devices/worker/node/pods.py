@@ -13,11 +13,8 @@ from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.apps.model import AppInventory, Problem, StepRecord, Workload
 from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_untouched
-from gitops_ctl.devices.apps.pod_status import read_workload
-from gitops_ctl.devices.drivers.operations import (
-    STATE,
-    require_capability,
-)
+from gitops_ctl.devices.apps.pod_status import find_refusal, read_workload
+from gitops_ctl.devices.drivers.operations import STATE, require_capability
 from gitops_ctl.devices.drivers.registry import load_capability, supports
 from gitops_ctl.devices.drivers.rules import PODS
 from gitops_ctl.devices.model.apps import is_app_name, is_device_clean
@@ -163,9 +160,10 @@ class PodRunner:
 
 def _read_workload(pod: JsonObject, device: Device) -> Workload:
     """If the driver runs no Pods, the workload has no spec, and the attempt to connect reports why."""
-    if not supports(device.driver, PODS.name):
-        return read_workload(pod, None)
     hosting = get_object(device.spec, "appHosting")
+    refusal = find_refusal(pod, hosting)
+    if refusal or not supports(device.driver, PODS.name):
+        return read_workload(pod, refusal)
     return read_workload(pod, load_capability(device.driver, PODS).translate_pod(pod, hosting))
 
 

@@ -11,6 +11,7 @@ from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfRepl
 from gitops_ctl.devices.access.operational.model import DeviceReading, InstallState, Platform, SavedConfiguration
 from gitops_ctl.devices.access.outcome import CallRejected, CallUnknown
 from gitops_ctl.devices.apps.model import Problem, Step, Workload
+from gitops_ctl.devices.apps.plan import GiveUp, Wait, plan_untouched
 from gitops_ctl.devices.drivers import registry
 from gitops_ctl.devices.drivers.operations import (
     APPS,
@@ -23,6 +24,8 @@ from gitops_ctl.devices.drivers.operations import (
 )
 from gitops_ctl.devices.drivers.registry import find_driver, list_drivers, load_capability, supports
 from gitops_ctl.devices.drivers.rules import PODS, RELEASES, PodTranslator, ReleaseRules, list_problems
+from gitops_ctl.devices.model.device import decode_device
+from gitops_ctl.devices.worker.node.pods import _read_workload
 from tests.support.devices.access.apps import a_hosting, a_pod
 
 PROTOCOLS = {STATE: StateReader, UPGRADE: UpgradeDriver, APPS: AppHost, RELEASES: ReleaseRules, PODS: PodTranslator}
@@ -119,10 +122,22 @@ def test_a_preflight_check_of_an_unread_device_blocks(driver):
 
 
 @pytest.mark.parametrize("driver", list_drivers(PODS.name))
-def test_a_pod_of_a_namespace_that_the_device_does_not_list_is_refused(driver):
-    result = load_capability(driver, PODS).translate_pod(a_pod("other"), a_hosting("probes"))
-    assert isinstance(result, Problem)
-    assert result.reason == "NamespaceNotAllowed"
+def test_a_pod_with_an_unsupported_feature_is_refused(driver):
+    translator, pod = load_capability(driver, PODS), a_pod("probes", hostPID=True)
+    assert list(translator.list_unsupported(pod))
+    assert isinstance(translator.translate_pod(pod, a_hosting("probes")), Problem)
+
+
+@pytest.mark.parametrize("driver", [*list_drivers(PODS.name), "NXOS"])
+def test_a_daemon_set_and_an_unlisted_namespace_are_refused_whatever_the_driver(driver):
+    device = decode_device({"spec": {"driver": driver, "appHosting": a_hosting("probes")}})
+    pod = a_pod("other")
+    waiting = plan_untouched(_read_workload(pod, device))
+    pod["metadata"]["ownerReferences"] = [{"kind": "DaemonSet"}]
+    given_up = plan_untouched(_read_workload(pod, device))
+    assert (type(waiting), waiting.problem.reason) == (Wait, "NamespaceNotAllowed")
+    assert "lacks other" in waiting.problem.message
+    assert (type(given_up), given_up.problem.reason) == (GiveUp, "DaemonSetNotSupported")
 
 
 def test_a_missing_capability_is_reported_like_an_unreachable_device():

@@ -7,13 +7,13 @@ Cisco-IOS-XE-app-hosting-cfg.
 
 import math
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from fractions import Fraction
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.devices.apps.model import DAEMON_SET, NODE_LABEL, AppSpec, Problem, Resources
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.devices.apps.model import NODE_LABEL, AppSpec, Problem, Resources
 from gitops_ctl.devices.apps.pod_status import TIMEOUT_ANNOTATION, get_container, parse_timeout
 from gitops_ctl.devices.model.strict_json import pointer_to
 from gitops_ctl.kube.quantity import parse_quantity
@@ -39,12 +39,10 @@ _CONTAINER_FIELDS: Final = (
 
 def translate_pod(pod: JsonObject, hosting: JsonObject) -> AppSpec | Problem:
     """Return the application for a Pod on a device with this `spec.appHosting`."""
-    owners = [get_str(owner, "kind") for owner in get_objects(pod, "metadata", "ownerReferences")]
-    namespace = get_str(pod, "metadata", "namespace")
-    if "DaemonSet" not in owners and namespace not in get_list(hosting, "namespaces"):
-        return Problem("NamespaceNotAllowed", f"spec.appHosting.namespaces of the CiscoDevice lacks {namespace}")
-    if problem := find_pod_problem(pod, owners=owners):
-        return problem
+    if unsupported := [what for _, what in list_unsupported(pod)]:
+        return Problem("UnsupportedPod", f"a device does not support {format_list(unsupported, limit=8)}")
+    if invalid := next(iter(check_values(pod)), None):
+        return Problem("InvalidPod", invalid[1])
     container = get_container(pod)
     return AppSpec(
         package=get_str(container, "image"),
@@ -54,15 +52,6 @@ def translate_pod(pod: JsonObject, hosting: JsonObject) -> AppSpec | Problem:
         interface=get_str(hosting, "interface"),
         vlan=get_int(hosting, "vlan"),
     )
-
-
-def find_pod_problem(pod: JsonObject, *, owners: Collection[str]) -> Problem | None:
-    """Return why no device can run a Pod. `owners` are the kinds of its owners."""
-    if "DaemonSet" in owners:
-        return Problem(DAEMON_SET, "a device runs no DaemonSet: add nodeSelector {kubernetes.io/os: linux} to it")
-    if unsupported := [what for _, what in list_unsupported(pod)]:
-        return Problem("UnsupportedPod", f"a device does not support {format_list(unsupported, limit=8)}")
-    return next((Problem("InvalidPod", message) for _, message in check_values(pod)), None)
 
 
 def list_unsupported(pod: JsonObject) -> Iterator[tuple[str, str]]:

@@ -15,7 +15,6 @@ def with_variable(value, count=1):
 
 
 REFUSED = {
-    "namespace": (a_pod("other"), "NamespaceNotAllowed", "other"),
     "containers": (a_pod("edge", containers=a_pod_spec()["containers"] * 2), "UnsupportedPod", "several"),
     "volume": (a_pod("edge", volumes=[{"name": "data", "emptyDir": {}}]), "UnsupportedPod", "data"),
     "probe": (a_pod("edge", {"readinessProbe": {"exec": {}}}), "UnsupportedPod", "readinessProbe"),
