@@ -6,11 +6,12 @@ Counts are computed here from the cluster worker's last observation; conditions 
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.names import GROUP, ICHOR_GROUP, VERSION
-from gitops_ctl.cli.listing import list_visible_objects
+from gitops_ctl.api.names import GROUP, ICHOR_GROUP
+from gitops_ctl.cli.kinds import list_visible_objects, start_summary
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.kube.resources import PROPOSAL, TALOS_OPERATION
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -22,8 +23,8 @@ _SHOWN_PROPOSALS: Final = ("", "Pending", "Open")
 
 async def list_migration_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
     """Return `status` summaries of unfinished operations, each cluster's newest one, and waiting proposals."""
-    operations = await _list_objects(client, ICHOR_GROUP, "talosoperations", namespace)
-    proposals = await _list_objects(client, GROUP, "proposals", namespace)
+    operations = await list_visible_objects(client, TALOS_OPERATION.path(namespace))
+    proposals = await list_visible_objects(client, PROPOSAL.path(namespace))
     waiting = [item for item in proposals if get_str(item, "status", "phase") in _SHOWN_PROPOSALS]
     return [*map(summarize_operation, select_operations(operations)), *map(summarize_proposal, waiting)]
 
@@ -55,16 +56,10 @@ def summarize_operation(obj: JsonObject) -> JsonObject:
     status = get_object(obj, "status")
     phase = get_str(status, "phase", default="Pending")
     condition = get_condition(status, "Paused" if phase == "Paused" else "Succeeded") or EMPTY
-    reason = get_str(condition, "reason") if phase == "Paused" else phase
     return {
-        "kind": "TalosOperation",
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
+        **start_summary("TalosOperation", obj, condition, revision=get_str(obj, "spec", "sourceCommit")),
         "ready": _READY_BY_PHASE.get(phase, "Unknown"),
-        "reason": reason,
-        "message": get_str(condition, "message"),
-        "revision": get_str(obj, "spec", "sourceCommit"),
-        "since": get_str(condition, "lastTransitionTime"),
+        "reason": get_str(condition, "reason") if phase == "Paused" else phase,
         "cluster": get_str(obj, "spec", "clusterRef", "name"),
         "target": get_str(obj, "spec", "target"),
         "phase": phase,
@@ -78,14 +73,9 @@ def summarize_proposal(obj: JsonObject) -> JsonObject:
     status = get_object(obj, "status")
     ready = get_condition(status, "Ready") or EMPTY
     return {
-        "kind": "Proposal",
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
-        "ready": get_str(ready, "status", default="Unknown"),
+        **start_summary("Proposal", obj, ready, revision=get_str(status, "headCommit")),
         "reason": get_str(ready, "reason", default=get_str(status, "phase")),
         "message": get_str(status, "url") or get_str(ready, "message"),
-        "revision": get_str(status, "headCommit"),
-        "since": get_str(ready, "lastTransitionTime"),
         "purpose": get_str(obj, "spec", "reason"),
         "phase": get_str(status, "phase"),
         "conditions": list(get_objects(status, "conditions")),
@@ -140,8 +130,3 @@ def format_machines_done(rows: Iterable[JsonObject]) -> str:
     """Format progress such as `2 of 5 done`, or return "" before the machines are reconfigured."""
     states = [get_str(row, "state") for row in rows]
     return f"{states.count('Done')} of {len(states)} done" if states else ""
-
-
-async def _list_objects(client: "KubeClient", group: str, plural: str, namespace: str) -> tuple[JsonObject, ...]:
-    scope = f"/namespaces/{namespace}" if namespace else ""
-    return await list_visible_objects(client, f"/apis/{group}/{VERSION}{scope}/{plural}")

@@ -60,17 +60,14 @@ def write_findings(findings: CheckResult, *, form: str, stream: TextIO) -> None:
     stream.write(_WRITERS[form](findings))
 
 
+def render_diagnostic(problem: Diagnostic, *, clean: Callable[[str], str] = sanitize) -> str:
+    """Render a diagnostic, with `clean` applied to all that may come from a document."""
+    message, file, pointer, hint = map(clean, (problem.message, problem.file, problem.pointer, problem.hint))
+    return replace(problem, message=message, file=file, pointer=pointer, hint=hint).render()
+
+
 def _format_text(findings: CheckResult) -> str:
-    blocks = [
-        replace(
-            problem,
-            message=_neutralize(problem.message),
-            file=_neutralize(problem.file),
-            pointer=_neutralize(problem.pointer),
-            hint=_neutralize(problem.hint),
-        ).render()
-        for problem in findings.problems
-    ]
+    blocks = [render_diagnostic(problem, clean=_neutralize) for problem in findings.problems]
     return "\n\n".join([*blocks, f"{_neutralize(findings.summary)}\n"])
 
 

@@ -101,6 +101,19 @@ class Checkout:
         """Return the digest that pins the trust policy of a commit."""
         return policy_digest(self.read_policy(commit, policy_path))
 
+    def get_commit_time(self, commit: str) -> datetime:
+        """Return the committer's date, which anyone can set."""
+        return self.store.commit(commit).committer_time
+
+    def find_ancestor(self, tip: str, *, steps: int, root: str) -> str:
+        """Go back that many first parents, but not beyond the root or the end of a shallow clone."""
+        for _ in range(steps):
+            parents = self.store.links(tip).parents
+            if tip == root or not parents or not self.store.contains(parents[0]):
+                break
+            tip = parents[0]
+        return tip
+
     def _find_upstream(self, tip: str) -> str | None:
         """Return the tip of HEAD's upstream branch if it is an ancestor of `tip`."""
         if self.repository.head_is_detached or self.repository.head_is_unborn:

@@ -1,4 +1,4 @@
-"""Object references on the command line, such as `gsrc/network`, and their Ready condition."""
+"""Object references on the command line, such as `gsrc/network`, and how commands list and summarize objects."""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
@@ -6,15 +6,19 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.cli.connection import require_namespace, validate_name
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.core.errors import GitopsError, NotFound, Refused
+from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube import resources
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
+CLI_MANAGER: Final = "gitops-ctl-cli"
+"""The field manager of what a command writes."""
 _LISTED_NAMES = 10
 
 
@@ -108,6 +112,11 @@ async def suggest_existing_names(client: "KubeClient", ref: ObjectRef) -> AsyncI
         raise
 
 
+def make_request_token(clock: Clock) -> str:
+    """Return a new value for a request annotation. The controller repeats it in the status when it is done."""
+    return f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
+
+
 def get_ready_condition(obj: JsonObject) -> JsonObject:
     """Return the Ready condition. True is reported as Unknown if it is for an older generation."""
     status, generation = get_object(obj, "status"), get_int(obj, "metadata", "generation")
@@ -120,3 +129,25 @@ def get_ready_condition(obj: JsonObject) -> JsonObject:
         "manager is running"
     )
     return {"type": "Ready", "status": "Unknown", "reason": "LatestGenerationNotObserved", "message": message}
+
+
+def start_summary(kind: str, obj: JsonObject, ready: JsonObject, *, revision: str = "") -> JsonObject:
+    """Return the keys that every summary of `status` starts with. `ready` is a condition."""
+    return {
+        "kind": kind,
+        "namespace": get_str(obj, "metadata", "namespace"),
+        "name": get_str(obj, "metadata", "name"),
+        "ready": get_str(ready, "status", default="Unknown"),
+        "reason": get_str(ready, "reason"),
+        "message": get_str(ready, "message"),
+        "revision": revision,
+        "since": get_str(ready, "lastTransitionTime"),
+    }
+
+
+async def list_visible_objects(client: "KubeClient", path: str) -> tuple[JsonObject, ...]:
+    """List the objects at `path`, or return none if the kind is not installed or the user may not list it."""
+    try:
+        return tuple((await client.list_all(path)).items)
+    except (Forbidden, NotFound):
+        return ()

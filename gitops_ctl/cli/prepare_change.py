@@ -72,14 +72,11 @@ def find_document(file: Path, *, kind: str, name: str) -> DocumentLocation:
         return matches[0]
     description = " ".join(part for part in (kind or "document", name) if part)
     names = ", ".join(str(document.id) for document in matches)
-    raise Refused(
-        f"the file contains no {description}"
-        if not matches
-        else f"the file contains several matching documents: {names}",
-        code=ErrorCode.USAGE,
-        subject=str(file),
-        hint="pass the file that declares it" if not matches else "choose one with --name NAME or NAMESPACE/NAME",
-    )
+    message, hint = f"the file contains no {description}", "pass the file that declares it"
+    if matches:
+        message = f"the file contains several matching documents: {names}"
+        hint = "choose one with --name NAME or NAMESPACE/NAME"
+    raise Refused(message, code=ErrorCode.USAGE, subject=str(file), hint=hint)
 
 
 def _iter_documents(file: Path, text: bytes) -> Iterator[DocumentLocation]:

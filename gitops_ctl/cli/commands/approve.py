@@ -51,26 +51,19 @@ def _select_block(document: DocumentLocation, *, verb: str, block_name: str) -> 
         return matches[0]
     requested = f"block {block_name}" if block_name else f"block for the verb {verb}"
     known = ", ".join(f"{block.name} (verb {block.verb})" for block in blocks.values())
-    raise Refused(
-        f"{document.id} has several matching blocks: {', '.join(block.name for block in matches)}"
-        if matches
-        else (
-            f"{document.id} has no {requested}: "
-            f"{f'its blocks are {known}' if blocks else 'this kind takes no approvals'}"
-        ),
-        code=ErrorCode.USAGE,
-        subject=str(document.file),
-        hint="choose one with --block NAME"
-        if blocks
-        else "use `gitops-ctl consent change` to consent to a change of any other file",
-    )
+    if matches:
+        problem = f"has several matching blocks: {', '.join(block.name for block in matches)}"
+    else:
+        problem = f"has no {requested}: {f'its blocks are {known}' if blocks else 'this kind takes no approvals'}"
+    other = "use `gitops-ctl consent change` to consent to a change of any other file"
+    hint = "choose one with --block NAME" if blocks else other
+    raise Refused(f"{document.id} {problem}", code=ErrorCode.USAGE, subject=str(document.file), hint=hint)
 
 
 def _parse_values(values: tuple[str, ...]) -> dict[str, list[str]]:
-    pairs = [value.partition("=") for value in values]
-    if any(not sign for _, sign, _ in pairs):
-        raise click.BadParameter("must be NAME=VALUE", param_hint="NAME=VALUE")
     given: dict[str, list[str]] = {}
-    for key, _, value in pairs:
+    for key, sign, value in (text.partition("=") for text in values):
+        if not sign:
+            raise click.BadParameter("must be NAME=VALUE", param_hint="NAME=VALUE")
         given.setdefault(key, []).append(value)
     return given

@@ -12,6 +12,7 @@ import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 import click
 from click.core import ParameterSource
@@ -161,7 +162,7 @@ def _expand_local(options: Mapping[str, object]) -> Mapping[str, object]:
     return {**options, "url": url, "kubeconfig": kubeconfig, "no_install": True, "allow_file_url": True}
 
 
-def _parse_options(options: Mapping[str, object], *, given: frozenset[str] = frozenset()) -> BootstrapOptions:
+def _parse_options(options: Mapping[str, Any], *, given: frozenset[str] = frozenset()) -> BootstrapOptions:
     if options["yes"] and not (options["expect_commit"] and options["expect_digest"]):
         raise Refused(
             "--yes requires --expect-commit and --expect-digest, so that the trust root is still verified",
@@ -173,16 +174,11 @@ def _parse_options(options: Mapping[str, object], *, given: frozenset[str] = fro
         raise Refused("a directory path is not a repository URL", code=ErrorCode.URL_REFUSED, hint=hint)
     if _get_option(options, "url").startswith("file:") and not options["allow_file_url"]:
         raise Refused("file:// URLs are for local use only", code=ErrorCode.URL_REFUSED, hint="pass --allow-file-url")
-    secret = _build_secret_data(options)
-    kubeconfig = options["kubeconfig"]
+    tenant = parse_tenant(options)
     return BootstrapOptions(
-        target=ClusterTarget(
-            kubeconfig if isinstance(kubeconfig, Path) else None,
-            _get_option(options, "context") or None,
-            _get_option(options, "namespace"),
-        ),
-        remote=_build_remote(options, secret),
-        tenant=_build_tenant(options, secret),
+        target=ClusterTarget(options["kubeconfig"], options["context"] or None, tenant.namespace),
+        remote=_build_remote(tenant, allow_file=bool(options["allow_file_url"])),
+        tenant=tenant,
         expect_commit=_get_option(options, "expect_commit"),
         expect_digest=_get_option(options, "expect_digest"),
         install=not options["no_install"],
@@ -206,25 +202,28 @@ def parse_image(image: str, *, install: bool = True) -> str:
     return image
 
 
-def parse_tenant(options: Mapping[str, object]) -> Tenant:
-    """Build the Tenant from options with the names of this command, for another command. The root is left empty."""
-    return _build_tenant(options, _build_secret_data(options))
-
-
-def _build_remote(options: Mapping[str, object], secret: Mapping[str, str]) -> RemoteBranch:
+def _build_remote(tenant: Tenant, *, allow_file: bool) -> RemoteBranch:
+    secret = tenant.credentials
+    credentials = Credentials(
+        username=secret.get("username", ""),
+        password=secret.get("password", ""),
+        bearer_token=secret.get("bearerToken", ""),
+        ssh_private_key=secret.get("identity", ""),
+    )
     return RemoteBranch(
-        url=_get_option(options, "url"),
-        branch=_get_option(options, "branch"),
-        policy_path=_get_option(options, "policy_path"),
-        credentials=_build_credentials(secret),
-        ca=_read_option_file(options, "ca_file").encode() or None,
-        known_hosts=_read_option_file(options, "known_hosts_file").encode() or None,
-        allow_file=bool(options["allow_file_url"]),
+        url=tenant.url,
+        branch=tenant.branch,
+        policy_path=tenant.policy_path,
+        credentials=credentials if secret else None,
+        ca=tenant.ca.encode() or None,
+        known_hosts=tenant.known_hosts.encode() or None,
+        allow_file=allow_file,
     )
 
 
-def _build_tenant(options: Mapping[str, object], secret: Mapping[str, str]) -> Tenant:
-    """Build the Tenant. Its root and policy digest are filled in after the fetch."""
+def parse_tenant(options: Mapping[str, object]) -> Tenant:
+    """Build the Tenant from options with the names of this command. Its root is filled in after the fetch."""
+    secret = _build_secret_data(options)
     require_namespace(_get_option(options, "namespace"))
     path = patterns.normalize_directory(_get_option(options, "path"))
     if not re.fullmatch(patterns.DIRECTORY_PATH, path):
@@ -276,17 +275,6 @@ def _build_secret_data(options: Mapping[str, object]) -> dict[str, str]:
     if options["bearer_token_file"]:
         return {"bearerToken": _read_option_file(options, "bearer_token_file").strip()}
     return {"identity": _read_option_file(options, "ssh_key_file")} if options["ssh_key_file"] else {}
-
-
-def _build_credentials(secret: Mapping[str, str]) -> Credentials | None:
-    if not secret:
-        return None
-    return Credentials(
-        username=secret.get("username", ""),
-        password=secret.get("password", ""),
-        bearer_token=secret.get("bearerToken", ""),
-        ssh_private_key=secret.get("identity", ""),
-    )
 
 
 async def _bootstrap(settings: BootstrapOptions) -> None:

@@ -98,7 +98,8 @@ def values(  # noqa: PLR0913 - one parameter per option
     try:
         plan = _plan(files, locator, DesiredValues(target, kube_prism_port=port, ignored_features=ignored))
     except ValuesRefused as error:
-        raise _add_candidates(error) from None
+        message = "\n".join([f"{error.reason}: {error.message}", *(f"- {item}" for item in error.candidates)])
+        raise ValuesRefused(error.reason, message, manual_steps=error.manual_steps, subject=error.subject) from None
     diff = list(_build_diff(files, plan))
     if output.is_table:
         _print_plan(plan, diff)
@@ -132,9 +133,8 @@ def kube_proxy(mode: Mode, *, cluster: str) -> int:
     try:
         updated = splice(document.text, edits)
     except SpliceRefused as error:
-        raise SpliceRefused(
-            error.splice_reason, error.message, subject=str(shown), hint=_format_manual_hint(mode)
-        ) from None
+        hint = f'set spec.cni.kubeProxy to {mode} and the annotation {ANNOTATION_CONFIRM_SWITCH} to "{mode}" by hand'
+        raise SpliceRefused(error.splice_reason, error.message, subject=str(shown), hint=hint) from None
     replace_file(document.file, updated, before=document.text)
     print_change(shown, before=document.text, after=updated)
     old = str(before) if before is not ABSENT else _DEFAULT_MODE
@@ -165,25 +165,17 @@ def _build_field_edits(document: DocumentLocation, mode: Mode) -> tuple[YamlEdit
     return (YamlEdit(document.index, "/spec/cni", "add", after={"kubeProxy": mode}),)
 
 
-def _format_manual_hint(mode: Mode) -> str:
-    return f'set spec.cni.kubeProxy to {mode} and the annotation {ANNOTATION_CONFIRM_SWITCH} to "{mode}" by hand'
-
-
 def _find_cluster(root: Path, name: str) -> DocumentLocation:
     matches = [document for document in _find_documents(root, "TalosCluster") if document.is_named(name)]
     if len(matches) == 1:
         return matches[0]
     names = ", ".join(sorted(f"{_format_name(document)} in {document.file.relative_to(root)}" for document in matches))
-    raise Refused(
-        f"the checkout declares several TalosClusters: {names}"
-        if matches
-        else f"the checkout declares no TalosCluster {name}".rstrip(),
-        code=ErrorCode.USAGE,
-        subject=str(root),
-        hint="choose one with --cluster NAME or NAMESPACE/NAME"
-        if matches
-        else "run the command in the checkout that declares the cluster",
-    )
+    message = f"the checkout declares no TalosCluster {name}".rstrip()
+    hint = "run the command in the checkout that declares the cluster"
+    if matches:
+        message = f"the checkout declares several TalosClusters: {names}"
+        hint = "choose one with --cluster NAME or NAMESPACE/NAME"
+    raise Refused(message, code=ErrorCode.USAGE, subject=str(root), hint=hint)
 
 
 def _format_name(document: DocumentLocation) -> str:
@@ -208,12 +200,6 @@ def _find_documents(root: Path, kind: str) -> Iterator[DocumentLocation]:
                 for document in list_documents(root / entry.path, data)
                 if get_str(document.obj, "kind") == kind
             )
-
-
-def _add_candidates(error: ValuesRefused) -> ValuesRefused:
-    """Return the error with its reason as a prefix and the candidate locations appended."""
-    lines = [f"{error.reason}: {error.message}", *(f"- {candidate}" for candidate in error.candidates)]
-    return ValuesRefused(error.reason, "\n".join(lines), manual_steps=error.manual_steps, subject=error.subject)
 
 
 def _build_diff(files: dict[str, bytes], plan: ValuesPlan) -> Iterator[str]:

@@ -334,12 +334,8 @@ def _hash_file(file: Path) -> str:
     try:
         data = read_regular_file(file)
     except Refused as error:
-        raise Refused(
-            error.message,
-            code=ErrorCode.USAGE,
-            subject=str(file),
-            hint="pass the new content with --result, or use --delete",
-        ) from error
+        error.hint = "pass the new content with --result, or use --delete"
+        raise
     return compute_blob_id(data)
 
 

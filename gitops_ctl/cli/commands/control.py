@@ -19,12 +19,14 @@ from gitops_ctl.cli.connection import (
     validate_namespace,
 )
 from gitops_ctl.cli.kinds import (
+    CLI_MANAGER,
     GIT_SOURCE,
     IOSXE_CONFIG,
     NETWORK_CONTROLLER_CONFIG,
     SYNC,
     ObjectRef,
     get_ready_condition,
+    make_request_token,
     parse_object_ref,
     suggest_existing_names,
 )
@@ -33,12 +35,10 @@ from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Conflict, Refused, TransientError
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
-from gitops_ctl.core.timestamps import to_rfc3339
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-_MANAGER = "gitops-ctl-cli"
 _POLL_S = 0.2
 _TRIES = 5
 _WORKERS = {IOSXE_CONFIG: "network worker", NETWORK_CONTROLLER_CONFIG: "controller's worker"}
@@ -77,9 +77,7 @@ def reconcile(*, what: str, wait: bool, timeout: float, with_source: bool, targe
     Exit code: 1 if the request is not handled in time or WHAT is not Ready afterwards, for example because a commit was
     rejected.
     """
-    ref = parse_object_ref(
-        what, namespace=target.namespace, kinds=(GIT_SOURCE, SYNC, IOSXE_CONFIG, NETWORK_CONTROLLER_CONFIG)
-    )
+    ref = parse_object_ref(what, namespace=target.namespace, kinds=(GIT_SOURCE, SYNC, *_WORKERS))
     # Each step must be handled before the next is requested, even with --no-wait.
     codes = [
         run_async(_request_reconcile(target, ref=step, limit_s=timeout, clock=SystemClock()))
@@ -129,15 +127,15 @@ async def set_suspend(client: "KubeClient", *, ref: ObjectRef, value: bool) -> J
         GitopsError: the field cannot be written.
         TransientError: the field is set, but its ownership could not be released.
     """
-    obj = await client.patch_merge(ref.path, {"spec": {"suspend": value}}, manager=_MANAGER)
+    obj = await client.patch_merge(ref.path, {"spec": {"suspend": value}}, manager=CLI_MANAGER)
     for _ in range(_TRIES):
         managers = [get_str(entry, "manager") for entry in get_objects(obj, "metadata", "managedFields")]
-        if _MANAGER not in managers:
+        if CLI_MANAGER not in managers:
             return obj
-        pointer = f"/metadata/managedFields/{managers.index(_MANAGER)}"
-        is_ours: JsonObject = {"op": "test", "path": f"{pointer}/manager", "value": _MANAGER}
+        pointer = f"/metadata/managedFields/{managers.index(CLI_MANAGER)}"
+        is_ours: JsonObject = {"op": "test", "path": f"{pointer}/manager", "value": CLI_MANAGER}
         try:
-            obj = await client.patch_json(ref.path, [is_ours, {"op": "remove", "path": pointer}], manager=_MANAGER)
+            obj = await client.patch_json(ref.path, [is_ours, {"op": "remove", "path": pointer}], manager=CLI_MANAGER)
         except Conflict:  # a status write reordered the entries
             obj = await client.get(ref.path)
     raise TransientError(
@@ -173,11 +171,11 @@ def _is_writing(config: JsonObject) -> bool:
 
 
 async def _request_reconcile(target: ClusterTarget, *, ref: ObjectRef, limit_s: float, clock: Clock) -> int:
-    token = f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
+    token = make_request_token(clock)
     body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
     handled = None
     async with connect(target) as client, suggest_existing_names(client, ref):
-        await client.patch_merge(ref.path, body, manager=_MANAGER)
+        await client.patch_merge(ref.path, body, manager=CLI_MANAGER)
         echo(f"{ref} requested")
         deadline_s = clock.boot_s() + limit_s
         while limit_s and clock.boot_s() < deadline_s:

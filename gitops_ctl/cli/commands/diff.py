@@ -194,10 +194,8 @@ async def _find_live_diagnostics(
 def _parse_syncs(objects: Sequence[JsonObject]) -> list[Sync]:
     syncs = []
     for obj in objects:
-        try:
+        with suppress(GitopsError):  # the manager reports an invalid Sync
             syncs.append(parse_sync(obj))
-        except GitopsError:
-            continue  # the manager reports an invalid Sync
     return syncs
 
 
@@ -293,7 +291,7 @@ def build_diff_result(comparison: Comparison) -> CommandResult:
     return CommandResult("Diff", data, Table(_COLUMNS, rows), names)
 
 
-def _diagnostic_to_json(item: LiveDiagnostic) -> JsonObject:
+def _diagnostic_to_json(item: LiveDiagnostic | DiffItem) -> JsonObject:
     return {
         "object": str(item.object),
         "file": item.file,
@@ -306,11 +304,7 @@ def _diagnostic_to_json(item: LiveDiagnostic) -> JsonObject:
 def _item_to_json(item: DiffItem) -> JsonObject:
     return {
         "action": item.action.value,
-        "object": str(item.object),
-        "file": item.file,
-        "line": item.line,
-        "reason": item.reason,
-        "message": item.message,
+        **_diagnostic_to_json(item),
         "changes": [
             {"pointer": change.pointer, "live": change.live, "wanted": change.desired} for change in item.changes
         ],

@@ -36,7 +36,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.git.source.restore import parse_evidence
@@ -56,6 +56,7 @@ _RENDERING_SYNC = "renderingSync"
 """Carries the Sync to the lookup in Git; it is not shown."""
 
 _OBJECT = "object"
+_ABSENT: dict[str, JsonValue] = {"owner": "unknown: the object does not exist"}
 
 
 class _ExplainGroup(DefaultGroup):
@@ -100,9 +101,9 @@ def explain_object(
     if "/" not in what:
         explain_word(what, form=output)
         return
-    word, slash, rest = what.partition("/")
+    word, _, rest = what.partition("/")
     for kind in (IOSXE_CONFIG, *CONTROLLER_KINDS):
-        if slash and word.lower() in kind.aliases:
+        if word.lower() in kind.aliases:
             what = f"{kind.name}.{kind.group}/{rest}"
     try:
         object_id = ObjectId.parse(what)
@@ -125,10 +126,7 @@ def explain_object(
         plain = {f"sync {name}" if name in ("ready", "drift") else name: value for name, value in plain.items()}
     rows = tuple((name, _format_fact(value)) for name, value in plain.items() if value not in ("", None))
     commit = get_object(details, "commit")
-    rows += tuple(
-        (name, str(value))
-        for name, value in _format_commit_rows(commit, file=get_str(details, "file").rpartition(":")[0])
-    )
+    rows += tuple(_format_commit_rows(commit, file=get_str(details, "file").rpartition(":")[0]))
     rows += tuple(format_config_explanation(get_object(details, "configuration")))
     rows += tuple(format_controller_explanation(get_object(details, "controller")))
     write_result(CommandResult("Explanation", details, Table(("FACT", "VALUE"), rows), (str(object_id),)), form=output)
@@ -150,17 +148,16 @@ async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId, director
         resource = await mapper.get_preferred(object_id.group_kind)
         object_id = _resolve_namespace(object_id, is_namespaced=resource.namespaced, namespace=target.namespace)
         live = await client.find(resource.path(object_id.namespace, object_id.name)) or EMPTY
-        if object_id.group_kind == OPERATION:
-            present = {"object": str(object_id), "live": "present"}
-            return {**present, **explain_operation(live)} if live else _describe_absent(object_id)
-        sync = await _find_sync(client, live, object_id=object_id, namespace=target.namespace)
         details: dict[str, JsonValue] = {"object": str(object_id), "live": "present" if live else "absent"}
+        if object_id.group_kind == OPERATION:
+            return details | (explain_operation(live) if live else _ABSENT)
+        sync = await _find_sync(client, live, object_id=object_id, namespace=target.namespace)
         if live and object_id.group_kind == (IOSXE_CONFIG.group, IOSXE_CONFIG.name):
             details["configuration"] = explain_config(locate_unverified(live, directory))
         if live and any(object_id.group_kind == (kind.group, kind.name) for kind in CONTROLLER_KINDS):
             details["controller"] = explain_controller_object(live)
         if not sync:
-            return details | {"owner": "not managed by a Sync" if live else "unknown: the object does not exist"}
+            return details | ({"owner": "not managed by a Sync"} if live else _ABSENT)
         owner, source_name = NamespacedName.from_object(sync), get_str(sync, "spec", "sourceRef", "name")
         source = await client.find(GIT_SOURCE.path(owner.namespace, source_name)) or EMPTY
     ready = get_ready_condition(sync)
@@ -187,10 +184,6 @@ def _describe_render(sync: JsonObject) -> dict[str, JsonValue]:
         step for step in ("helm", "jsonnet", "kustomize", "substitute") if step in get_object(sync, "spec", "render")
     ]
     return {"render": ", ".join(steps), _RENDERING_SYNC: sync} if steps else {}
-
-
-def _describe_absent(object_id: ObjectId) -> dict[str, JsonValue]:
-    return {"object": str(object_id), "live": "absent", "owner": "unknown: the object does not exist"}
 
 
 def _resolve_namespace(object_id: ObjectId, *, is_namespaced: bool, namespace: str) -> ObjectId:
@@ -241,8 +234,7 @@ def _describe_state(sync: JsonObject, object_id: ObjectId) -> dict[str, JsonValu
             return {"held": f"{get_str(entry, 'reason')}: {get_str(entry, 'message')}", "place": location}
     for entry in get_objects(sync, "status", "drift"):
         if get_str(entry, "object") == str(object_id):
-            pointers = entry.get("pointers")
-            fields = ", ".join(map(str, pointers)) if isinstance(pointers, (list, tuple)) else ""
+            fields = ", ".join(map(str, get_list(entry, "pointers")))
             fields += f" and {get_int(entry, 'more')} more fields" if get_int(entry, "more") else ""
             return {"drift": f"{get_str(entry, 'change')} {fields} {get_str(entry, 'manager')}".strip()}
     return {"drift": "none reported", **_describe_kept(sync, object_id), **_describe_unlisted(sync)}
@@ -321,9 +313,9 @@ def _describe_history(
     return location | ({"commit": to_json(report)} if report is not None else {"commit": {"commit": touched}})
 
 
-def _format_commit_rows(commit: JsonObject, *, file: str) -> list[tuple[str, object]]:
+def _format_commit_rows(commit: JsonObject, *, file: str) -> list[tuple[str, str]]:
     """Return the facts of a commit, with only its changes to `file`."""
-    rows: list[tuple[str, object]] = []
+    rows: list[tuple[str, str]] = []
     for name, value in commit.items():
         if name == "changes":
             changes = [change for change in get_objects(commit, name) if get_str(change, "path") == file]

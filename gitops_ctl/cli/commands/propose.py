@@ -2,7 +2,7 @@
 
 import click
 
-from gitops_ctl.api.names import ANNOTATION_REOPEN_AT, GROUP, VERSION
+from gitops_ctl.api.names import ANNOTATION_REOPEN_AT
 from gitops_ctl.cli.connection import (
     ClusterTarget,
     cluster_options,
@@ -11,15 +11,15 @@ from gitops_ctl.cli.connection import (
     run_async,
     validate_name,
 )
+from gitops_ctl.cli.kinds import CLI_MANAGER, make_request_token
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.kube.resources import PROPOSAL
 
-_MANAGER = "gitops-ctl-cli"
 _POLL_S = 0.2
 
 
@@ -47,12 +47,12 @@ def reopen(*, name: str, wait: bool, timeout: float, target: ClusterTarget) -> N
 
 
 async def _reopen(target: ClusterTarget, *, name: str, limit_s: float, clock: Clock) -> None:
-    token = f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
-    path = f"/apis/{GROUP}/{VERSION}/namespaces/{target.namespace}/proposals/{name}"
+    token = make_request_token(clock)
+    path = PROPOSAL.path(target.namespace, name)
     body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REOPEN_AT: token}}}
     subject = f"Proposal/{target.namespace}/{name}"
     async with connect(target) as client:
-        await client.patch_merge(path, body, manager=_MANAGER)
+        await client.patch_merge(path, body, manager=CLI_MANAGER)
         echo(f"{subject} reopen requested")
         deadline_s = clock.boot_s() + limit_s
         while limit_s and clock.boot_s() < deadline_s:

@@ -1,7 +1,8 @@
 """`gitops-ctl status`: show readiness and revisions, and the reason for anything that is not ready."""
 
+import re
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -16,16 +17,17 @@ from gitops_ctl.cli.controllers.status import (
     is_controller_pending,
     list_controller_summaries,
 )
-from gitops_ctl.cli.held_objects import format_held_objects, shorten_held_message
 from gitops_ctl.cli.iosxe.status import format_config_details, is_config_pending, list_config_summaries
-from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, CliKind, get_ready_condition
+from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, CliKind, get_ready_condition, start_summary
 from gitops_ctl.cli.manager_hint import build_worker_hint, fetch_manager_hint
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
 from gitops_ctl.cli.scheduling.status import is_running, list_model_summaries, topology_summaries
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.sync.causes import unify_causes
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -34,6 +36,8 @@ _REFRESH_S = 1.0
 _CHECK_WAIT_S = 20.0
 """How long to wait for the manager to compare the resolved files of a new commit with its data."""
 _READY_BY_RESOLVED_FILES = {RESOLVED_FILES_STALE: "False", RESOLVED_FILES_UNCHECKED: "Unknown"}
+_AFTER_THE_LIST = re.compile(r"; (`gitops-ctl rights |a prune also needs |not pruned yet: )")
+"""What the message of the condition Ready can have after the held objects."""
 _COLUMNS = ("KIND", "NAMESPACE", "NAME", "READY", "REASON", "REVISION", "SINCE", "MESSAGE")
 
 
@@ -163,7 +167,7 @@ def _print_details(item: JsonObject) -> None:
     if drift:
         echo("", f"{label}: {get_int(item, 'driftCount', default=len(drift))} drifted")
         for entry in drift:
-            pointers = ", ".join(str(pointer) for pointer in _get_strings(entry, "pointers"))
+            pointers = ", ".join(map(str, get_list(entry, "pointers")))
             manager = f" by {get_str(entry, 'manager')}" if get_str(entry, "manager") else ""
             more = f" and {get_int(entry, 'more')} more fields" if get_int(entry, "more") else ""
             echo(f"  {get_str(entry, 'object')}: {get_str(entry, 'change')}{manager} {pointers}{more}".rstrip())
@@ -175,11 +179,6 @@ def _print_remainder(count: int) -> None:
         echo(f"  and {count} more; run `gitops-ctl diff` in a checkout to list all")
 
 
-def _get_strings(obj: JsonObject, name: str) -> tuple[str, ...]:
-    value = obj.get(name)
-    return tuple(str(item) for item in value) if isinstance(value, (list, tuple)) else ()
-
-
 def summarize_object(kind: CliKind, obj: JsonObject) -> JsonObject:
     """Summarize a GitSource or Sync. The keys are part of the JSON output."""
     state = get_object(obj, "status")
@@ -189,14 +188,7 @@ def summarize_object(kind: CliKind, obj: JsonObject) -> JsonObject:
         ready = {**resolved, "status": _READY_BY_RESOLVED_FILES[get_str(resolved, "reason")]}
     revision = get_str(state, "lastAppliedRevision") or get_str(state, "accepted", "revision")
     return {
-        "kind": kind.name,
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
-        "ready": get_str(ready, "status", default="Unknown"),
-        "reason": get_str(ready, "reason"),
-        "message": get_str(ready, "message"),
-        "revision": revision,
-        "since": get_str(ready, "lastTransitionTime"),
+        **start_summary(kind.name, obj, ready, revision=revision),
         "observed": get_str(state, "observed", "revision"),
         "rejected": get_object(state, "rejected"),
         "recoveries": list(get_objects(state, "accepted", "recoveries")),
@@ -209,13 +201,35 @@ def summarize_object(kind: CliKind, obj: JsonObject) -> JsonObject:
 
 
 def _format_row(item: JsonObject) -> tuple[str, ...]:
-    return (
-        get_str(item, "kind"),
-        get_str(item, "namespace"),
-        get_str(item, "name"),
-        get_str(item, "ready"),
-        get_str(item, "reason"),
-        get_str(item, "revision") if get_str(item, "kind") == "TopologySource" else get_str(item, "revision")[:12],
-        get_str(item, "since"),
-        get_str(item, "message"),
-    )
+    if get_str(item, "kind") != "TopologySource":  # its revision is no commit
+        item = {**item, "revision": get_str(item, "revision")[:12]}
+    return tuple(get_str(item, column.lower()) for column in _COLUMNS)
+
+
+def format_held_objects(held: Sequence[JsonObject]) -> Iterator[str]:
+    """Yield the lines for the entries of `status.held`. Objects that share a cause are listed above it."""
+    # List root causes before the objects that only wait for them.
+    entries = sorted(held, key=lambda entry: get_str(entry, "reason") == ErrorCode.DEPENDENCY_NOT_READY.reason)
+    groups: dict[str, list[str]] = {}
+    for subject, cause in unify_causes([_describe_entry(entry) for entry in entries]):
+        groups.setdefault(cause, []).append(subject)
+    for cause, subjects in groups.items():
+        if len(subjects) == 1:
+            yield f"  {subjects[0]}: {cause}"
+        else:
+            yield from (*(f"  {subject}" for subject in subjects), f"    all {len(subjects)}: {cause}")
+
+
+def _describe_entry(entry: JsonObject) -> tuple[str, str]:
+    place = f" ({get_str(entry, 'file')}:{get_int(entry, 'line')})" if get_str(entry, "file") else ""
+    return f"{get_str(entry, 'object')}{place}", f"{get_str(entry, 'reason')}: {get_str(entry, 'message')}"
+
+
+def shorten_held_message(summary: JsonObject) -> str:
+    """Return the message of a summary without the held objects, for a table that is followed by their list."""
+    message, held = get_str(summary, "message"), get_objects(summary, "held")
+    is_list = held and message.startswith(get_str(held[0], "object"))
+    if not is_list or get_str(summary, "reason") != ErrorCode.OBJECTS_HELD.reason:
+        return message
+    rest = _AFTER_THE_LIST.search(message)
+    return f"{get_int(summary, 'heldCount') or len(held)} held, see below{message[rest.start() :] if rest else ''}"

@@ -21,6 +21,7 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, outp
 from gitops_ctl.cli.rollout.graph import graph
 from gitops_ctl.cli.rollout.verify import plan
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
@@ -74,7 +75,7 @@ def commits(
     """
     with open_checkout(directory) as checkout:
         request = checkout.build_range_request(range_text, root=root, policy_path=policy_path)
-        times = _use_commit_times(checkout) if commit_time else None
+        times = checkout.get_commit_time if commit_time else None
         if request.accepted is not None:
             request = replace(request, accepted=find_range_start(checkout.store, request=request, cache=VerdictCache()))
         reports = _verify_range(checkout.store, request=request, first_seen=times)
@@ -89,19 +90,13 @@ def commits(
         echo(f"verified from {request.root.commit}, the first commit with a trust policy", err=True)
     result = _build_result(reports, stale, held, base=request.accepted or request.root.commit, tip=request.tip)
     write_result(result, form=output)
-    echo(
-        *(f"error: in {request.tip[:12]}, {item.message}" for item in stale),
-        *(item.render() for item in held),
-        err=True,
-    )
-    if any(report.refused and not report.refused.is_pending for report in reports) and output is OutputFormat.TABLE:
-        echo(
-            "if the rejected commits are pushed, run `gitops-ctl recover revert` or `gitops-ctl recover ratify`",
-            err=True,
-        )
-    return (
-        EXIT_REFUSED if stale or any(report.refused for report in reports) or any(item.is_error for item in held) else 0
-    )
+    echo(*(f"error: in {request.tip[:12]}, {item.message}" for item in stale), err=True)
+    echo(*(item.render() for item in held), err=True)
+    refusals = [report.refused for report in reports if report.refused]
+    if any(not refusal.is_pending for refusal in refusals) and output is OutputFormat.TABLE:
+        advice = "run `gitops-ctl recover revert` or `gitops-ctl recover ratify`"
+        echo(f"if the rejected commits are pushed, {advice}", err=True)
+    return EXIT_REFUSED if stale or refusals or any(item.is_error for item in held) else 0
 
 
 def _warn_of_rejection(pushed: CommitReport) -> None:
@@ -133,14 +128,9 @@ def _find_rejected_upstream(checkout: Checkout, request: RangeRequest) -> Commit
     store, tip = checkout.store, request.accepted
     if tip is None:
         return None
-    base = tip
-    for _ in range(_PUSHED_COMMITS):
-        parents = store.links(base).parents
-        if base == request.root.commit or not parents or not store.contains(parents[0]):
-            break
-        base = parents[0]
+    base = checkout.find_ancestor(tip, steps=_PUSHED_COMMITS, root=request.root.commit)
     below = replace(request, accepted=base, tip=tip)
-    reports = report_history(store, request=below, cache=VerdictCache(), first_seen=_use_commit_times(checkout))
+    reports = report_history(store, request=below, cache=VerdictCache(), first_seen=checkout.get_commit_time)
     # A verdict that needs missing history or the forge is not a rejection.
     with suppress(GitopsError):
         return next((report for report in reports if report.refused and not report.refused.is_pending), None)
@@ -157,30 +147,18 @@ def _explain_empty_range(request: RangeRequest) -> str:
     )
 
 
-def _use_commit_times(checkout: Checkout) -> Callable[[str], datetime]:
-    store: ObjectStore = checkout.store
-    return lambda commit: store.commit(commit).committer_time
-
-
 def _build_result(
     reports: list[CommitReport], stale: list[StaleDirectory], held: Sequence[Diagnostic], *, base: str, tip: str
 ) -> CommandResult:
-    refused = [report.commit for report in reports if report.refused]
-    verdict = "Accepted" if not refused else next(report.verdict for report in reports if report.refused)
-    return CommandResult(
-        kind="Verification",
-        data={
-            "base": base,
-            "tip": tip,
-            "verdict": verdict,
-            "commits": [to_json(report) for report in reports],
-            **({"stale": [item.to_json() for item in stale]} if stale else {}),
-            **(
-                {"held": [{"file": item.file, "object": str(item.object), "message": item.message} for item in held]}
-                if held
-                else {}
-            ),
-        },
-        table=Table(COLUMNS, tuple(to_row(report) for report in reports)),
-        names=tuple(refused),
-    )
+    data: dict[str, JsonValue] = {
+        "base": base,
+        "tip": tip,
+        "verdict": next((report.verdict for report in reports if report.refused), "Accepted"),
+        "commits": [to_json(report) for report in reports],
+    }
+    if stale:
+        data["stale"] = [item.to_json() for item in stale]
+    if held:
+        data["held"] = [{"file": item.file, "object": str(item.object), "message": item.message} for item in held]
+    refused = tuple(report.commit for report in reports if report.refused)
+    return CommandResult("Verification", data, Table(COLUMNS, tuple(map(to_row, reports))), refused)

@@ -21,8 +21,15 @@ from gitops_ctl.cli.follow.steps import (
     reads_file,
 )
 from gitops_ctl.cli.history import Checkout
-from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, CliKind
-from gitops_ctl.cli.listing import list_visible_objects
+from gitops_ctl.cli.kinds import (
+    CLI_MANAGER,
+    GIT_SOURCE,
+    IOSXE_CONFIG,
+    SYNC,
+    CliKind,
+    list_visible_objects,
+    make_request_token,
+)
 from gitops_ctl.cli.nac.commit_specs import load_changed_specs, load_devices
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
@@ -31,7 +38,6 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_reachable
 from gitops_ctl.core.repository.tree import PathChange
-from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.explain.progress import Stage, assess_progress
 
 if TYPE_CHECKING:
@@ -42,7 +48,6 @@ _SETTLE_S: Final = 5.0
 """A device that waits for a person may only be waiting for the manager to see what this commit brought."""
 _QUIET_WAIT_S: Final = 15.0
 _MAX_SINGLE_READS: Final = 20
-_MANAGER: Final = "gitops-ctl-cli"
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +87,7 @@ class CommitFollower:
         self._commit = FollowedCommit(request.commit, self._is_ancestor)
         self._compare_commits = cache(lambda old, new: is_ancestor(self._store, old, new))
         self._list_later = cache(lambda tip: frozenset(list_commits_between(self._store, request.commit, tip)))
-        self._token = REQUEST_WITHOUT_RETRY + f"{to_rfc3339(client.clock.wall())}.{int(client.clock.boot_s() * 1000)}"
+        self._token = REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
         self._deadline_s = client.clock.boot_s() + request.timeout_s
         self._shown: dict[tuple[str, str, str], tuple[Stage, str]] = {}
         self._seen: dict[tuple[str, str, str], tuple[tuple[Stage, str], float]] = {}
@@ -154,7 +159,7 @@ class CommitFollower:
         """Skip the wait for the next poll. No IOSXEConfig is asked, because that would repeat a failed write."""
         body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: self._token}}}
         with suppress(Forbidden):  # someone who may only read waits for the poll
-            obj = await self._client.patch_merge(kind.path(*key), body, manager=_MANAGER)
+            obj = await self._client.patch_merge(kind.path(*key), body, manager=CLI_MANAGER)
             self._tokens[kind.path(*key)] = get_str(obj, "status", "lastHandledReconcileAt")
 
     def _is_fresh(self, kind: CliKind, obj: JsonObject) -> bool:

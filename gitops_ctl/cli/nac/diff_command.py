@@ -6,6 +6,7 @@ from typing import Any, Final, TypeVar, cast
 
 import click
 
+from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import cluster_options, run_async
 from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
@@ -28,9 +29,7 @@ _Item = TypeVar("_Item", DeviceSpec, DeviceDiff)
 @click.option("--device", metavar="NAME", help="Only this device.")
 @click.option("--from", "old", metavar="REVISION", help="The old revision. Default: HEAD.")
 @click.option("--to", "new", metavar="REVISION", help="The new revision. Default: the working tree.")
-@click.option(
-    "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
-)
+@checkout_option
 @click.option("--observed", is_flag=True, help="Compare each IOSXEConfig in the cluster with its device, as last read.")
 @cluster_options
 @click.option("--no-fold", is_flag=True, help="List each device separately, even if several have the same change.")
@@ -106,10 +105,7 @@ def _select(items: Sequence[_Item], device: str | None, namespace: str, *, where
     ]
     if not matches:
         known = format_list(sorted({item.device for item in items}))
-        hint = (
-            f"the devices are {known}"
-            if known
-            else "`gitops-ctl nac resolve PATH --write DIR` writes them from raw data"
-        )
+        fix = "`gitops-ctl nac resolve PATH --write DIR` writes them from raw data"
+        hint = f"the devices are {known}" if known else fix
         raise NotFound(f"there is no IOSXEConfig{f' for the device {device}' if device else ''} in {where}", hint=hint)
     return matches

@@ -8,7 +8,6 @@ from typing import Final
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
-from gitops_ctl.api.names import CONFIG_API_VERSION
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async, validate_namespace
 from gitops_ctl.cli.iosxe.locations import locate_value
 from gitops_ctl.core.clock import SystemClock
@@ -17,6 +16,7 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.enforcing import add_comparison
 from gitops_ctl.devices.config.explain.observation import read_observation
+from gitops_ctl.kube.resources import IOSXE_CONFIG
 
 _PREVIEW_TIMEOUT_S: Final = 30.0
 _PAGE_SIZE: Final = 25
@@ -26,16 +26,12 @@ _PAGE_SIZE: Final = 25
 async def fetch_observations(target: ClusterTarget, directory: Path) -> list[DeviceDiff]:
     """Return one entry per IOSXEConfig, also for those without a difference. No device is contacted."""
     now = SystemClock().wall()
-    scope = f"/namespaces/{target.namespace}" if target.namespace else ""
+
+    def read(obj: JsonObject) -> DeviceDiff:
+        return read_observation(parse(IOSXEConfig, obj), partial(locate_value, obj, directory=directory), now=now)
+
     async with connect(target) as client:
-        listing = await client.collect(
-            f"/apis/{CONFIG_API_VERSION}{scope}/iosxeconfigs",
-            keep=lambda obj: read_observation(
-                parse(IOSXEConfig, obj), partial(locate_value, obj, directory=directory), now=now
-            ),
-            page_size=_PAGE_SIZE,
-        )
-    return list(listing.items)
+        return list((await client.collect(IOSXE_CONFIG.path(target.namespace), keep=read, page_size=_PAGE_SIZE)).items)
 
 
 def preview_enforcing(diffs: Sequence[DeviceDiff], target: ClusterTarget) -> list[DeviceDiff]:
@@ -62,6 +58,5 @@ async def _fetch_enforced(diffs: Sequence[DeviceDiff], target: ClusterTarget) ->
 
     async with connect(target) as client:
         for namespace in sorted({namespace for namespace, _ in wanted} - {""}):
-            path = f"/apis/{CONFIG_API_VERSION}/namespaces/{validate_namespace(namespace)}/iosxeconfigs"
-            await client.collect(path, keep=keep, page_size=_PAGE_SIZE)
+            await client.collect(IOSXE_CONFIG.path(validate_namespace(namespace)), keep=keep, page_size=_PAGE_SIZE)
     return found

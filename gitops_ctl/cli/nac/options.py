@@ -1,7 +1,6 @@
 """Shared by the nac commands: the PATH argument, project loading and device selection."""
 
 import difflib
-import gc
 import os
 import sys
 from collections.abc import Iterable
@@ -11,8 +10,10 @@ from typing import Final
 
 import click
 
-from gitops_ctl.cli.output import echo, sanitize
+from gitops_ctl.cli.findings import render_diagnostic
+from gitops_ctl.cli.output import echo
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.drivers.iosxe.config.dialect import IOS_XE, TABLES
 from gitops_ctl.devices.yang.tables.leaf_types import TableModel
@@ -42,13 +43,8 @@ def find_model_type(path: tuple[str, ...]) -> type | None:
 def resolve_files(files: ProjectFiles, root: str, *, selection: DeviceSelection | None = None) -> ResolvedProject:
     """Resolve a project against the IOS-XE model. Every command uses this, so that all agree on the result."""
     # The nodes form no cycles, and looking for some takes a third of the time of a large project.
-    was_enabled = gc.isenabled()
-    gc.disable()
-    try:
+    with pause_gc():
         return resolve_project(files, root, find_type=find_model_type, model=TableModel(IOS_XE), selection=selection)
-    finally:
-        if was_enabled:
-            gc.enable()
 
 
 def find_checkout(path: Path) -> Path:
@@ -82,14 +78,8 @@ def report_problems(problems: Iterable[Diagnostic], base: Path) -> None:
     ordered = sorted(problems, key=lambda problem: not problem.is_error)
     # Errors come last, where the terminal shows them.
     for problem in sorted(ordered[:MAX_SHOWN_PROBLEMS], key=lambda problem: problem.is_error):
-        shown = replace(
-            problem,
-            message=sanitize(problem.message),
-            file=sanitize(show_path(base, problem.file)),
-            pointer=sanitize(problem.pointer),
-            hint=sanitize(problem.hint),
-        )
-        sys.stderr.write(f"{shown.render()}\n\n")
+        shown = replace(problem, file=show_path(base, problem.file))
+        sys.stderr.write(f"{render_diagnostic(shown)}\n\n")
     if len(ordered) > MAX_SHOWN_PROBLEMS:
         echo(f"{len(ordered) - MAX_SHOWN_PROBLEMS} more diagnostics are not shown.", err=True)
     if ordered and ordered[0].is_error:

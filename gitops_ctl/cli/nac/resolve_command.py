@@ -4,6 +4,7 @@ import re
 import sys
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
@@ -38,6 +39,9 @@ def _check_name(_context: click.Context, parameter: click.Parameter, value: str)
     return value
 
 
+_name_option: Final = partial(click.option, default="", callback=_check_name)
+
+
 @click.command("resolve")
 @path_argument
 @click.option(
@@ -49,22 +53,14 @@ def _check_name(_context: click.Context, parameter: click.Parameter, value: str)
 )
 @click.option("--device", metavar="NAME", help="Print the resolved configuration of this device.")
 @click.option("-o", "--output", type=click.Choice(["json", "yaml"]), help="Output format.")
-@click.option(
-    "-n",
-    "--namespace",
-    default="",
-    callback=_check_name,
-    help="Namespace of the objects. Default: that of the existing files.",
-)
+@_name_option("-n", "--namespace", help="Namespace of the objects. Default: that of the existing files.")
 @click.option(
     "--drift-policy",
     type=click.Choice(["report", "revert", "pause"]),
     help="Set it in every file. Default: an existing file keeps its value, a new one gets report.",
 )
-@click.option(
+@_name_option(
     "--secret-name",
-    default="",
-    callback=_check_name,
     help="The Secret that holds !env and !vault values. Default: that of the existing files, or nac-secrets.",
 )
 @click.option(
@@ -72,17 +68,12 @@ def _check_name(_context: click.Context, parameter: click.Parameter, value: str)
     type=click.Choice(PRODUCTS),
     help="The top-level key to resolve. Default: iosxe if the data has it, else the only product in the data.",
 )
-@click.option(
+@_name_option(
     "--controller",
-    default="",
-    callback=_check_name,
     help="Name of the NetworkController. Default: that in the existing file, or the type of the adapter.",
 )
-@click.option(
-    "--name",
-    default="",
-    callback=_check_name,
-    help="Name of the NetworkControllerConfig. Default: that in the existing file, or that of the controller.",
+@_name_option(
+    "--name", help="Name of the NetworkControllerConfig. Default: that in the existing file, or that of the controller."
 )
 @click.option(
     "--show",

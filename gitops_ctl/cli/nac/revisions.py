@@ -10,7 +10,7 @@ from gitops_ctl.cli.nac.options import report_problems, resolve_files
 from gitops_ctl.core.repository.git_cli import list_git_ignored
 from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, apply_raw_data, read_device_specs
-from gitops_ctl.devices.config.validation.discovery import DiscoveredProject, find_projects
+from gitops_ctl.devices.config.validation.discovery import find_projects
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet, FileReader, assemble_set
@@ -29,14 +29,8 @@ def load_commit(checkout: Checkout, revision: str) -> list[DeviceSpec]:
     documents = load_per_sync(store, tree=tree, root="")
     blobs = {file.path: file.id for file in walk_tree(store, tree) if stat.S_ISREG(file.mode)}
     files = ListedFiles(blobs, lambda path: store.blob(blobs[path]))
-    specs = read_device_specs(documents)
-    problems = _find_broken_configs(documents, files)
-    for discovered in () if specs else _find_projects(documents, files):
-        problems += _find_errors(discovered)
-        specs = apply_raw_data(specs, discovered)
-    report_problems(
-        [replace(problem, message=f"in {revision}: {problem.message}") for problem in problems], checkout.path
-    )
+    specs, problems = _read_specs(documents, files, prefers_resolved=True)
+    report_problems([replace(item, message=f"in {revision}: {item.message}") for item in problems], checkout.path)
     return specs
 
 
@@ -53,24 +47,26 @@ def load_documents(root: Path) -> DocumentSet:
 
 def load_work_tree(root: Path) -> list[DeviceSpec]:
     """Load the working tree as it would be after `nac resolve`."""
-    documents, files = load_documents(root), DirectoryFiles(root)
-    specs = read_device_specs(documents)
-    problems = _find_broken_configs(documents, files)
-    for discovered in _find_projects(documents, files):
-        problems += _find_errors(discovered)
-        specs = apply_raw_data(specs, discovered)
+    specs, problems = _read_specs(load_documents(root), DirectoryFiles(root), prefers_resolved=False)
     report_problems(problems, root)
     return specs
 
 
-def _find_projects(documents: DocumentSet, files: ProjectFiles) -> list[DiscoveredProject]:
-    configs = (*documents.documents, *documents.duplicates)
-    data_files = select_device_files(files, documents.data_files)
-    return list(find_projects(files, documents=configs, data_files=data_files, resolve=resolve_files))
-
-
-def _find_errors(discovered: DiscoveredProject) -> list[Diagnostic]:
-    return [problem for problem in validate_project(discovered.project) if problem.is_error]
+def _read_specs(
+    documents: DocumentSet, files: ProjectFiles, *, prefers_resolved: bool
+) -> tuple[list[DeviceSpec], list[Diagnostic]]:
+    """Return the specs and the errors. With `prefers_resolved`, raw data counts only if there is no IOSXEConfig."""
+    specs, problems = read_device_specs(documents), _find_broken_configs(documents, files)
+    if specs and prefers_resolved:
+        return specs, problems
+    configs, data_files = (
+        (*documents.documents, *documents.duplicates),
+        select_device_files(files, documents.data_files),
+    )
+    for discovered in find_projects(files, documents=configs, data_files=data_files, resolve=resolve_files):
+        problems += [problem for problem in validate_project(discovered.project) if problem.is_error]
+        specs = apply_raw_data(specs, discovered)
+    return specs, problems
 
 
 def _find_broken_configs(documents: DocumentSet, files: ProjectFiles) -> list[Diagnostic]:

@@ -7,11 +7,11 @@ from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
 from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant
-from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, get_ready_condition
+from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, get_ready_condition, make_request_token
 from gitops_ctl.cli.onboard.model import Comparison, OnboardedDevice
-from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.conditions import is_true
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.progress import Progress
-from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.plan.notes import list_plan_notes
 from gitops_ctl.kube.client import KubeClient
 
@@ -31,7 +31,7 @@ async def wait_for_comparisons(
 ) -> None:
     """Set the comparison of each device. After `limit_s` without progress, the rest get the reason why they wait."""
     clock = client.clock
-    token = f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
+    token = make_request_token(clock)
     request: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
     await client.patch_merge(GIT_SOURCE.path(tenant.namespace, tenant.source), request, manager=TENANT_MANAGER)
     progress.update("verifying the commit")
@@ -63,8 +63,7 @@ async def _wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, lim
         if get_str(sync, "status", "lastAppliedRevision").endswith(head):
             return ""
         behind = sync if get_str(source, "status", "accepted", "revision").endswith(head) else source
-        conditions = get_objects(behind, "status", "conditions")
-        is_stalled = any((item.get("type"), item.get("status")) == ("Stalled", "True") for item in conditions)
+        is_stalled = is_true(get_object(behind, "status"), "Stalled")
         end_s = min(end_s, clock.boot_s() + _SETTLE_S) if is_stalled else deadline_s
         if clock.boot_s() >= end_s:
             message = get_str(get_ready_condition(behind), "message") or "no manager has handled it"

@@ -6,7 +6,7 @@ The commit is verified before it is signed and again before the branch moves. No
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Any, Final, TypeVar
 
 import click
 from pygit2.enums import DiffOption
@@ -60,23 +60,14 @@ def _add_options(function: _FunctionT) -> _FunctionT:
 @click.option("--drop", metavar="COMMIT", multiple=True, help="Drop this commit too. Repeatable.")
 @click.option("--keep", metavar="COMMIT", multiple=True, help="Keep this commit, whatever its verdict. Repeatable.")
 @_add_options
-def revert(  # noqa: PLR0913 - one parameter per option
-    *,
-    accepted: str,
-    drop: Sequence[str],
-    keep: Sequence[str],
-    yes: bool,
-    root: str | None,
-    policy_path: str,
-    directory: Path,
-) -> None:
+def revert(*, drop: Sequence[str], keep: Sequence[str], yes: bool, directory: Path, **history: Any) -> None:
     """Undo the rejected commits after ACCEPTED, and keep the good ones.
 
     ACCEPTED is the last accepted commit, as `status` prints it. Without it, the history is verified to find that
     commit.
     """
     with open_checkout(directory) as checkout:
-        stall = _require_stall(checkout, accepted=accepted, root=root, policy_path=policy_path)
+        stall = _require_stall(checkout, **history)
         chosen = _parse_choices(checkout, stall, keep=keep, drop=drop)
         plan = plan_revert(checkout.store, request=stall.request, ahead=stall.ahead, chosen=chosen)
         _commit(checkout, stall, plan, action="Revert", is_confirmed=yes)
@@ -84,14 +75,14 @@ def revert(  # noqa: PLR0913 - one parameter per option
 
 @recover.command()
 @_add_options
-def ratify(*, accepted: str, yes: bool, root: str | None, policy_path: str, directory: Path) -> None:
+def ratify(*, yes: bool, directory: Path, **history: Any) -> None:
     """Adopt everything after ACCEPTED as your own change.
 
     ACCEPTED is the last accepted commit, as `status` prints it. Without it, the history is verified to find that
     commit. To correct something first, commit the correction and then ratify.
     """
     with open_checkout(directory) as checkout:
-        stall = _require_stall(checkout, accepted=accepted, root=root, policy_path=policy_path)
+        stall = _require_stall(checkout, **history)
         plan = RevertPlan(checkout.store.links(stall.request.tip).tree, {})
         _commit(checkout, stall, plan, action="Ratify", is_confirmed=yes)
 
@@ -133,9 +124,8 @@ def _commit(checkout: Checkout, stall: Stall, plan: RevertPlan, *, action: str, 
         checkout, stall.request, tree=plan.tree, message=message, first_seen=stall.first_seen
     ):
         raise _build_refusal(store, stall, plan, error)
-    run_git(
-        "update-index", "-q", "--refresh", directory=checkout.path
-    )  # read-tree takes a touched file for an edited one
+    # read-tree takes a touched file for an edited one.
+    run_git("update-index", "-q", "--refresh", directory=checkout.path)
     run_git("read-tree", "--dry-run", "-m", "-u", tip, plan.tree, directory=checkout.path, hint=_STASH_HINT)
     if plan.tree == store.links(stall.base).tree:
         echo("The files return to those of the last accepted commit.")
@@ -178,11 +168,8 @@ def _verify(store: ObjectStore, stall: Stall, plan: RevertPlan, *, commit: str) 
 
 
 def _build_refusal(store: ObjectStore, stall: Stall, plan: RevertPlan, error: CommitRefused) -> Refused:
-    return Refused(
-        f"nothing was committed, because the recovery would be rejected: {error.message}",
-        code=error.code,
-        hint=_format_hint(store, stall, plan, error),
-    )
+    message = f"nothing was committed, because the recovery would be rejected: {error.message}"
+    return Refused(message, code=error.code, hint=_format_hint(store, stall, plan, error))
 
 
 def _format_hint(store: ObjectStore, stall: Stall, plan: RevertPlan, error: CommitRefused) -> str:

@@ -54,12 +54,9 @@ def find_stall(checkout: Checkout, *, accepted: str, root: str | None, policy_pa
     _require_up_to_date(checkout, request.tip)
     store = checkout.store
 
-    def get_commit_time(commit: str) -> datetime:
-        return store.commit(commit).committer_time
-
     # The manager first saw a commit between its date and now, and a key may be valid at only one of them.
     stall = _search(store, request, first_seen=None, is_first_rejected=True) if accepted else None
-    return stall or _search(store, request, first_seen=get_commit_time, is_first_rejected=False)
+    return stall or _search(store, request, first_seen=checkout.get_commit_time, is_first_rejected=False)
 
 
 def _search(

@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.cli.listing import list_visible_objects
+from gitops_ctl.cli.kinds import list_visible_objects
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model.names import OPERATIONS_GROUP

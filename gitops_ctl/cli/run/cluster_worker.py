@@ -8,8 +8,9 @@ import asyncio
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -37,19 +38,19 @@ log = get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class ClusterWorkerSettings:
-    """Settings of the cluster worker process."""
+    """Settings of the cluster worker process, named as its options."""
 
     kubeconfig: Path | None
     context: str | None
     namespace: str
     identity: str
-    credentials: Path
-    probe: "When"
-    probe_port: int
-    interval_s: float
-    health: str
-    metrics: str = ""
-    write_s: float | None = None
+    credentials_dir: Path
+    service_probe: "When"
+    service_probe_port: int
+    observation_interval: float
+    health_address: str
+    metrics_address: str = ""
+    observation_write_interval: float | None = None
 
 
 @click.group()
@@ -99,35 +100,9 @@ worker.add_command(device)
     help="Minimum seconds between status writes of observations. Default: --observation-interval.",
 )
 @process_options
-def cluster(  # noqa: PLR0913 - one parameter per option
-    *,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
-    identity: str | None,
-    credentials_dir: Path,
-    service_probe: "When",
-    service_probe_port: int,
-    observation_interval: float,
-    observation_write_interval: float | None,
-    health_address: str,
-    metrics_address: str,
-) -> int:
+def cluster(*, identity: str | None, **given: Any) -> int:
     """Observe Talos machines and target clusters and execute operations until SIGTERM."""
-    settings = ClusterWorkerSettings(
-        kubeconfig=kubeconfig,
-        context=context,
-        namespace=namespace,
-        identity=make_replica_identity(identity),
-        credentials=credentials_dir,
-        probe=service_probe,
-        probe_port=service_probe_port,
-        interval_s=observation_interval,
-        health=health_address,
-        metrics=metrics_address,
-        write_s=observation_write_interval,
-    )
-    return asyncio.run(run_worker(settings))
+    return asyncio.run(run_worker(ClusterWorkerSettings(identity=make_replica_identity(identity), **given)))
 
 
 async def run_worker(settings: ClusterWorkerSettings) -> int:
@@ -155,12 +130,10 @@ def _build_apps(
     settings: ClusterWorkerSettings, cluster_worker: "ClusterWorker", metrics: ClusterWorkerMetrics
 ) -> Mapping[str, tuple["web.Application", str]]:
     """Return the HTTP applications with their listen addresses."""
-    apps = {"health": (build_health_app(is_ready=lambda: cluster_worker.is_ready), settings.health)}
-    if settings.metrics:
-        apps["metrics"] = (
-            build_metrics_app(metrics, refresh=lambda: _refresh_metrics(cluster_worker, metrics)),
-            settings.metrics,
-        )
+    apps = {"health": (build_health_app(is_ready=lambda: cluster_worker.is_ready), settings.health_address)}
+    if settings.metrics_address:
+        refresh = partial(_refresh_metrics, cluster_worker, metrics)
+        apps["metrics"] = (build_metrics_app(metrics, refresh=refresh), settings.metrics_address)
     return apps
 
 
@@ -184,14 +157,13 @@ def build_dependencies(
     from gitops_ctl.clusters.kube_proxy.worker.credentials import MountedCredentials  # noqa: PLC0415 - as above
     from gitops_ctl.clusters.kube_proxy.worker.observe.probe import ProbeOptions  # noqa: PLC0415 - as above
 
-    intervals = WorkerIntervals(observe_s=settings.interval_s, write_s=settings.write_s or settings.interval_s)
-
+    observe_s = settings.observation_interval
     return WorkerDependencies(
         own=client,
         worker=settings.identity,
-        credentials=MountedCredentials(settings.credentials),
+        credentials=MountedCredentials(settings.credentials_dir),
         connect=build_connector(client.clock),
-        probe=ProbeOptions(settings.probe, settings.probe_port),
-        intervals=intervals,
+        probe=ProbeOptions(settings.service_probe, settings.service_probe_port),
+        intervals=WorkerIntervals(observe_s=observe_s, write_s=settings.observation_write_interval or observe_s),
         on_receipt=lambda action, result: metrics.effects.labels(action, result).inc(),
     )

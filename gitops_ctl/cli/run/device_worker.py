@@ -7,6 +7,7 @@ import asyncio
 import re
 from collections import Counter
 from collections.abc import Callable, Mapping
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
@@ -124,15 +125,11 @@ def device(**given: Any) -> int:
     """Monitor, configure and upgrade the devices of a namespace until SIGTERM."""
     given["image_source_allow"] = limit_networks(given["image_source_allow"])
     settings = DeviceWorkerSettings(**given)
-    _validate_settings(settings)
-    return asyncio.run(run_worker(settings))
-
-
-def _validate_settings(settings: DeviceWorkerSettings) -> None:
     if not _DIGEST.fullmatch(settings.template_digest):
         raise click.UsageError("--template-digest must be sha256: followed by 64 hex digits")
     if settings.plane == "node" and settings.read_only:
         raise click.UsageError("--read-only cannot be used with --plane node, which must write Nodes")
+    return asyncio.run(run_worker(settings))
 
 
 async def run_worker(settings: DeviceWorkerSettings) -> int:
@@ -174,10 +171,8 @@ def _build_apps(
     """Return the HTTP applications with their listen addresses."""
     apps = {"health": (build_health_app(is_ready=lambda: plane_worker.is_ready), settings.health_address)}
     if settings.metrics_address:
-        apps["metrics"] = (
-            build_metrics_app(metrics, refresh=lambda: _refresh_metrics(plane_worker, metrics)),
-            settings.metrics_address,
-        )
+        refresh = partial(_refresh_metrics, plane_worker, metrics)
+        apps["metrics"] = (build_metrics_app(metrics, refresh=refresh), settings.metrics_address)
     return apps
 
 

@@ -1,8 +1,11 @@
 """`gitops-ctl manager`: parse the options and run the manager."""
 
 import asyncio
+import functools
 import gc
+from collections.abc import Callable
 from pathlib import Path
+from typing import Any, TypeVar
 
 import click
 
@@ -12,18 +15,44 @@ from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.app.sharding.plan import MAX_SHARDS
 from gitops_ctl.cli.rollout.options import rollout_options
 from gitops_ctl.cli.run.device_options import NetworkType, device_options
-from gitops_ctl.cli.run.network_options import network_options
 from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
 from gitops_ctl.cli.scheduling.options import topology_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.controllers.options import NetworkOptions
+from gitops_ctl.core.name_formats import is_dns_label
 from gitops_ctl.core.system.process import make_replica_identity
-from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
 
+R = TypeVar("R")
 _GC_THRESHOLDS = (50_000, 20, 20)
 """Allocations between two garbage collections, and how often the older generations are collected."""
+
+
+def network_options(function: Callable[..., R]) -> Callable[..., R]:
+    """Add the flag and pass `network` to the function, or None if no namespace is named.
+
+    It must wrap `device_options`, which consumes the `--worker-*` flags that both kinds of worker share.
+    """
+
+    @functools.wraps(function)
+    def wrapped(*arguments: Any, controller_namespace: tuple[str, ...], **given: Any) -> R:
+        if invalid := [name for name in controller_namespace if not is_dns_label(name)]:
+            raise click.UsageError(f"--controller-namespace: {invalid[0]!r} is not the name of a namespace")
+        if controller_namespace and not given["worker_image"]:
+            raise click.UsageError("--controller-namespace requires --worker-image")
+        options = NetworkOptions(
+            namespaces=frozenset(controller_namespace),
+            worker_image=given["worker_image"],
+            worker_pull_secrets=tuple(given["worker_pull_secret"]),
+            worker_fs_group=given["worker_fs_group"],
+        )
+        return function(*arguments, network=options if controller_namespace else None, **given)
+
+    return click.option(
+        "--controller-namespace",
+        multiple=True,
+        help="Run a worker for each NetworkController of this namespace. Repeatable.",
+    )(wrapped)
 
 
 @click.command()
@@ -73,9 +102,6 @@ _GC_THRESHOLDS = (50_000, 20, 20)
 @topology_options
 def manager(  # noqa: PLR0913 - one parameter per option
     *,
-    kubeconfig: Path | None,
-    context: str | None,
-    namespace: str,
     identity: str | None,
     cache_dir: Path,
     allow_file_urls: bool,
@@ -84,18 +110,12 @@ def manager(  # noqa: PLR0913 - one parameter per option
     webhook_address: str,
     notifications_file: Path | None,
     lease_duration: float,
-    shards: int,
     render_source_allow: tuple[str, ...],
     options: SchedulingOptions,
-    devices: ManagedTopologyOptions | None,
-    rollouts: RolloutIntervals,
-    network: NetworkOptions | None,
+    **same_name: Any,
 ) -> int:
     """Run the controllers until SIGTERM."""
     settings = ManagerSettings(
-        kubeconfig=kubeconfig,
-        context=context,
-        namespace=namespace,
         identity=make_replica_identity(identity),
         cache=cache_dir,
         allow_file=allow_file_urls,
@@ -105,11 +125,8 @@ def manager(  # noqa: PLR0913 - one parameter per option
         notifications=notifications_file,
         lease=build_lease_timing(lease_duration),
         scheduling=options,
-        devices=devices,
-        rollouts=rollouts,
-        network=network,
         render=RenderOptions(_locate_renderer, render_source_allow),
-        shards=shards,
+        **same_name,
     )
     # Imported objects are long-lived and JSON objects have no cycles, yet frequent collections would cost more than all
     # planning.

@@ -31,21 +31,21 @@ def load_objects(path: Path, *, kind: str = "") -> tuple[JsonObject, ...]:
     """
     objects = tuple(item for document in _documents(path, kind) for item in _flatten(document))
     for item in objects:
-        if not get_str(item, "kind") or (kind and get_str(item, "kind") != kind):
-            raise _file_error(
-                path,
-                kind,
-                f"it contains {get_str(item, 'kind') or 'something that is not an object'}, not {kind or 'objects'}",
-            )
+        found = get_str(item, "kind")
+        if not found or kind not in ("", found):
+            what = found or "something that is not an object"
+            raise _file_error(path, kind, f"it contains {what}, not {kind or 'objects'}")
         if not get_str(item, "metadata", "name"):
-            raise _file_error(path, kind, f"it contains a {get_str(item, 'kind')} without a name")
+            raise _file_error(path, kind, f"it contains a {found} without a name")
     return objects
 
 
 def _documents(path: Path, kind: str) -> Iterator[JsonObject]:
     try:
         text = path.read_text(encoding="utf-8")
-        objects = [json.loads(text)] if text.lstrip().startswith("{") else _as_json(text)
+        # The way through JSON turns all keys into strings.
+        texts = [text] if text.lstrip().startswith("{") else map(json.dumps, yaml.load_all(text, Loader=_Loader))
+        objects = [json.loads(item) for item in texts]
     except UnicodeDecodeError as error:
         raise _file_error(path, kind, "it is not UTF-8") from error
     except json.JSONDecodeError as error:
@@ -62,11 +62,6 @@ def _documents(path: Path, kind: str) -> Iterator[JsonObject]:
         if obj is not None and not isinstance(obj, dict):
             raise _file_error(path, kind, "it contains no objects")
         yield obj or {}
-
-
-def _as_json(text: str) -> list[JsonValue]:
-    """Parse YAML documents and convert all keys to strings."""
-    return [json.loads(json.dumps(obj)) for obj in yaml.load_all(text, Loader=_Loader)]
 
 
 def _flatten(obj: JsonObject) -> Iterator[JsonObject]:
@@ -87,13 +82,9 @@ def _file_error(path: Path, kind: str, reason: str, *, line: int = 0) -> Refused
     return Refused(
         f"the file for {kind or 'object'}s cannot be used: {reason}",
         code=ErrorCode.USAGE,
-        subject=_format_location(path, line),
+        subject=f"{path}:{line}" if line else str(path),
         hint=hint,
     )
-
-
-def _format_location(path: Path, line: int) -> str:
-    return f"{path}:{line}" if line else str(path)
 
 
 _PLURALS = {

@@ -4,10 +4,10 @@ The rules that need Nodes, the drop guard and ownership conflicts never hold a d
 independently of Git. `diff` reports them instead.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 
-from gitops_ctl.cli.scheduling.inputs import NODES, SOURCES, list_objects
+from gitops_ctl.cli.scheduling.inputs import NODES, SOURCES, by_name, list_objects
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.selectors import get_labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
@@ -16,7 +16,6 @@ from gitops_ctl.clusters.scheduling.sources.plan import SourceInputs, plan_sourc
 from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems
 from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOURCE, snapshot_problems
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.client import KubeClient
@@ -40,7 +39,7 @@ async def live_findings(
         message = f"sources were not checked against the Nodes: {error.message}"
         return (LiveDiagnostic(first.id, first.file, first.line, error.reason, message),)
     nodes = {get_str(obj, "metadata", "name"): get_labels(obj) for obj in listings[0]}
-    live = {get_str(obj, "metadata", "name"): obj for obj in listings[1]}
+    live = by_name(listings[1])
     return evaluate_sources(
         documents, nodes=nodes, live=live, features=listings[2], options=options, namespace=namespace, now=now
     )
@@ -57,36 +56,29 @@ def evaluate_sources(  # noqa: PLR0913  what a cluster holds
     now: datetime,
 ) -> tuple[LiveDiagnostic, ...]:
     """Return the findings for objects that were already read. `namespace` is the default for ConfigMaps."""
-    declared = {
-        document.id.name: _as_stored(document.tree, live.get(document.id.name))
-        for document in _valid_sources(documents, options)
-    }
+    valid = [item for item in documents if item.id.group_kind == SOURCE]
+    valid = [item for item in valid if not source_problems(item.tree, options=options)]
+    declared = {item.id.name: _as_stored(item.tree, live.get(item.id.name)) for item in valid}
     sources = tuple(TopologySource.from_json(obj) for obj in {**live, **declared}.values())
     cluster = SourceInputs(nodes, sources, tuple(features))
     held = {problem.object for problem in snapshot_problems(documents, options=options, default_namespace=namespace)}
-    texts = dict(_snapshots(documents, held, namespace))
+    texts = {
+        (document.id.namespace or namespace, document.id.name): get_object(document.tree, "data")
+        for document in documents
+        if document.id.group_kind == CONFIG_MAP and document.id not in held
+    }
     findings = []
-    for document in _valid_sources(documents, options):
+    for document in valid:
         obj = declared[document.id.name]
         read = _text(obj, texts)
         if read is None and get_object(obj, "spec").get("nodeLabels") is None:
             continue  # its snapshot is not in the checkout, or is held
         decision = plan_source(obj, read, cluster, now=now, options=options).decision
         conditions = decision.conditions if decision is not None else ()
-        invalid = next((item for item in conditions if item.type == "Valid" and item.status == "False"), None)
-        conflict = next(
-            (item for item in conditions if item.type == "OwnershipConflict" and item.status == "True"), None
-        )
-        for item in (invalid, conflict):
-            if item is not None:
+        for failure in (("Valid", "False"), ("OwnershipConflict", "True")):
+            if item := next((item for item in conditions if (item.type, item.status) == failure), None):
                 findings.append(LiveDiagnostic(document.id, document.file, document.line, item.reason, item.message))
     return tuple(findings)
-
-
-def _valid_sources(documents: Sequence[Document], options: SchedulingOptions) -> Iterator[Document]:
-    for document in documents:
-        if document.id.group_kind == SOURCE and not source_problems(document.tree, options=options):
-            yield document
 
 
 def _as_stored(obj: JsonObject, live: JsonObject | None) -> JsonObject:
@@ -94,14 +86,6 @@ def _as_stored(obj: JsonObject, live: JsonObject | None) -> JsonObject:
     metadata = get_object(obj, "metadata")
     uid = get_str(live or {}, "metadata", "uid") or get_str(metadata, "name")
     return {**obj, "metadata": {**metadata, "uid": uid}, "status": get_object(live or {}, "status")}
-
-
-def _snapshots(
-    documents: Sequence[Document], held: set[ObjectId | None], namespace: str
-) -> Iterator[tuple[tuple[str, str], JsonObject]]:
-    for document in documents:
-        if document.id.group_kind == CONFIG_MAP and document.id not in held:
-            yield (document.id.namespace or namespace, document.id.name), get_object(document.tree, "data")
 
 
 def _text(obj: JsonObject, texts: Mapping[tuple[str, str], JsonObject]) -> str | None:

@@ -132,7 +132,7 @@ _REFERENCE: Final = click.option(
 
 def topology_options(function: Callable[..., R]) -> Callable[..., R]:
     """Add all scheduling flags to a command, which receives them as the keyword argument `options`."""
-    return _add_flags(function, (*_FLAGS, _REFERENCE), _collect_options)
+    return _add_flags(function, (*_FLAGS, _REFERENCE), "options", _build_options)
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,13 +151,7 @@ class SchedulingOverrides:
 
 def override_options(function: Callable[..., R]) -> Callable[..., R]:
     """Add all scheduling flags to a command that queries a cluster, as the keyword argument `overrides`."""
-    return _add_flags(function, (*_FLAGS, _REFERENCE), _collect_overrides)
-
-
-def _collect_overrides(given: dict[str, Any]) -> dict[str, Any]:
-    """Replace the flag arguments with one `overrides` argument."""
-    rest = {name: value for name, value in given.items() if name not in _FLAG_NAMES}
-    return {**rest, "overrides": SchedulingOverrides({name: given[name] for name in _FLAG_NAMES if name in given})}
+    return _add_flags(function, (*_FLAGS, _REFERENCE), "overrides", SchedulingOverrides)
 
 
 def _parse_manager_args(arguments: Sequence[str]) -> Mapping[str, Any]:
@@ -175,27 +169,22 @@ def _parse_manager_args(arguments: Sequence[str]) -> Mapping[str, Any]:
 
 def check_options(function: Callable[..., R]) -> Callable[..., R]:
     """Add the two flags that affect document validation, as the keyword argument `options`."""
-    return _add_flags(function, (_FLAGS[0], _REFERENCE), _collect_options)
+    return _add_flags(function, (_FLAGS[0], _REFERENCE), "options", _build_options)
 
 
 def _add_flags(
-    function: Callable[..., R],
-    flags: tuple[Callable[[Any], Any], ...],
-    collect: Callable[[dict[str, Any]], dict[str, Any]],
+    function: Callable[..., R], flags: Sequence[Callable[[Any], Any]], keyword: str, build: Callable[[Any], object]
 ) -> Callable[..., R]:
+    """Add the flags, and pass what `build` makes of their values as the one argument `keyword`."""
+
     @functools.wraps(function)
     def command(*args: Any, **given: Any) -> R:
-        return function(*args, **collect(given))
+        values = {name: given.pop(name) for name in _FLAG_NAMES if name in given}
+        return function(*args, **given, **{keyword: build(values)})
 
     for flag in reversed(flags):
         command = flag(command)
     return command
-
-
-def _collect_options(given: dict[str, Any]) -> dict[str, Any]:
-    """Replace the flag arguments with one `options` argument."""
-    rest = {name: value for name, value in given.items() if name not in _FLAG_NAMES}
-    return {**rest, "options": _build_options(given)}
 
 
 def _build_options(given: Mapping[str, Any]) -> SchedulingOptions:

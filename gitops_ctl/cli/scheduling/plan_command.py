@@ -3,8 +3,8 @@
 It reads either a live cluster, with the user's permissions, or files written by `kubectl get`.
 """
 
-from collections.abc import Callable
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Mapping
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TypeVar
@@ -27,30 +27,11 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
 
 _DIFFERS = 2
+_FILES = ("nodes", "flavors", "queues", "workloads", "sources", "features", "configmaps")
+"""The options whose files describe a cluster in offline mode."""
+
 _Read = Callable[..., CheckoutDocuments]
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
-
-
-@dataclass(frozen=True, slots=True)
-class OfflineFiles:
-    """The files that describe a cluster in offline mode."""
-
-    nodes: Path | None
-    flavors: Path | None
-    queues: Path | None
-    workloads: Path | None
-    sources: Path | None
-    features: Path | None
-    configmaps: Path | None
-
-    @property
-    def is_offline(self) -> bool:
-        return self.nodes is not None
-
-    @property
-    def given(self) -> tuple[str, ...]:
-        names = ("nodes", "flavors", "queues", "workloads", "sources", "features", "configmaps")
-        return tuple(f"--{name}" for name in names if getattr(self, name) is not None)
 
 
 @click.group()
@@ -101,19 +82,13 @@ def _parse_syncs(_context: click.Context, _parameter: click.Parameter, values: t
 def topology(  # noqa: PLR0913  each is an option
     *,
     path: Path,
-    nodes: Path | None,
-    flavors: Path | None,
-    queues: Path | None,
-    workloads: Path | None,
-    sources: Path | None,
-    features: Path | None,
-    configmaps: Path | None,
     syncs: frozenset[Key],
     kubeconfig: Path | None,
     context: str | None,
     namespace: str,
     overrides: SchedulingOverrides,
     output: OutputFormat,
+    **given: Path | None,
 ) -> int:
     """Show how the documents below PATH (default: the current directory) would change a cluster's scheduling.
 
@@ -125,7 +100,7 @@ def topology(  # noqa: PLR0913  each is an option
 
     Exit code: 0 if nothing changes, 2 if something changes, 1 on an error.
     """
-    files = OfflineFiles(nodes, flavors, queues, workloads, sources, features, configmaps)
+    files = {name: file for name in _FILES if (file := given[name]) is not None}
     read = partial(load_checkout_documents, path, default_namespace=namespace)
     live, documents, options = _gather_inputs(files, ClusterTarget(kubeconfig, context, ""), overrides, read)
     live = replace(live, local_queues=(*live.local_queues, *documents.local_queues))
@@ -138,14 +113,14 @@ def topology(  # noqa: PLR0913  each is an option
 
 
 def _gather_inputs(
-    files: OfflineFiles, target: ClusterTarget, overrides: SchedulingOverrides, read: _Read
+    files: Mapping[str, Path], target: ClusterTarget, overrides: SchedulingOverrides, read: _Read
 ) -> tuple[LiveCluster, CheckoutDocuments, SchedulingOptions]:
     """Read the cluster from files or the API server, and load the checkout with that cluster's options."""
-    if files.is_offline:
+    if "nodes" in files:
         options = overrides.resolve()
         return _read_files(files), read(options=options), options
-    if files.given:
-        message = f"{', '.join(files.given)} without --nodes: files cannot be combined with a live cluster"
+    if files:
+        message = f"--{', --'.join(files)} without --nodes: files cannot be combined with a live cluster"
         raise Refused(message, code=ErrorCode.USAGE, hint="add --nodes FILE, or omit the other file options")
     with suggest_offline_option("--nodes FILE"):
         return run_async(_read_cluster(target, overrides, read))
@@ -160,20 +135,20 @@ async def _read_cluster(
         return await read_live_cluster(client, options=options, proposed=documents.proposed.sources), documents, options
 
 
-def _read_files(files: OfflineFiles) -> LiveCluster:
-    def read(path: Path | None, kind: str) -> tuple[JsonObject, ...]:
-        return load_objects(path, kind=kind) if path is not None else ()
+def _read_files(files: Mapping[str, Path]) -> LiveCluster:
+    def read(name: str, kind: str) -> tuple[JsonObject, ...]:
+        return load_objects(files[name], kind=kind) if name in files else ()
 
     config_maps = {
         (get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")): obj
-        for obj in read(files.configmaps, "ConfigMap")
+        for obj in read("configmaps", "ConfigMap")
     }
     return LiveCluster(
-        nodes=by_name(read(files.nodes, "Node")),
-        sources=read(files.sources, "TopologySource"),
-        features=read(files.features, "NodeFeature"),
-        flavors=None if files.flavors is None else read(files.flavors, "ResourceFlavor"),
-        queues=read(files.queues, "ClusterQueue"),
-        workloads=read(files.workloads, "Workload"),
-        config_maps=None if files.configmaps is None else config_maps,
+        nodes=by_name(read("nodes", "Node")),
+        sources=read("sources", "TopologySource"),
+        features=read("features", "NodeFeature"),
+        flavors=read("flavors", "ResourceFlavor") if "flavors" in files else None,
+        queues=read("queues", "ClusterQueue"),
+        workloads=read("workloads", "Workload"),
+        config_maps=config_maps if "configmaps" in files else None,
     )

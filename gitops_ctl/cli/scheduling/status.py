@@ -3,8 +3,7 @@
 from datetime import datetime
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.cli.kinds import get_ready_condition
-from gitops_ctl.cli.listing import list_visible_objects
+from gitops_ctl.cli.kinds import get_ready_condition, list_visible_objects, start_summary
 from gitops_ctl.cli.scheduling.inputs import SOURCES, kueue_path
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, drain_age_s, is_draining
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, is_managed
@@ -47,14 +46,8 @@ def summarize_model(obj: JsonObject) -> JsonObject:
     """Return the stable JSON summary of one ModelDeployment."""
     status, ready = get_object(obj, "status"), get_ready_condition(obj)
     return {
-        "kind": _MODEL_KIND,
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
-        "ready": get_str(ready, "status", default="Unknown"),
-        "reason": get_str(ready, "reason"),
+        **start_summary(_MODEL_KIND, obj, ready),
         "message": get_str(ready, "message", default="no status yet; check that the manager runs"),
-        "revision": "",
-        "since": get_str(ready, "lastTransitionTime"),
         "roles": list(get_objects(status, "roles")),
         "waiting": list(get_objects(status, "waiting")),
         "conditions": list(get_objects(status, "conditions")),
@@ -67,14 +60,8 @@ def source_summary(obj: JsonObject) -> JsonObject:
     ready, valid = get_ready_condition(obj), get_condition(status, "Valid") or EMPTY
     message = get_str(valid, "message") if not is_true(status, "Ready") else ""
     return {
-        "kind": "TopologySource",
-        "namespace": "",
-        "name": get_str(obj, "metadata", "name"),
-        "ready": get_str(ready, "status", default="Unknown"),
-        "reason": get_str(ready, "reason"),
+        **start_summary("TopologySource", obj, ready, revision=get_str(status, "lastSuccessfulRevision")),
         "message": message or get_str(ready, "message"),
-        "revision": get_str(status, "lastSuccessfulRevision"),
-        "since": get_str(ready, "lastTransitionTime"),
         "sourceKind": get_str(status, "sourceKind"),
         "selectedNodes": get_int(status, "selectedNodes"),
         "conflictedNodes": get_int(status, "conflictedNodes"),
@@ -91,14 +78,8 @@ def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
     if age is not None:
         message = "; ".join(part for part in (f"draining for {format_duration(max(0, int(age)))}", message) if part)
     return {
-        "kind": QUEUE_KIND,
-        "namespace": "",
-        "name": queue.name,
-        "ready": get_str(ready, "status", default="Unknown"),
-        "reason": get_str(ready, "reason"),
+        **start_summary(QUEUE_KIND, obj, ready),
         "message": message,
-        "revision": "",
-        "since": get_str(ready, "lastTransitionTime"),
         "phase": queue.managed.annotations.get(PHASE, ""),
         "stopPolicy": queue.managed.policy,
         "reservingWorkloads": queue.usage.reserving,

@@ -8,8 +8,9 @@ from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, get_ready_condition
 from gitops_ctl.cli.manager_hint import fetch_manager_hint
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.core.json_value import JsonObject, get_int, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
 
 _POLL_S: Final = 0.25
@@ -62,5 +63,4 @@ def _is_ready(obj: JsonObject) -> bool:
 
 
 def _is_stalled(obj: JsonObject) -> bool:
-    conditions = get_objects(obj, "status", "conditions")
-    return any((get_str(item, "type"), get_str(item, "status")) == ("Stalled", "True") for item in conditions)
+    return is_true(get_object(obj, "status"), "Stalled")

@@ -7,8 +7,7 @@ from typing import Final
 from gitops_ctl.cli.ui.changes import group_changes
 from gitops_ctl.cli.ui.commit_progress import CommitDevice, TrackedCommit, count_stages
 from gitops_ctl.cli.ui.commits import CommitRow
-from gitops_ctl.cli.ui.page_request import PageRequest, Values
-from gitops_ctl.cli.ui.paging import PAGE_SIZE, select_page
+from gitops_ctl.cli.ui.page_request import PAGE_SIZE, PageRequest, Values, select_page
 from gitops_ctl.cli.ui.snapshot import Key
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject

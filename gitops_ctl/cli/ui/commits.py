@@ -192,7 +192,7 @@ def _build_root_row(store: ObjectStore, root: str) -> CommitRow:
 
 def _read_newest(checkout: Checkout, obj: JsonObject, *, tip: str, now: datetime) -> History:
     source, root = parse_git_source(obj), get_str(obj, "spec", "trust", "root", "commit")
-    status, base = source.status, _find_base(checkout.store, tip, root=root)
+    status, base = source.status, checkout.find_ancestor(tip, steps=FIRST_PARENTS, root=root)
     rows = _verify_range(checkout, obj, base=base, tip=tip, now=now)
     is_whole = base == root and len(rows) <= MAX_ROWS
     rows = [*rows, _build_root_row(checkout.store, root)] if is_whole else rows[:MAX_ROWS]
@@ -202,16 +202,6 @@ def _read_newest(checkout: Checkout, obj: JsonObject, *, tip: str, now: datetime
         notice = f"{checkout.path} lacks the newest commit {status.observed.revision[:12]}: run `git fetch` there."
         return History((*unseen, *rows), notice)
     return History((*rows, *unseen))
-
-
-def _find_base(store: ObjectStore, tip: str, *, root: str) -> str:
-    base = tip
-    for _ in range(FIRST_PARENTS):
-        parents = store.links(base).parents
-        if base == root or not parents or not store.contains(parents[0]):
-            break
-        base = parents[0]
-    return base
 
 
 def _build_row(store: ObjectStore, report: CommitReport, source: GitSource, *, pending: Collection[str]) -> CommitRow:

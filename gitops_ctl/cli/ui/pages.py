@@ -15,8 +15,7 @@ from gitops_ctl.cli.ui.commit_progress import Activity, TrackedCommit
 from gitops_ctl.cli.ui.devices import DeviceRow, parse_order, sort_device_rows
 from gitops_ctl.cli.ui.links import CLUSTER_KINDS, CONTROLLER_KINDS
 from gitops_ctl.cli.ui.objects import fetch_declaring_files, list_object_rows
-from gitops_ctl.cli.ui.page_request import PageRequest, Values, describe_summary
-from gitops_ctl.cli.ui.paging import PAGE_SIZE, select_page
+from gitops_ctl.cli.ui.page_request import PAGE_SIZE, PageRequest, Values, describe_summary, select_page
 from gitops_ctl.cli.ui.snapshot import LISTED, get_key
 from gitops_ctl.cli.ui.steps import Wait
 from gitops_ctl.core.errors import Forbidden, Refused
@@ -68,8 +67,8 @@ async def _list_activity(request: PageRequest) -> list[Activity]:
     return tracker.list_activity(commits, limit=_ACTIVITY_ROWS)
 
 
-async def _build_sources(request: PageRequest) -> Values:
-    return {"page": request.select_summaries(request.state.snapshot.list_summaries(resources.GIT_SOURCE))}
+async def _build_list(kind: Resource, request: PageRequest) -> Values:
+    return {"page": request.select_summaries(request.state.snapshot.list_summaries(kind))}
 
 
 async def _build_source(request: PageRequest) -> Values:
@@ -82,10 +81,6 @@ async def _build_source(request: PageRequest) -> Values:
         "commits": [request.state.commits.track(request.key, row) for row in history.rows],
         "page": request.select_summaries(request.list_syncs(request.key)),
     }
-
-
-async def _build_syncs(request: PageRequest) -> Values:
-    return {"page": request.select_summaries(request.state.snapshot.list_summaries(resources.SYNC))}
 
 
 async def _build_sync(request: PageRequest) -> Values:
@@ -140,10 +135,6 @@ async def _build_device(request: PageRequest) -> Values:
         "waits": request.state.list_waits(row.device, *row.configs),
         "shown": {get_key(obj)[1]: await request.reader.read_configuration(obj) for obj in objects},
     }
-
-
-async def _build_rollouts(request: PageRequest) -> Values:
-    return {"page": request.select_summaries(request.state.snapshot.list_summaries(resources.ROLLOUT))}
 
 
 async def _build_rollout(request: PageRequest) -> Values:
@@ -209,16 +200,16 @@ _ROLLOUT_KINDS: Final = (resources.ROLLOUT, resources.UPGRADE)
 
 PAGES: Final = (
     Page("/", "overview", _build_overview, LISTED),
-    Page("/sources", "sources", _build_sources, (resources.GIT_SOURCE,)),
+    Page("/sources", "sources", partial(_build_list, resources.GIT_SOURCE), (resources.GIT_SOURCE,)),
     Page(f"/sources/{_OBJECT}", "source", _build_source, (resources.GIT_SOURCE, resources.SYNC)),
     Page("/commits/{name}", "commit", build_commit, (resources.GIT_SOURCE, resources.IOSXE_CONFIG)),
-    Page("/syncs", "syncs", _build_syncs, (resources.SYNC,)),
+    Page("/syncs", "syncs", partial(_build_list, resources.SYNC), (resources.SYNC,)),
     Page(f"/syncs/{_OBJECT}", "sync", _build_sync, (resources.SYNC,)),
     # A diff costs a dry run for each object, so it is computed only on request.
     Page(f"/syncs/{_OBJECT}/diff", "diff", _build_diff, (resources.SYNC, resources.GIT_SOURCE), is_live=False),
     Page("/devices", "devices", _build_devices, _DEVICE_KINDS),
     Page(f"/devices/{_OBJECT}", "device", _build_device, _DEVICE_KINDS),
-    Page("/rollouts", "rollouts", _build_rollouts, _ROLLOUT_KINDS),
+    Page("/rollouts", "rollouts", partial(_build_list, resources.ROLLOUT), _ROLLOUT_KINDS),
     Page(f"/rollouts/{_OBJECT}", "rollout", _build_rollout, _ROLLOUT_KINDS),
     Page("/proposals", "proposals", _build_proposals, (resources.PROPOSAL,)),
     Page("/controllers", "cards", partial(_build_cards, "Network controllers", CONTROLLER_KINDS), CONTROLLER_KINDS),

@@ -14,9 +14,9 @@ from yarl import URL
 
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.main import run
-from gitops_ctl.cli.ui import paging, reader
+from gitops_ctl.cli.ui import page_request, reader
 from gitops_ctl.cli.ui.commit_progress import explain_reason
-from gitops_ctl.cli.ui.paging import PAGE_SIZE
+from gitops_ctl.cli.ui.page_request import PAGE_SIZE
 from gitops_ctl.cli.ui.reader import ViewOptions
 from gitops_ctl.cli.ui.server import serve_view
 from gitops_ctl.core.codes import ErrorCode
@@ -271,7 +271,7 @@ async def test_a_device_shows_its_pending_change_and_intended_configuration_with
 
 
 async def test_the_order_of_devices_holds_across_pages_and_filters(view, monkeypatch):
-    monkeypatch.setattr(paging, "PAGE_SIZE", 2)
+    monkeypatch.setattr(page_request, "PAGE_SIZE", 2)
     for name in ("sw1", "sw2", "sw10", "core"):
         await view.add(resources.IOSXE_CONFIG, a_checked_config(name))
     page = await view.read("devices?sort=-name&q=sw")
