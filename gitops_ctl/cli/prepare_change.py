@@ -24,6 +24,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, read_documents, read_value, splice
 from gitops_ctl.documents.edit.flow import splice_addition
+from gitops_ctl.documents.files.worktree import scan_worktree
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.single_upgrade import convert_upgrade
 
@@ -91,6 +92,20 @@ def list_documents(file: Path, text: bytes) -> list[DocumentLocation]:
         return list(_iter_documents(file, text))
     except SpliceRefused:
         return []
+
+
+def scan_documents(root: Path, kind: str, *, aliases: Sequence[str] = ()) -> Iterator[DocumentLocation]:
+    """Yield the documents of a kind in a checkout. `aliases` are other kinds that are read as this one."""
+    for entry in scan_worktree(root):
+        data = (root / entry.path).read_bytes() if stat.S_ISREG(entry.mode) else b""
+        if any(name.encode() in data for name in (kind, *aliases)):
+            yield from (item for item in list_documents(root / entry.path, data) if item.id.kind == kind)
+
+
+def shorten_path(file: Path) -> Path:
+    """Return `file` relative to the current directory if it is below it."""
+    here = Path.cwd()
+    return file.relative_to(here) if here in file.parents else file
 
 
 def read_regular_file(file: Path) -> bytes:
@@ -163,6 +178,11 @@ def apply_edits(
             raise
         changed = splice_addition(document.text, edits[0])  # `metadata: {name: …}`
     check(changed)
+    return write_document(document, changed, meaning=meaning)
+
+
+def write_document(document: DocumentLocation, changed: bytes, *, meaning: str) -> int:
+    """Replace the file of a document, print the diff and how to sign it, and return the exit code."""
     replace_file(document.file, changed, before=document.text)
     print_change(document.file, before=document.text, after=changed)
     print_signing_steps(document.file, meaning=meaning)

@@ -3,7 +3,6 @@
 Both subcommands work offline: they open no connection and start no process.
 """
 
-import stat
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -20,11 +19,11 @@ from gitops_ctl.cli.prepare_change import (
     DocumentLocation,
     build_annotation_edits,
     format_unified_diff,
-    list_documents,
     print_change,
     print_patch,
     print_signing_steps,
     replace_file,
+    scan_documents,
 )
 from gitops_ctl.clusters.kube_proxy.announcement import describe_migration
 from gitops_ctl.clusters.kube_proxy.cilium_features import FEATURE_NAMES
@@ -39,7 +38,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
 from gitops_ctl.documents.edit.editor import ABSENT, Absent, SpliceRefused, YamlEdit, splice
-from gitops_ctl.documents.files.worktree import find_repository_root, scan_worktree
+from gitops_ctl.documents.files.worktree import find_repository_root
 
 Mode = Literal["enabled", "replaced"]
 _MODE: Final = click.Choice(("enabled", "replaced"))
@@ -166,7 +165,7 @@ def _build_field_edits(document: DocumentLocation, mode: Mode) -> tuple[YamlEdit
 
 
 def _find_cluster(root: Path, name: str) -> DocumentLocation:
-    matches = [document for document in _find_documents(root, "TalosCluster") if document.is_named(name)]
+    matches = [document for document in scan_documents(root, "TalosCluster") if document.is_named(name)]
     if len(matches) == 1:
         return matches[0]
     names = ", ".join(sorted(f"{_format_name(document)} in {document.file.relative_to(root)}" for document in matches))
@@ -186,20 +185,10 @@ def _list_machines(root: Path, cluster: DocumentLocation) -> list[str]:
     """Return the names of the cluster's machines that this checkout declares."""
     return sorted(
         document.id.name
-        for document in _find_documents(root, "TalosMachine")
+        for document in scan_documents(root, "TalosMachine")
         if get_str(document.obj, "spec", "clusterRef", "name") == cluster.id.name
         and document.id.namespace in ("", cluster.id.namespace)
     )
-
-
-def _find_documents(root: Path, kind: str) -> Iterator[DocumentLocation]:
-    for entry in scan_worktree(root):
-        if stat.S_ISREG(entry.mode) and kind.encode() in (data := (root / entry.path).read_bytes()):
-            yield from (
-                document
-                for document in list_documents(root / entry.path, data)
-                if get_str(document.obj, "kind") == kind
-            )
 
 
 def _build_diff(files: dict[str, bytes], plan: ValuesPlan) -> Iterator[str]:

@@ -37,6 +37,7 @@ from gitops_ctl.cli.prepare_change import (
     print_signing_steps,
     read_regular_file,
     replace_file,
+    shorten_path,
 )
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -265,7 +266,7 @@ def write_consent(root: Path, *, verb: str, path: str, blob: str, days: int) -> 
     existing, now = _parse_document(before) if before else {}, SystemClock().wall()
     is_same = (existing.get("verb"), existing.get("path"), existing.get("blob")) == (verb, path, blob)
     if is_same and (expiry := get_str(existing, "notAfter")) > to_rfc3339(now):
-        echo(f"nothing to do: {_display_path(target)} already consents to this change until {expiry}")
+        echo(f"nothing to do: {shorten_path(target)} already consents to this change until {expiry}")
         return EXIT_UNCHANGED
     until = to_rfc3339(now + timedelta(days=days))
     document: JsonObject = {
@@ -279,10 +280,10 @@ def write_consent(root: Path, *, verb: str, path: str, blob: str, days: int) -> 
     parse_consent(document)
     text = yaml.safe_dump(dict(document), sort_keys=False).encode()
     replace_file(target, text, before=before)
-    print_change(_display_path(target), before=before, after=text)
+    print_change(shorten_path(target), before=before, after=text)
     what = f"{path} is deleted" if blob == DELETED_BLOB else f"{path} becomes the blob {blob}"
     meaning = f"This consents to the verb {verb}: {what}. It is valid for one change that is first seen before {until}."
-    print_signing_steps(_display_path(target), meaning=meaning)
+    print_signing_steps(shorten_path(target), meaning=meaning)
     return EXIT_CHANGED
 
 
@@ -369,9 +370,3 @@ def _parse_document(data: bytes) -> JsonObject:
 
     result = load(data, file="consent.yaml").documents
     return result[0].tree if result else {}
-
-
-def _display_path(file: Path) -> Path:
-    """Return `file` relative to the current directory if it is below it."""
-    here = Path.cwd()
-    return file.relative_to(here) if here in file.parents else file

@@ -9,6 +9,7 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api import patterns
+from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.history import find_checkout_root
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.render.checkout import CheckoutRenderer, open_user_remotes
@@ -28,9 +29,7 @@ _DEFAULTS = MigrateOptions()
 
 @click.command()
 @click.argument("paths", nargs=-1)
-@click.option(
-    "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
-)
+@checkout_option
 @click.option("--into", default=_DEFAULTS.output, show_default=True, help="Directory for the Syncs of all clusters.")
 @click.option("-n", "--namespace", default=_DEFAULTS.namespace, show_default=True, help="Namespace of the Syncs.")
 @click.option("--source", default=_DEFAULTS.source, show_default=True, help="Name of the GitSource.")

@@ -3,9 +3,8 @@
 The live state is read with the user's permissions. Nothing is committed or pushed.
 """
 
-import stat
-from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping
+from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 from typing import Final
@@ -24,13 +23,12 @@ from gitops_ctl.cli.connection import (
 )
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import (
-    EXIT_CHANGED,
     EXIT_UNCHANGED,
     DocumentLocation,
     list_documents,
-    print_change,
-    print_signing_steps,
-    replace_file,
+    scan_documents,
+    shorten_path,
+    write_document,
 )
 from gitops_ctl.cli.rollout.blocks import (
     ACTIVATION,
@@ -49,25 +47,17 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.model.names import CAMPAIGN_UID, OPERATIONS_GROUP, ROLLOUT_KIND, UPGRADE_KIND
+from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_KIND, UPGRADE_KIND
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.documents.edit.editor import ABSENT, YamlEdit, read_documents, splice
-from gitops_ctl.documents.files.worktree import find_repository_root, scan_worktree
+from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
 from gitops_ctl.documents.rules.holds import HoldInputs, find_hold
 from gitops_ctl.documents.single_upgrade import convert_upgrade
+from gitops_ctl.kube.resources import ROLLOUT, UPGRADE
 
-_API: Final = f"/apis/{OPERATIONS_GROUP}/v1alpha1"
 _MAX_REASON_LENGTH: Final = 256
 _OUTCOMES: Final = click.Choice(("DeviceRetired", "OutcomeVerifiedByHand"))
-
-
-@dataclass(frozen=True, slots=True)
-class RolloutRef:
-    """The rollout and cluster named on the command line."""
-
-    name: str
-    target: ClusterTarget
 
 
 def rollout_options(function: Callable[..., int]) -> Callable[..., int]:
@@ -131,7 +121,7 @@ def rollout() -> None:
 @_REASON
 def pause(*, name: str, target: ClusterTarget, reason: str) -> int:
     """Start nothing new; work that a device has accepted continues."""
-    return _edit_control(RolloutRef(name, target), build_pause, reason, "pauses")
+    return _edit_control(name, target, build_pause, reason, "pauses")
 
 
 @rollout.command()
@@ -139,7 +129,7 @@ def pause(*, name: str, target: ClusterTarget, reason: str) -> int:
 @_REASON
 def resume(*, name: str, target: ClusterTarget, reason: str) -> int:
     """Resume a paused rollout, start the devices after the canaries, or retry a drain."""
-    return _edit_control(RolloutRef(name, target), build_resume, reason, "resumes")
+    return _edit_control(name, target, build_resume, reason, "resumes")
 
 
 @rollout.command()
@@ -147,7 +137,7 @@ def resume(*, name: str, target: ClusterTarget, reason: str) -> int:
 @_REASON
 def cancel(*, name: str, target: ClusterTarget, reason: str) -> int:
     """Stop permanently; accepted work is observed until its outcome is proven."""
-    return _edit_control(RolloutRef(name, target), build_cancel, reason, "cancels")
+    return _edit_control(name, target, build_cancel, reason, "cancels")
 
 
 @rollout.command()
@@ -158,7 +148,7 @@ def activate(*, name: str, target: ClusterTarget, not_before: datetime, not_afte
     """Approve the activation of prepared devices in a window."""
     if not_before >= not_after:
         raise click.BadParameter("must be after --not-before", param_hint="--not-after")
-    location, live = _load_rollout(RolloutRef(name, target))
+    location, live = _load_rollout(name, target)
     begins, ends = (f"{timestamp:%Y-%m-%dT%H:%M:%SZ}" for timestamp in (not_before, not_after))
     block = build_activation(live, not_before=begins, not_after=ends)
     summary = f"This activates {len(live.targets)} prepared devices of {live.name} between {begins} and {ends}."
@@ -175,7 +165,7 @@ def invalidate(*, name: str, target: ClusterTarget, reason: str, is_consent: boo
 
     If the verb recover needs two people, the second runs the same command with --consent and commits that first.
     """
-    location, live = _load_rollout(RolloutRef(name, target))
+    location, live = _load_rollout(name, target)
     changed = _add_block(location, live, INVALIDATION, build_invalidation(live, reason=reason))
     if is_consent:
         return _write_consent(location, changed, days=days)
@@ -209,7 +199,7 @@ def recover(  # noqa: PLR0913  each is an option
 
     The second person runs the same command with --consent and commits that first. Commit the recovery block after it.
     """
-    location, live = _load_rollout(RolloutRef(name, target))
+    location, live = _load_rollout(name, target)
     block = build_recovery(live, device=device, outcome=outcome, reason=reason)
     changed = _replace_block(location, RECOVERY, block)
     _require_accepted(location, live, changed)
@@ -224,8 +214,8 @@ def recover(  # noqa: PLR0913  each is an option
     return _write(location, changed, summary)
 
 
-def _edit_control(ref: RolloutRef, build: Callable[..., JsonObject], reason: str, verb: str) -> int:
-    location, live = _load_rollout(ref)
+def _edit_control(name: str, target: ClusterTarget, build: Callable[..., JsonObject], reason: str, verb: str) -> int:
+    location, live = _load_rollout(name, target)
     declared = get_object(location.obj, "spec")
     block = build(live, declared, reason=reason)
     changed = splice(location.text, edits) if (edits := _build_field_edits(location, CONTROL, block)) else location.text
@@ -240,11 +230,7 @@ def _add_block(location: DocumentLocation, live: LiveRollout, pointer: str, bloc
         raise live.state_error(
             f"already has a different {pointer.rpartition('/')[2]} in {location.file}, which cannot be changed"
         )
-    changed = (
-        location.text
-        if present == block
-        else splice(location.text, [YamlEdit(location.index, pointer, "add", after=block)])
-    )
+    changed = _replace_block(location, pointer, block)
     _require_accepted(location, live, changed)
     return changed
 
@@ -278,10 +264,7 @@ def _write(location: DocumentLocation, changed: bytes, summary: str) -> int:
     if changed == location.text:
         echo(f"nothing to do: {location.id} in {location.file} is up to date")
         return EXIT_UNCHANGED
-    replace_file(location.file, changed, before=location.text)
-    print_change(location.file, before=location.text, after=changed)
-    print_signing_steps(location.file, meaning=summary)
-    return EXIT_CHANGED
+    return write_document(location, changed, meaning=summary)
 
 
 def _require_accepted(location: DocumentLocation, live: LiveRollout, changed: bytes) -> None:
@@ -318,15 +301,11 @@ def _write_consent(location: DocumentLocation, changed: bytes, *, days: int) -> 
 
 def _has_consent(rollout_location: DocumentLocation, changed: bytes) -> bool:
     root, path = _locate_in_repository(rollout_location)
-    blob = compute_blob_id(changed)
+    wanted = {"verb": "recover", "path": path, "blob": compute_blob_id(changed)}
     for file in sorted((root / CONSENT_DIRECTORY).glob("*.yaml")):
         data = file.read_bytes() if file.is_file() and not file.is_symlink() else b""
         for location in list_documents(file, data):
-            if (get_str(location.obj, "verb"), get_str(location.obj, "path"), get_str(location.obj, "blob")) == (
-                "recover",
-                path,
-                blob,
-            ):
+            if all(location.obj.get(name) == value for name, value in wanted.items()):
                 return True
     return False
 
@@ -334,33 +313,32 @@ def _has_consent(rollout_location: DocumentLocation, changed: bytes) -> bool:
 # ---- finding the rollout ----
 
 
-def _load_rollout(ref: RolloutRef) -> tuple[DocumentLocation, LiveRollout]:
+def _load_rollout(name: str, target: ClusterTarget) -> tuple[DocumentLocation, LiveRollout]:
     """Return the document in the checkout and the rollout in the cluster."""
-    location = _find_declared(find_repository_root(Path()), ref.name)
-    namespace = location.id.namespace or ref.target.namespace
+    location = _find_declared(find_repository_root(Path()), name)
+    namespace = location.id.namespace or target.namespace
     if not namespace:
         message = f"{location.id} in {location.file} has no namespace"
         raise Refused(message, code=ErrorCode.USAGE, subject=str(location.file), hint="add --namespace")
-    return location, run_async(_read(ref.target, namespace, location.id.name))
+    return location, run_async(_read(target, namespace, location.id.name))
 
 
 async def _read(target: ClusterTarget, namespace: str, name: str) -> LiveRollout:
     async with connect(target) as client:
-        scope = f"{_API}/namespaces/{validate_namespace(namespace)}"
-        obj = await client.find(f"{scope}/iosxesoftwarerollouts/{validate_name(name)}")
+        obj = await client.find(ROLLOUT.path(validate_namespace(namespace), validate_name(name)))
         if obj is None:
             message = f"there is no rollout {namespace}/{name} in the cluster"
             raise NotFound(message, subject=name, hint=f"see `gitops-ctl explain rollout {namespace}/{name}`")
         uid = get_str(obj, "metadata", "uid")
-        path = f"{_API}/namespaces/{namespace}/iosxesoftwareupgrades"
-        upgrades = (await client.list_all(path, label_selector=f"{CAMPAIGN_UID}={uid}")).items
+        upgrades = (await client.list_all(UPGRADE.path(namespace), label_selector=f"{CAMPAIGN_UID}={uid}")).items
         ordered = sorted(upgrades, key=lambda upgrade: get_str(upgrade, "metadata", "creationTimestamp"))
         return LiveRollout(obj, tuple(map(decode_upgrade, ordered)))
 
 
 def _find_declared(root: Path, name: str) -> DocumentLocation:
     require_checkout(root)
-    matches = [location for location in _iter_rollouts(root) if location.is_named(name)]
+    declared = scan_documents(root, ROLLOUT_KIND, aliases=[UPGRADE_KIND])
+    matches = [replace(location, file=shorten_path(location.file)) for location in declared if location.is_named(name)]
     if len(matches) == 1:
         return matches[0]
     where = ", ".join(sorted(f"{location.id} in {location.file}" for location in matches))
@@ -371,15 +349,3 @@ def _find_declared(root: Path, name: str) -> DocumentLocation:
     )
     hint = "name one as NAMESPACE/NAME" if matches else "run it in the checkout that declares the rollout"
     raise Refused(message, code=ErrorCode.USAGE, subject=str(root), hint=hint)
-
-
-def _iter_rollouts(root: Path) -> Iterator[DocumentLocation]:
-    here = Path.cwd()
-    for entry in scan_worktree(root):
-        file = root / entry.path
-        data = file.read_bytes() if stat.S_ISREG(entry.mode) else b""
-        if ROLLOUT_KIND.encode() in data or UPGRADE_KIND.encode() in data:
-            shown = file.relative_to(here) if here in file.parents else file
-            yield from (
-                location for location in list_documents(shown, data) if get_str(location.obj, "kind") == ROLLOUT_KIND
-            )

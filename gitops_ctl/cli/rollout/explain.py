@@ -22,7 +22,6 @@ from gitops_ctl.devices.upgrades.explain.progress import wave_name
 from gitops_ctl.devices.upgrades.explain.rollout import RolloutExplanation, explain_rollout, explanation_to_json
 
 _COLUMNS: Final = ("DEVICE", "WAVE", "PHASE", "WAITS FOR", "WHY")
-_TABLE_FORMATS: Final = (OutputFormat.TABLE, OutputFormat.WIDE)
 
 
 @click.command()
@@ -59,7 +58,7 @@ def _write(
     )
     names = tuple(target.device for target in explanation.targets if target.unmet is not None)
     result = CommandResult("RolloutExplanation", data, Table(_COLUMNS, rows), names)
-    if output_format not in _TABLE_FORMATS:
+    if not output_format.is_table:
         write_result(result, form=output_format)
         return
     echo(*_format_headline(inputs, explanation.first))

@@ -7,7 +7,7 @@ import click
 
 from gitops_ctl.cli.connection import ClusterTarget, connect, kubeconfig_options, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
-from gitops_ctl.cli.rollout.inputs import DEVICES, ClusterReader, require_one_policy
+from gitops_ctl.cli.rollout.inputs import ClusterReader, require_one_policy
 from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
@@ -17,6 +17,7 @@ from gitops_ctl.devices.model.names import POLICY_KEY
 from gitops_ctl.devices.model.policy.evaluate import parse_policy
 from gitops_ctl.devices.upgrades.graph.compare import GraphReport, Severity, compare_graph
 from gitops_ctl.devices.upgrades.graph.declared import GRAPH_KEY, DeclaredGraph, parse_graph
+from gitops_ctl.kube.resources import DEVICE
 
 EXIT_UNKNOWN: Final = 1
 EXIT_DIFFERS: Final = 2
@@ -49,10 +50,9 @@ def graph(
     declared = parse_graph(get_str(data, GRAPH_KEY)) if GRAPH_KEY in data else DeclaredGraph({}, ())
     members = [item for item in devices if is_in_fleet(item, fleet)]
     report = compare_graph(declared, members, now=SystemClock().wall(), freshness_s=fleet.health_freshness_s)
-    is_table = output.is_table
-    if report.findings or not is_table:
+    if report.findings or not output.is_table:
         write_result(_build_result(report), form=output)
-    if is_table:
+    if output.is_table:
         links = f"{report.observed} of {report.declared} declared links are observed"
         echo(f"{links if report.declared else f'{GRAPH_KEY} declares no link'}; the fleet has {len(members)} devices.")
     severities = {item.severity for item in report.findings}
@@ -64,7 +64,7 @@ async def _read_cluster(
 ) -> tuple[JsonObject, list[Device]]:
     async with connect(target) as client:
         policy = written or await ClusterReader(client, "").find_policy(name)
-        return policy, list((await client.collect(f"{DEVICES}/ciscodevices", keep=decode_device)).items)
+        return policy, list((await client.collect(DEVICE.path(), keep=decode_device)).items)
 
 
 def _build_result(report: GraphReport) -> CommandResult:

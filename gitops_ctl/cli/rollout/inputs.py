@@ -1,6 +1,6 @@
 """Loads the inputs of `plan rollout` from a cluster, from kubectl output, or from a checkout."""
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -9,16 +9,15 @@ from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY, DEVICE_KIND, GROUP, OPERATIONS_GROUP, POLICY_KEY
+from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_POLICY, DEVICE_KIND, POLICY_KEY
 from gitops_ctl.devices.upgrades.plan.sources import SourceSecret, list_source_secrets, parse_source_secret
 from gitops_ctl.documents.document_set import load_directory
 from gitops_ctl.documents.files.worktree import find_repository_root
+from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-DEVICES: Final = f"/apis/{GROUP}/v1alpha1"
-_ROLLOUTS: Final = f"/apis/{OPERATIONS_GROUP}/v1alpha1"
 _POLICY_HINT: Final = "select one with --policy-name NAMESPACE/NAME"
 
 
@@ -53,11 +52,6 @@ class InputFiles:
     secrets: Path | None
     leaves: Path | None
 
-    @property
-    def given(self) -> tuple[str, ...]:
-        names = ("devices", "nodes", "policy", "secrets", "leaves")
-        return tuple(f"--{name}" for name in names if getattr(self, name) is not None)
-
 
 def load_from_files(files: InputFiles, *, near: Path, namespace: str) -> PreviewInputs:
     """Load the given files. Devices and policy default to the checkout that contains `near`.
@@ -68,7 +62,9 @@ def load_from_files(files: InputFiles, *, near: Path, namespace: str) -> Preview
     Raises:
         Refused: a file is unusable, or there is not exactly one policy.
     """
-    documents = tuple(_load_checkout(near)) if files.devices is None or files.policy is None else ()
+    documents: Sequence[JsonObject] = ()
+    if files.devices is None or files.policy is None:
+        documents = [document.tree for document in load_directory(find_repository_root(near.parent)).documents]
     devices = (
         _filter_kind(documents, DEVICE_KIND) if files.devices is None else load_objects(files.devices, kind=DEVICE_KIND)
     )
@@ -96,11 +92,6 @@ def load_from_documents(objects: Iterable[JsonObject], *, namespace: str) -> Pre
     documents = tuple(objects)
     devices = tuple(_default_namespace(obj, namespace) for obj in _filter_kind(documents, DEVICE_KIND))
     return PreviewInputs(require_one_policy(documents, "commit the fleet policy"), devices, observed=False)
-
-
-def _load_checkout(near: Path) -> Iterator[JsonObject]:
-    root = find_repository_root(near.parent)
-    return (document.tree for document in load_directory(root).documents)
 
 
 def _filter_kind(objects: Iterable[JsonObject], kind: str) -> tuple[JsonObject, ...]:
@@ -149,14 +140,11 @@ class ClusterReader:
             policy=await self.find_policy(policy),
             devices=await self._list_devices(),
             nodes=tuple((await self.client.list_all("/api/v1/nodes")).items),
-            upgrades=tuple((await self.client.list_all(self._path("iosxesoftwareupgrades"))).items),
+            upgrades=tuple((await self.client.list_all(UPGRADE.path(self.namespace))).items),
             secrets=await self.source_secrets(rollout),
-            live=await self.client.find(f"{self._path('iosxesoftwarerollouts')}/{name}"),
+            live=await self.client.find(ROLLOUT.path(self.namespace, name)),
             unseen=tuple(self.unseen),
         )
-
-    def _path(self, plural: str) -> str:
-        return f"{_ROLLOUTS}/namespaces/{self.namespace}/{plural}"
 
     async def find_policy(self, named: str) -> JsonObject:
         """Return the fleet policy ConfigMap with the given `namespace/name`, or find it by label.
@@ -177,11 +165,10 @@ class ClusterReader:
 
     async def _list_devices(self) -> tuple[JsonObject, ...]:
         try:
-            return tuple((await self.client.list_all(f"{DEVICES}/ciscodevices")).items)
+            return tuple((await self.client.list_all(DEVICE.path())).items)
         except Forbidden:
             self.unseen.append("the devices of other namespaces")
-            path = f"{DEVICES}/namespaces/{self.namespace}/ciscodevices"
-            return tuple((await self.client.list_all(path)).items)
+            return tuple((await self.client.list_all(DEVICE.path(self.namespace))).items)
 
     async def source_secrets(self, rollout: JsonObject) -> Mapping[str, SourceSecret] | None:
         """Return the rollout's existing image source Secrets, or None if reading them is forbidden."""

@@ -80,16 +80,12 @@ def rollout(  # noqa: PLR0913  each is an option
     file: Path,
     name: str,
     offline: bool,
-    devices: Path | None,
-    nodes: Path | None,
-    policy: Path | None,
-    secrets: Path | None,
-    leaves: Path | None,
     policy_name: str,
     namespace: str,
     kubeconfig: Path | None,
     context: str | None,
     output: OutputFormat,
+    **files: Path | None,
 ) -> int:
     """Preview the plan of the rollout in FILE.
 
@@ -100,9 +96,8 @@ def rollout(  # noqa: PLR0913  each is an option
     now = SystemClock().wall()
     document = _load_document(file, name, namespace)
     target_namespace = get_str(document, "metadata", "namespace")
-    files = InputFiles(devices, nodes, policy, secrets, leaves)
-    if offline or files.given:
-        inputs = load_from_files(files, near=file.resolve(), namespace=target_namespace)
+    if offline or any(files.values()):
+        inputs = load_from_files(InputFiles(**files), near=file.resolve(), namespace=target_namespace)
     else:
         with suggest_offline_option("--offline"):
             inputs = run_async(
@@ -146,7 +141,8 @@ def preview_rollout(document: JsonObject, inputs: PreviewInputs, *, now: datetim
         fleet=scan if inputs.observed else FleetScan((), (), scan.membership_hash),
         now=now,
     )
-    known = inputs.secrets is not None or not _names_secrets(planned)
+    sources = get_objects(_get_plan(planned), "image", "sources")
+    known = inputs.secrets is not None or not any("urlSecretRef" in source for source in sources)
     forecast = plan_forecast(freeze_input, observed=inputs.observed, secrets=known, unseen=inputs.unseen)
     differs = live is not None and order_intent(_get_plan(live)) != order_intent(_get_plan(declared))
     is_frozen = live is not None and bool(get_object(live, "status", "frozenPlan"))
@@ -167,10 +163,6 @@ def apply_defaults(document: JsonObject, *, now: datetime) -> JsonObject:
 
 def _get_plan(obj: JsonObject) -> JsonObject:
     return get_object(obj, "spec", "plan")
-
-
-def _names_secrets(obj: JsonObject) -> bool:
-    return any("urlSecretRef" in source for source in get_objects(_get_plan(obj), "image", "sources"))
 
 
 def _load_document(file: Path, name: str, namespace: str) -> JsonObject:

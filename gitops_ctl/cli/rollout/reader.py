@@ -4,13 +4,13 @@ import asyncio
 from collections.abc import Awaitable, Mapping
 from typing import TYPE_CHECKING, Final, TypeVar
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID, GROUP, VERSION
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
-from gitops_ctl.cli.rollout.inputs import DEVICES, ClusterReader
+from gitops_ctl.cli.rollout.inputs import ClusterReader
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, Forbidden, NotFound, Refused
-from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.ledger.codec import Ledger, decode_ledger
@@ -26,12 +26,12 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_
 from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import list_node_pods, observe_policy
+from gitops_ctl.kube.resources import DEVICE, PROPOSAL, ROLLOUT, UPGRADE
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
 T = TypeVar("T")
-_API: Final = f"/apis/{OPERATIONS_GROUP}/v1alpha1"
 _CONCURRENT_READS: Final = 8
 """Concurrent Pod list requests."""
 
@@ -67,7 +67,7 @@ class RolloutReader:
         devices = tuple(map(decode_device, await self._read_devices(rollout_namespace)))
         nodes = await self._if_allowed("the Nodes", self._read_nodes())
         policy = await self._read_policy(rollout, rollout_namespace)
-        upgrades = await self._list(f"{_API}/namespaces/{rollout_namespace}/iosxesoftwareupgrades")
+        upgrades = await self._list(UPGRADE.path(rollout_namespace))
         return ExplainInputs(
             rollout=obj,
             now=self._client.clock.wall(),
@@ -94,8 +94,8 @@ class RolloutReader:
 
     async def _read_rollout(self, namespace: str, name: str) -> JsonObject:
         if namespace:
-            return await self._client.find(f"{_API}/namespaces/{namespace}/iosxesoftwarerollouts/{name}") or EMPTY
-        every = await self._list(f"{_API}/iosxesoftwarerollouts")
+            return await self._client.find(ROLLOUT.path(namespace, name)) or EMPTY
+        every = await self._list(ROLLOUT.path())
         result = [obj for obj in every if get_str(obj, "metadata", "name") == name]
         if len(result) > 1:
             where = format_list([get_str(obj, "metadata", "namespace") for obj in result])
@@ -111,31 +111,30 @@ class RolloutReader:
         for sync in await self._if_allowed("the Syncs", self._list(SYNC.path())) or ():
             for held in get_objects(sync, "status", "held"):
                 if _refers_to(get_str(held, "object"), desired):
-                    return _parse_hold(sync, held), await self._read_accepted_revision(sync)
+                    source = get_str(sync, "metadata", "namespace"), get_str(sync, "spec", "sourceRef", "name")
+                    return _parse_hold(sync, held), await self._read_accepted_revision(*source)
         owner = get_str(obj, "metadata", "annotations", ANNOTATION_OWNER_ID).partition(":")[0].split("/")
         if len(owner) != len(("cluster", "namespace", "source", "sync")):
             return None, ""
-        source = await self._if_allowed("the source", self._client.find(GIT_SOURCE.path(owner[1], owner[2])))
-        return None, get_str(source or EMPTY, "status", "accepted", "revision")
+        return None, await self._read_accepted_revision(owner[1], owner[2])
 
-    async def _read_accepted_revision(self, sync: JsonObject) -> str:
-        path = GIT_SOURCE.path(get_str(sync, "metadata", "namespace"), get_str(sync, "spec", "sourceRef", "name"))
-        source = await self._if_allowed("the source", self._client.find(path))
+    async def _read_accepted_revision(self, namespace: str, name: str) -> str:
+        source = await self._if_allowed("the source", self._client.find(GIT_SOURCE.path(namespace, name)))
         return get_str(source or EMPTY, "status", "accepted", "revision")
 
     async def _read_pull_requests(self) -> Mapping[str, str]:
         """Return the URL of each open pull request, by purpose."""
-        result = await self._list(f"/apis/{GROUP}/{VERSION}/proposals")
+        result = await self._list(PROPOSAL.path())
         pending = (obj for obj in result if get_str(obj, "status", "phase") == "Open")
         return {get_str(obj, "spec", "reason"): get_str(obj, "status", "url") for obj in pending}
 
     # ---- fleet ----
 
     async def _read_devices(self, namespace: str) -> tuple[JsonObject, ...]:
-        everywhere = await self._if_allowed("the devices of other namespaces", self._list(f"{DEVICES}/ciscodevices"))
+        everywhere = await self._if_allowed("the devices of other namespaces", self._list(DEVICE.path()))
         if everywhere is not None:
             return everywhere
-        return await self._list(f"{DEVICES}/namespaces/{namespace}/ciscodevices")
+        return await self._list(DEVICE.path(namespace))
 
     async def _read_nodes(self) -> Mapping[str, DeviceNode]:
         return {item.name: item for item in map(decode_node, await self._list("/api/v1/nodes"))}
@@ -224,7 +223,6 @@ def _refers_to(text: str, desired: ObjectId) -> bool:
 
 
 def _parse_hold(sync: JsonObject, held: JsonObject) -> SyncHold:
-    meta = get_object(sync, "metadata")
     location = f"{get_str(held, 'file')}:{get_int(held, 'line')}" if get_str(held, "file") else ""
-    name = f"Sync {get_str(meta, 'namespace')}/{get_str(meta, 'name')}"
+    name = f"Sync {NamespacedName.from_object(sync)}"
     return SyncHold(name, get_str(held, "reason"), get_str(held, "message"), location)

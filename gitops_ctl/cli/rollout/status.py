@@ -1,29 +1,27 @@
 """Reads rollouts for `status` and `report`, with the user's permissions."""
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from gitops_ctl.cli.kinds import list_visible_objects
 from gitops_ctl.cli.output import echo
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.devices.model.names import OPERATIONS_GROUP
 from gitops_ctl.devices.upgrades.explain.progress import KIND, detail_lines, rollout_summary
+from gitops_ctl.kube.resources import ROLLOUT, UPGRADE
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-_API: Final = f"/apis/{OPERATIONS_GROUP}/v1alpha1"
-
 
 async def rollout_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
     """Return the summary of each rollout, or none if the kind is not installed or not readable."""
-    rollouts = await _list_visible(client, "iosxesoftwarerollouts", namespace)
+    rollouts = await list_visible_objects(client, ROLLOUT.path(namespace))
     if not rollouts:
         return []
     upgrades: dict[str, dict[str, JsonObject]] = {}
-    for upgrade in await _list_visible(client, "iosxesoftwareupgrades", namespace):
-        upgrades.setdefault(get_str(upgrade, "metadata", "namespace"), {})[get_str(upgrade, "metadata", "name")] = (
-            upgrade
-        )
+    for upgrade in await list_visible_objects(client, UPGRADE.path(namespace)):
+        key = NamespacedName.from_object(upgrade)
+        upgrades.setdefault(key.namespace, {})[key.name] = upgrade
     return [rollout_summary(obj, upgrades.get(get_str(obj, "metadata", "namespace"), {})) for obj in rollouts]
 
 
@@ -39,8 +37,3 @@ def write_rollout(item: JsonObject) -> None:
         label = "/".join(get_str(item, name) for name in ("kind", "namespace", "name"))
         echo("", f"{label}: {get_str(item, 'phase') or 'Planning'}, to {get_str(item, 'targetVersion')}")
         echo(*lines)
-
-
-async def _list_visible(client: "KubeClient", plural: str, namespace: str) -> tuple[JsonObject, ...]:
-    scope = f"/namespaces/{namespace}" if namespace else ""
-    return await list_visible_objects(client, f"{_API}{scope}/{plural}")

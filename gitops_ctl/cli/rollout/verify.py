@@ -14,15 +14,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.devices.model.identity import activation_child_name
-from gitops_ctl.devices.model.names import (
-    CAMPAIGN_UID,
-    DEVICE_KIND,
-    GROUP,
-    LEDGER_KEY,
-    OPERATIONS_GROUP,
-    ROLLOUT_KIND,
-    UPGRADE_KIND,
-)
+from gitops_ctl.devices.model.names import CAMPAIGN_UID, DEVICE_KIND, LEDGER_KEY, ROLLOUT_KIND, UPGRADE_KIND
 from gitops_ctl.devices.upgrades.verify.consistency import verify_consistency
 from gitops_ctl.devices.upgrades.verify.hashes import (
     HashCheck,
@@ -31,6 +23,7 @@ from gitops_ctl.devices.upgrades.verify.hashes import (
     get_hash_input,
     verify_object,
 )
+from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, NODE, ROLLOUT, UPGRADE
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -40,13 +33,7 @@ EXIT_DIFFERS = 2
 _COLUMNS = ("VERDICT", "MEMBER", "OBJECT", "VALUE", "DETAIL")
 _HASH_PREFIX_LENGTH = len("sha256:") + 12
 _HASHES = ("hash", "Hash", "hash]")
-_PATHS = {
-    ROLLOUT_KIND: f"/apis/{OPERATIONS_GROUP}/v1alpha1/namespaces/{{0}}/iosxesoftwarerollouts/{{1}}",
-    UPGRADE_KIND: f"/apis/{OPERATIONS_GROUP}/v1alpha1/namespaces/{{0}}/iosxesoftwareupgrades/{{1}}",
-    DEVICE_KIND: f"/apis/{GROUP}/v1alpha1/namespaces/{{0}}/ciscodevices/{{1}}",
-    "ConfigMap": "/api/v1/namespaces/{0}/configmaps/{1}",
-    "Node": "/api/v1/nodes/{1}",
-}
+_RESOURCES = {resource.gvk.kind: resource for resource in (UPGRADE, DEVICE, CONFIG_MAP, NODE)}
 
 
 @click.command()
@@ -144,13 +131,11 @@ async def _read_cluster(
         result: list[JsonObject] = []
         others: list[JsonObject] = []
         for name in rollouts:
-            rollout = await client.find(_PATHS[ROLLOUT_KIND].format(target.namespace, name))
+            rollout = await client.find(ROLLOUT.path(target.namespace, name))
             if rollout is None:
                 raise NotFound(f"there is no rollout {target.namespace}/{name}", hint="see `kubectl get xerollout -A`")
-            result += [
-                {**rollout, "kind": ROLLOUT_KIND},
-                *await _read_related(client, rollout, target.namespace, unread),
-            ]
+            result.append({**rollout, "kind": ROLLOUT_KIND})
+            result += await _read_related(client, rollout, target.namespace, unread)
             others += await _read_other_devices(client, rollout, unread)
         return result, others
 
@@ -177,18 +162,12 @@ async def _read_other_devices(client: "KubeClient", rollout: JsonObject, unread:
     """Return the non-target devices, which the risk group membership hash also covers."""
     frozen = get_object(rollout, "status", "frozenPlan")
     targets = {get_str(target, "deviceUID") for target in get_objects(frozen, "targets")}
-    fleet = await _list_devices(client, unread) if get_str(frozen, "riskGroupMembershipHash") else ()
-    return [obj for obj in fleet if get_str(obj, "metadata", "uid") not in targets]
-
-
-async def _list_devices(client: "KubeClient", unread: list[HashCheck]) -> tuple[JsonObject, ...]:
-    """List all devices in the cluster, or none if that is forbidden."""
     try:
-        page = await client.list_all(f"/apis/{GROUP}/v1alpha1/ciscodevices")
+        fleet = (await client.list_all(DEVICE.path())).items if get_str(frozen, "riskGroupMembershipHash") else ()
     except Forbidden as error:
         unread.append(HashCheck(DEVICE_KIND, "memberships", HashVerdict.UNKNOWN, detail=error.message))
-        return ()
-    return tuple({**obj, "kind": DEVICE_KIND} for obj in page.items)
+        return []
+    return [{**obj, "kind": DEVICE_KIND} for obj in fleet if get_str(obj, "metadata", "uid") not in targets]
 
 
 def _belongs_to_rollout(obj: JsonObject, uid: str) -> bool:
@@ -203,7 +182,7 @@ async def _read_object(
 ) -> JsonObject | None:
     """Read one object, or return None if it is missing or forbidden."""
     try:
-        obj = await client.find(_PATHS[kind].format(namespace, name))
+        obj = await client.find(_RESOURCES[kind].path(namespace, name))
     except Forbidden as error:
         subject = "/".join(filter(None, (kind, namespace, name)))
         unread.append(HashCheck(subject, "object", HashVerdict.UNKNOWN, detail=error.message))
