@@ -14,11 +14,12 @@ from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 from urllib.parse import quote, urlsplit
 
 import aiohttp
 from aiohttp.client_proto import ResponseHandler
+from aiohttp.connector import Connection
 from yarl import URL
 
 from gitops_ctl import __version__
@@ -111,6 +112,14 @@ class _Connector(aiohttp.TCPConnector):
         handler: type[ResponseHandler] = _LenientResponseHandler
         self._factory = partial(handler, loop=self._loop)
 
+    async def connect(self, *arguments: Any, **options: Any) -> Connection:
+        try:
+            return await super().connect(*arguments, **options)
+        except aiohttp.ClientHttpProxyError as error:
+            raise NotSent(proxy_status=str(error.status)) from None
+        except aiohttp.ClientError as error:  # also a proxy that breaks off before the tunnel is open
+            raise NotSent(is_untrusted=isinstance(error, aiohttp.ClientConnectorCertificateError)) from None
+
 
 class HttpSession:
     """A pool of connections, opened on first use. It reads nothing from the environment."""
@@ -149,10 +158,8 @@ class HttpSession:
                 proxy_headers=proxy.headers if proxy else None,
             ) as response:
                 yield StreamedResponse(response.status, _join_headers(response), response.content.iter_any())
-        except aiohttp.ClientHttpProxyError as error:
-            raise NotSent(proxy_status=str(error.status)) from None
-        except (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError, aiohttp.InvalidURL) as error:
-            raise NotSent(is_untrusted=isinstance(error, aiohttp.ClientConnectorCertificateError)) from None
+        except (aiohttp.ConnectionTimeoutError, aiohttp.InvalidURL):
+            raise NotSent from None
         except (aiohttp.ClientError, aiohttp.http.HttpProcessingError, OSError) as error:
             raise ConnectionBroken(type(error).__name__) from None
 

@@ -124,3 +124,9 @@ async def test_a_proxy_gets_its_login_and_sees_no_token_in_front_of_a_tunnel(ser
     assert (status, head[0].split()[0]) == (407, "GET" if scheme == "http" else "CONNECT")
     assert f"Proxy-Authorization: {proxy.headers['Proxy-Authorization']}" in head
     assert (f"Private-Token: {TOKEN}" in head) == (scheme == "http")
+
+
+async def test_a_proxy_that_opens_no_tunnel_has_not_sent_the_request(server):
+    server.reply = b"SSH-2.0-other\r\n\r\n"
+    with pytest.raises(NotSent):
+        await send(f"https://127.0.0.1:{server.port}/", proxy=Proxy("127.0.0.1", server.port))
