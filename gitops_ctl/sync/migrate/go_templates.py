@@ -1,16 +1,16 @@
 """Evaluate the Go templates of ApplicationSets and ResourceSets with Helm, which has that language and Sprig."""
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.sync.migrate.context import ClusterContext
 
-_EVALUATOR: Final = """{{- $input := .Files.Get "input.json" | fromJson }}{{ $rows := list }}
-{{- range $parameters := $input.parameters }}{{ $row := list }}
-{{- range $input.texts }}{{ $row = append $row (tpl . $parameters) }}{{ end }}{{ $rows = append $rows $row }}{{ end }}
+_EVALUATOR: Final = """{{- $texts := .Files.Get "texts.json" | fromJsonArray }}{{ $rows := list }}
+{{- range $parameters := $inputs }}{{ $row := list }}
+{{- range $texts }}{{ $row = append $row (tpl . $parameters) }}{{ end }}{{ $rows = append $rows $row }}{{ end }}
 {"apiVersion": "example.net/v1", "kind": "Output", "metadata": {"name": "output"}, "rows": {{ toJson $rows }}}
 """
 _SPEC: Final[JsonObject] = {
@@ -22,18 +22,25 @@ _SPEC: Final[JsonObject] = {
 
 
 def evaluate_templates(
-    context: ClusterContext, texts: Sequence[str], rows: Sequence[JsonObject], *, definitions: str = ""
+    context: ClusterContext,
+    texts: Sequence[str],
+    rows: Sequence[JsonObject],
+    *,
+    definitions: str = "",
+    integers: bool = False,
 ) -> list[list[str]]:
     """Return, for each row of parameters, the result of each text. `definitions` are named templates for them.
+
+    Without `integers`, every number is a float, as it is for Argo CD, and ten million is printed as 1e+07.
 
     Raises:
         ValueError: a template fails.
     """
     files = {
         "chart/Chart.yaml": "{apiVersion: v2, name: templates, version: 1.0.0}",
-        "chart/input.json": json.dumps({"texts": texts, "parameters": rows}),
+        "chart/texts.json": json.dumps(texts),
         "chart/templates/_definitions.tpl": definitions,
-        "chart/templates/output.yaml": _EVALUATOR,
+        "chart/templates/output.yaml": "{{ $inputs := " + _format_literal(rows, integers=integers) + " }}" + _EVALUATOR,
     }
     try:
         output = context.render_files(files, _SPEC)
@@ -43,3 +50,15 @@ def evaluate_templates(
     if not isinstance(result, list):
         raise ValueError(output.problems[0].message if output.problems else "its template has no output")  # noqa: TRY004
     return [[str(text) for text in row] for row in result if isinstance(row, list)]
+
+
+def _format_literal(value: JsonValue, *, integers: bool) -> str:
+    """Write a value as a template expression. Helm's `fromJson` would turn every integer into a float."""
+    if isinstance(value, Mapping):
+        parts = ["dict", *(_format_literal(part, integers=integers) for item in value.items() for part in item)]
+    elif isinstance(value, Sequence) and not isinstance(value, str):
+        parts = ["list", *(_format_literal(item, integers=integers) for item in value)]
+    else:
+        scalar = float(value) if type(value) is int and not integers else value
+        return "nil" if scalar is None else json.dumps(scalar, ensure_ascii=False)
+    return f"({' '.join(parts)})"

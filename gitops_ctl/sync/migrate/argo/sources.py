@@ -14,6 +14,7 @@ from gitops_ctl.sync.migrate.helm_values import build_inline_values, set_value
 from gitops_ctl.sync.migrate.model import Severity, SyncDraft, drop_empty
 from gitops_ctl.sync.migrate.source_object import SourceObject
 
+_SECRET: Final = re.compile(r"""\bkind["']?\s*:\s*["']?Secret\b""")
 _COPIED_FIELDS: Final = (
     "namespace",
     "namePrefix",
@@ -97,17 +98,19 @@ def _copy_kustomization(source: SourceObject, at: str, location: Location, outpu
     file = files.find_kustomization(directory)
     content = {key: value for key, value in files.read_mapping(file).items() if key not in ("apiVersion", "kind")}
     options: dict[str, JsonValue] = {key: content.pop(key) for key in _COPIED_FIELDS if key in content}
+    merged = ({"patch" if "\n" in str(item) else "path": item} for item in get_list(content, "patchesStrategicMerge"))
     patches = [
-        *({"path": name} for name in get_list(content, "patchesStrategicMerge")),
-        *get_objects(content, "patches"),
-    ]
-    options["patches"] = [
         {
             "patch": get_str(item, "patch") or files.read(join_path(directory, get_str(item, "path")) or "").decode(),
             **{key: value for key, value in item.items() if key not in ("patch", "path")},
         }
-        for item in patches
+        for item in (*merged, *get_objects(content, "patches"))
     ]
+    if any(get_str(item, "target", "kind") == "Secret" or _SECRET.search(get_str(item, "patch")) for item in patches):
+        text = f"{file} patches a Secret, and more people can read a Sync: list the chart in its helmCharts instead"
+        source.report(Severity.BLOCKED, f"{at}.plugin", text)
+        return {}
+    options["patches"] = patches
     resources = [join_path("", str(name)) for name in get_list(content, "resources")]
     is_complete = len(get_objects(content, "patches")) == len(get_list(content, "patches"))
     if resources == [output] and is_complete and content.keys() <= {"resources", "patches", "patchesStrategicMerge"}:

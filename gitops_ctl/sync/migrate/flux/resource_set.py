@@ -82,9 +82,12 @@ def _generate(context: ClusterContext, source: SourceObject) -> list[JsonObject]
     texts = [_translate(text) for text in (*texts, source.take_text("resourcesTemplate"))]
     # The `id` of a provider comes from its UID, so the result has to be the same for any.
     first, second = (_list_inputs(context, source, provider_id=text) for text in ("1", "2"))
-    results = evaluate_templates(context, texts, [{"inputs": row} for row in first + second], definitions=_DEFINITIONS)
+    rows = [{"inputs": row} for row in first + second]
+    results = evaluate_templates(context, texts, rows, definitions=_DEFINITIONS, integers=True)
     if results[: len(first)] != results[len(first) :]:
-        raise ValueError("it uses the id of an input provider, which only the cluster knows: replace it with its value")
+        raise ValueError(
+            "it uses a random value or the id of an input provider: replace it with its value in the cluster"
+        )
     objects: dict[ObjectId, JsonObject] = {}
     for text in (row[index] for index in range(len(texts)) for row in results[: len(first)]):
         for obj in _parse_objects(text):

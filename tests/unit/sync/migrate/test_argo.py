@@ -245,6 +245,25 @@ def test_a_plugin_that_git_defines_as_helm_and_then_kustomize_is_replaced(
     assert [result[0] for result in compare_checkout(bench.root, sources={})] == [verdict]
 
 
+def test_a_plugins_patch_of_a_secret_is_not_copied_into_a_sync(bench: MigrationBench) -> None:
+    command = 'helm template "$ARGOCD_APP_NAME" . -n ${ARGOCD_APP_NAMESPACE} > all.yaml && kustomize build'
+    patch = "apiVersion: v1\nkind: Secret\nmetadata: {name: web}\nstringData: {password: not-for-a-sync}\n"
+    bench.write(
+        {
+            **CHART,
+            "web.yaml": build_application("web", {"path": "chart", "plugin": {"name": "both"}}),
+            "chart/kustomization.yaml": {"resources": ["all.yaml"], "patchesStrategicMerge": [patch]},
+            "install/values.yaml": {"plugins": {"both": {"generate": {"command": ["sh", "-c", command]}}}},
+        }
+    )
+
+    (cluster,) = bench.migrate().clusters
+
+    assert [(item.severity, "Secret" in item.message) for item in cluster.findings] == [("blocked", True)]
+    holders = [path.name for path in bench.root.rglob("*.yaml*") if "not-for-a-sync" in path.read_text()]
+    assert holders == ["kustomization.yaml"]
+
+
 def test_an_install_hook_that_argo_cd_ran_at_every_sync_is_reported(bench: MigrationBench) -> None:
     hook = build_config_map("setup", metadata={"annotations": {"helm.sh/hook": "post-install"}})
     bench.write({**CHART, "chart/templates/hook.yaml": hook, "web.yaml": build_application("web", {"path": "chart"})})

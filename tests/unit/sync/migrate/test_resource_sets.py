@@ -83,6 +83,16 @@ def test_resources_keep_their_types_the_first_of_a_name_wins_and_releases_are_mi
     assert bench.read_specs()["shop-b-chart"]["render"]["helm"]["values"] == {"size": 2}
 
 
+def test_an_integer_stays_an_integer_and_text_stays_text(bench: MigrationBench) -> None:
+    data = {"size": 'x<< inputs.size >>-<< printf "%d" (first inputs.ports) >>', "text": "<< inputs.text | quote >>"}
+    inputs = [{"size": 10_000_000, "ports": [2], "text": '}} "ä😀" \\', "empty": {}, "none": None}]
+    write_set(bench, inputs=inputs, resources=[build_config_map("map", data=data)])
+
+    bench.migrate()
+
+    assert read_objects(bench) == {"map": {"size": "x10000000-2", "text": inputs[0]["text"]}}
+
+
 def test_the_comparison_does_not_call_a_set_equal(bench: MigrationBench) -> None:
     write_set(bench, resources=[build_config_map("map")])
     assert {verdict for verdict, name, _ in compare_checkout(bench.root, sources={}) if "Set" in name} == {
