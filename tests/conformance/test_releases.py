@@ -13,7 +13,7 @@ import pytest
 from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
 from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS_FILE
 from gitops_ctl.devices.drivers.iosxe.config.profile import PLATFORMS, RELEASES, Profile, find_platform
-from gitops_ctl.devices.drivers.iosxe.config.validation.routed_ports import MANAGEMENT_PORT, check_routed_ports
+from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import MANAGEMENT_PORT, check_routed_ports
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.resolve import resolve_project

@@ -19,10 +19,8 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
-from gitops_ctl.devices.config.explain.enforcing import add_comparison
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_obstacles
-from gitops_ctl.devices.config.explain.observation import read_observation
-from gitops_ctl.devices.config.plan.notes import SAVE_NOTE
+from gitops_ctl.devices.config.explain.observation import SAVE_NOTE, add_comparison, read_observation
 
 _OPT_IN_NOTE: Final = (
     "allowUnconfirmedWrites: from now on the device is written to without a rollback; a change that cuts it off "

@@ -14,8 +14,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
-from gitops_ctl.devices.config.explain.enforcing import add_comparison
-from gitops_ctl.devices.config.explain.observation import read_observation
+from gitops_ctl.devices.config.explain.observation import add_comparison, read_observation
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 
 _PREVIEW_TIMEOUT_S: Final = 30.0

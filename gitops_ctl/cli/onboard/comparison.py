@@ -12,7 +12,7 @@ from gitops_ctl.cli.onboard.model import Comparison, OnboardedDevice
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.progress import Progress
-from gitops_ctl.devices.config.plan.notes import list_plan_notes
+from gitops_ctl.devices.config.explain.observation import list_plan_notes
 from gitops_ctl.kube.client import KubeClient
 
 _POLL_S: Final = 0.25

@@ -41,7 +41,7 @@ def _compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, no
         return DeviceComparison()
     from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.device_spec import read_device_specs  # noqa: PLC0415
-    from gitops_ctl.devices.config.explain.enforcing import add_comparison  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.observation import add_comparison  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.text import fold_diffs  # noqa: PLC0415
 
     # A document that cannot be read removes nothing: its object is held.

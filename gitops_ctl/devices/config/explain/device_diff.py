@@ -5,15 +5,18 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_spec
-from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff, chain_changes, diff_data
+from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff, chain_changes, diff_data, fold_entries
 from gitops_ctl.devices.yang.data.tree import build_data_tree
 from gitops_ctl.devices.yang.plan.changes import diff_trees
 from gitops_ctl.devices.yang.plan.model import Change
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import DesiredConfig
+from gitops_ctl.documents.pointer import format_pointer
 
 UNKNOWN_WRITE_NOTE: Final = (
     "this also writes whatever differs on the device, which is not known offline; see `gitops-ctl nac diff --observed`"
@@ -30,6 +33,7 @@ _PAIRING_KEYS: Final[tuple[Callable[[DeviceSpec], object], ...]] = (
     lambda spec: spec.id.name,
 )
 """Each Sync may declare the same identity, a file may move, and raw data that was never resolved has no namespace."""
+_INLINE: Final = "/spec/source/inline"
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +46,7 @@ class DeviceDiff:
         error: why the configurations cannot be compared; `changes` is then empty.
         data: the same changes in the keys of the data.
         enforced: if the change turns on enforcing, the content digests of the specs before and after it.
-        pending: what differed on the device before, which that also writes; see `enforcing.add_comparison`.
+        pending: what differed on the device before, which that also writes; see `observation.add_comparison`.
     """
 
     namespace: str
@@ -186,3 +190,22 @@ def _describe_cli(old: DeviceSpec, new: DeviceSpec) -> Iterable[str]:
     for name in old.cli:
         if name not in new.cli:
             yield f"CLI block {name} is removed: its commands stay on the device"
+
+
+def list_spec_differences(live: JsonObject, desired: JsonObject) -> Iterator[tuple[str, JsonValue, JsonValue]]:
+    """Yield (path, old, new). Below `source.inline` it is a key of the data; unmappable data is redacted."""
+    old, new = read_device_spec(live), read_device_spec(desired)
+    if canonical_json(old.configuration) != canonical_json(new.configuration):
+        changes = fold_entries(compare_specs(old, new).data.changes)
+        for change in changes:
+            before = None if change.operation == "create" else change.old or "present"
+            after = None if change.operation == "remove" else change.new or change.note or "present"
+            yield f"{_INLINE}/{change.key}", before, after
+        if not changes:
+            yield _INLINE, REDACTED, REDACTED
+    for name in {**old.cli, **new.cli}:
+        if old.cli.get(name) != new.cli.get(name):
+            path = format_pointer(("spec", "cli", f"name={name}"))
+            yield path, REDACTED if name in old.cli else None, REDACTED if name in new.cli else None
+    if old.cli.keys() == new.cli.keys() and list(old.cli) != list(new.cli):
+        yield "/spec/cli", list(old.cli), list(new.cli)

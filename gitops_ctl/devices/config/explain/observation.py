@@ -1,10 +1,14 @@
-"""Turns the status of an IOSXEConfig into the differences between its spec and its device."""
+"""Turns the status of an IOSXEConfig into the differences between its spec and its device.
+
+They are also added to a change that turns on enforcing, because that change writes all of them.
+"""
 
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.cisco.iosxe_config_status import (
     REASON_PROGRESSING,
@@ -14,11 +18,13 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     IOSXEConfigStatus,
 )
 from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.driver import build_profile
-from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
+from gitops_ctl.devices.config.explain.device_diff import UNKNOWN_WRITE_NOTE, DeviceDiff
+from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.drift_diff import DriftReader
-from gitops_ctl.devices.config.plan.notes import list_plan_notes
 from gitops_ctl.devices.yang.data.tree import format_key
 from gitops_ctl.devices.yang.plan.model import Change
 
@@ -36,6 +42,11 @@ _WAITING_REASONS: Final = frozenset(
     }
 )
 """With these the condition Ready is False after a successful comparison."""
+SAVE_NOTE: Final = "the running configuration is then saved to startup, with any unsaved changes of others"
+_CONSENT_RISKS: Final = {
+    "MassRemoval": "removes much of the configuration",
+    "ManagementChange": "changes management access",
+}
 
 
 def read_observation(
@@ -119,3 +130,47 @@ def _build_change(entry: DriftEntry) -> Change:
         entry.observed or "",
         restores=bool(entry.restores),
     )
+
+
+def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
+    """Return one sentence each for the entries left out, CLI templates, the save, consents and blockers."""
+    plan, drift, notes = status.plan, status.drift, []
+    if plan is None:
+        return []
+    if drift is not None and drift.total > len(drift.entries):
+        notes.append(f"{drift.total - len(drift.entries)} more changes are not listed; {drift.total} in all")
+    notes += [f"CLI template {block.name} is sent" for block in status.cli if block.state in ("Pending", "Failed")]
+    if plan.saves_startup:
+        notes.append(SAVE_NOTE)
+    notes += [
+        f"the write {_CONSENT_RISKS[consent]}, so it needs a signed consent"
+        for consent in plan.consents_needed
+        if status.grant is None or not status.grant.has_consent(consent, plan.digest)
+    ]
+    return notes + [f"nothing can be written ({item.reason}): {item.message}" for item in plan.blockers or ()]
+
+
+def add_comparison(diff: DeviceDiff, live: JsonObject | None, *, now: datetime) -> DeviceDiff:
+    """Return the diff with what `live`, the object in the cluster, says will be written, or with why that is not known."""
+    if not diff.enforced:
+        return diff
+    notes = tuple(note for note in diff.notes if note != UNKNOWN_WRITE_NOTE)
+    observed = _read_comparison(diff, live, now)
+    if observed.error:
+        unknown = f"this also writes whatever differs on the device, which is not known: {observed.error}"
+        return replace(diff, notes=(*notes, f"{unknown}; see `gitops-ctl nac diff --observed`"))
+    if observed.is_empty:
+        return replace(diff, notes=(*notes, "in its last comparison, the device had nothing else to be written"))
+    source = "what differed in the device's last comparison is written too, and is listed here"
+    return replace(diff, notes=(*notes, source, *observed.notes), pending=observed)
+
+
+def _read_comparison(diff: DeviceDiff, live: JsonObject | None, now: datetime) -> DeviceDiff:
+    if live is None:
+        return replace(diff, error="the cluster does not have this IOSXEConfig")
+    if read_device_spec(live).content_digest not in diff.enforced:
+        return replace(diff, error="the cluster has another revision of this IOSXEConfig")
+    try:
+        return read_observation(parse(IOSXEConfig, live), now=now)
+    except Refused as error:
+        return replace(diff, error=error.message)

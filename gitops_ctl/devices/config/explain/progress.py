@@ -1,7 +1,7 @@
 """Decide from the status of an IOSXEConfig how far a commit got on its device. No I/O."""
 
 import enum
-from collections.abc import Collection, Iterable
+from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
@@ -100,11 +100,6 @@ def assess_progress(
         finding = _Finding(Stage.WAITING, message="the commit has not reached this IOSXEConfig yet")
     namespace, name = get_str(config, "metadata", "namespace"), get_str(config, "metadata", "name")
     return DeviceProgress(namespace, name, get_str(config, "spec", "deviceRef", "name"), *finding)
-
-
-def summarize_progress(items: Iterable[DeviceProgress]) -> Stage | None:
-    """Return the worst stage, or None without devices."""
-    return min((item.stage for item in items), key=list(Stage).index, default=None)
 
 
 def _is_current(config: JsonObject, part: JsonObject, field: str = "generation") -> bool:

@@ -6,7 +6,7 @@ from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from gitops_ctl.core.unreadable_text import is_unreadable
-from gitops_ctl.devices.config.validation.resolved import find_unresolved_values, is_unresolved
+from gitops_ctl.devices.config.validation.configuration import find_unresolved_values, is_unresolved
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tables.importer import ImportResult, import_configuration

@@ -29,7 +29,7 @@ def check_config(document: Document) -> Iterable[ObjectDiagnostic]:
 
 def compare_specs(live: JsonObject, desired: JsonObject) -> Iterable[tuple[str, JsonValue, JsonValue]]:
     """Yield the differences between two IOSXEConfig specs, with secrets redacted."""
-    from gitops_ctl.devices.config.explain.spec_diff import list_spec_differences  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.device_diff import list_spec_differences  # noqa: PLC0415
 
     return list_spec_differences(live, desired)
 

@@ -6,8 +6,12 @@ from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.config.driver import read_profile
-from gitops_ctl.devices.config.validation.configuration import check_literal_secrets, check_mapping, check_release
-from gitops_ctl.devices.config.validation.resolved import find_unresolved_values
+from gitops_ctl.devices.config.validation.configuration import (
+    check_literal_secrets,
+    check_mapping,
+    check_release,
+    find_unresolved_values,
+)
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.nac.model import Origin, ResolvedDevice, ResolvedProject, build_problem
 from gitops_ctl.documents.shape import ObjectDiagnostic

@@ -7,8 +7,12 @@ from typing import Final
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.config.driver import read_profile
-from gitops_ctl.devices.config.validation.configuration import check_literal_secrets, check_mapping, check_release
-from gitops_ctl.devices.config.validation.resolved import find_unresolved
+from gitops_ctl.devices.config.validation.configuration import (
+    check_literal_secrets,
+    check_mapping,
+    check_release,
+    find_unresolved,
+)
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION

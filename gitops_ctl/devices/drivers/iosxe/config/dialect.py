@@ -13,9 +13,8 @@ from gitops_ctl.devices.drivers.iosxe.config.older_nodes import add_deprecated_s
 from gitops_ctl.devices.drivers.iosxe.config.secret_types import find_mistyped_secrets
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
 from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
-from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses
+from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses, check_routed_ports
 from gitops_ctl.devices.drivers.iosxe.config.validation.references import check_references
-from gitops_ctl.devices.drivers.iosxe.config.validation.routed_ports import check_routed_ports
 from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff
 from gitops_ctl.devices.yang.dialect import Dialect
 from gitops_ctl.devices.yang.plan.model import Plan

@@ -13,7 +13,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.explain.device_diff import compare_specs
 from gitops_ctl.devices.config.explain.device_spec import read_device_spec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_obstacles
-from gitops_ctl.devices.config.plan.notes import SAVE_NOTE
+from gitops_ctl.devices.config.explain.observation import SAVE_NOTE
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, NacCheckout, build_config
 from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, usual_team
 from tests.support.trust.sites import a_source

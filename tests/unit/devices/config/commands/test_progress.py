@@ -5,7 +5,7 @@ import yaml
 
 from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.nac.commit_specs import load_changed_specs
-from gitops_ctl.devices.config.explain.progress import Stage, assess_progress, list_commits, summarize_progress
+from gitops_ctl.devices.config.explain.progress import Stage, assess_progress, list_commits
 from tests.support.api.documents import a_condition
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.devices.config.configs import MOMENT, a_config, an_outcome
@@ -83,10 +83,8 @@ def test_a_consent_follows_the_spec_of_the_earlier_commit():
     assert assess_progress(config, commits={COMMIT}, keeps_spec=True).stage is Stage.APPLIED
 
 
-def test_the_worst_stage_stands_for_a_commit():
-    configs = [CASES[name][0] for name in ("applied", "halted", "reverted after its rollback", "writing")]
-    assert summarize_progress(assess_progress(config, commits={COMMIT}) for config in configs) is Stage.ROLLED_BACK
-    assert list_commits(configs[2]) == {COMMIT, LATER}
+def test_the_commits_of_a_status_are_listed():
+    assert list_commits(CASES["reverted after its rollback"][0]) == {COMMIT, LATER}
 
 
 def test_only_the_objects_that_differ_are_loaded(tmp_path):

@@ -14,7 +14,7 @@ from lxml import etree
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_ENTRIES, IOSXEConfigStatus
 from gitops_ctl.core.redact import REDACTED
-from gitops_ctl.devices.config.plan.notes import list_plan_notes
+from gitops_ctl.devices.config.explain.observation import list_plan_notes
 from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.encoding.tree import build_xml

@@ -7,8 +7,10 @@ from functools import lru_cache
 from typing import Any, Final
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects
+from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.leaf_types import find_types
 from gitops_ctl.devices.yang.values import accepts_text
 from gitops_ctl.documents.diagnostic import Severity
@@ -26,6 +28,8 @@ _IPV4: Final = re.compile(r"([0-9]{1,3})\.([0-9]{1,3})\.([0-9]{1,3})\.([0-9]{1,3
 _LIKE_ADDRESS: Final = re.compile(r"[0-9]+(?:[.,]+[0-9]+){2}[0-9.,;/ ]*|[0-9a-f]{0,5}:[0-9a-f]*:.*", re.IGNORECASE)
 
 _Steps = tuple[str | int, ...]
+MANAGEMENT_PORT: Final = "0/0"
+"""It is always routed."""
 
 
 def check_addresses(configuration: JsonObject) -> list[ObjectDiagnostic]:
@@ -142,3 +146,25 @@ def _check_prefix(text: str, steps: _Steps) -> Iterator[ObjectDiagnostic]:
         return
     if given.ip != given.network.network_address:
         yield _report(steps, f"{text} has bits beyond its length", f"write {given.network}", "warning")
+
+
+def check_routed_ports(configuration: JsonObject, profile: DeviceProfile) -> Iterator[ObjectDiagnostic]:
+    """Yield a warning for each address on a port that the platform makes a switch port by default.
+
+    It is no error, because the port may be routed on the device already.
+    """
+    node = load_facts(profile)
+    for name in ("interface", "GigabitEthernet", "switchport-conf", "switchport"):
+        node = node.children.get(name, node)
+    for kind in ("ethernets", "port_channels") if node.default == "true" else ():
+        for position, port in enumerate(get_objects(configuration, "interfaces", kind)):
+            name = str(port.get("id"))
+            is_routed = name == MANAGEMENT_PORT or get_object(port, "switchport").get("enable") is False
+            if "address" in get_object(port, "ipv4") and not is_routed and port.get("managed") is not False:
+                yield ObjectDiagnostic(
+                    ErrorCode.CONFIGURATION_INVALID,
+                    f"interfaces.{kind}.ipv4.address needs a routed port, and {profile} has switch ports by default",
+                    f"/interfaces/{kind}/{position}/ipv4/address",
+                    "add `switchport: {enable: false}`; the device refuses the address unless the port is routed already",
+                    "warning",
+                )
