@@ -1,6 +1,6 @@
 """Immutable values of a kube-proxy migration: cluster, machines and operation.
 
-`cni.decode` parses them from Kubernetes objects and `cni.status` encodes them again.
+`decode` parses them from Kubernetes objects and `status` encodes them again.
 """
 
 import enum
@@ -9,9 +9,14 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Final, Literal
 
+import msgspec
+
 from gitops_ctl.clusters.kube_proxy.helm.spec import HelmSpec
 from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, PendingChange
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import (
+    Record,
+)
 from gitops_ctl.core.json_value import JsonObject
 
 KIND: Final = "cni"
@@ -160,8 +165,7 @@ class MachineProgress:
     message: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class OperationControls:
+class OperationControls(Record, frozen=True):
     """The fields with which users control a running operation."""
 
     resume: int = 0
@@ -238,8 +242,7 @@ class Operation:
         return frozenset(claim for claim in self.claims if f"-{AWAIT_CNI}/" in claim)
 
 
-@dataclass(frozen=True, slots=True)
-class DeniedVersions:
+class DeniedVersions(Record, frozen=True):
     """A version range that blocks a migration."""
 
     component: str
@@ -247,12 +250,11 @@ class DeniedVersions:
     reason: str
 
 
-@dataclass(frozen=True, slots=True)
-class Lock:
+class Lock(Record, frozen=True):
     """The operation that is allowed to change the cluster."""
 
     holder: str
-    uid: str
+    uid: str = msgspec.field(name="operationUID")
     kind: str
     since: str
 
@@ -266,8 +268,7 @@ class ConsumedConsent:
     uid: str
 
 
-@dataclass(frozen=True, slots=True)
-class Drift:
+class Drift(Record, frozen=True):
     """A deviation from the mode that the last migration reached."""
 
     reason: str
@@ -279,7 +280,7 @@ class Drift:
 class ClusterRecord:
     """The reconciler's part of a TalosCluster's status.
 
-    `lock` may belong to an operation of any kind. See `cni.plan.start` for `inherited`.
+    `lock` may belong to an operation of any kind. See `plan.start` for `inherited`.
     `authorized_helm` is the hash of the `spec.cni.helm` that the worker may deploy.
     """
 
@@ -312,7 +313,7 @@ class Cluster:
     ignored_features: tuple[str, ...] = ()
     parallel: int = 1
     cleanup: bool = True
-    controls: OperationControls = OperationControls()
+    controls: OperationControls = field(default_factory=OperationControls)
     deleted: bool = False
     helm: HelmSpec | None = None
     helm_report: StatusMessage | None = None
@@ -363,7 +364,7 @@ class ClusterAuthorization:
     consent: str = ""
     introduced: ConsentCommit | None = None
     void_reason: str = ""
-    controls: OperationControls = OperationControls()
+    controls: OperationControls = field(default_factory=OperationControls)
     source: str = ""
     file: str = ""
     held: str = ""

@@ -1,12 +1,41 @@
-"""Immutable values of what the cluster worker reports about a cluster. `cni.decode` parses them."""
+"""What the cluster worker reports about a cluster, as the planners read it from `status.observed`."""
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from collections.abc import Callable, Mapping
 from datetime import datetime
+from typing import Annotated, TypeVar
+
+from msgspec import field
+
+from gitops_ctl.core.json_fields import (
+    Record,
+    decode_list,
+    decode_record,
+    get_time,
+)
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+
+_R = TypeVar("_R", bound=Record)
 
 
-@dataclass(frozen=True, slots=True)
-class RollOutCounts:
+def _if_present(record: type[_R]) -> Callable[[JsonObject, str], _R | None]:
+    """Return a reader for which an empty object still counts: it was observed, and nothing was found."""
+    return lambda obj, name: decode_record(record, get_object(obj, name)) if name in obj else None
+
+
+def _read_optional_str(obj: JsonObject, name: str) -> str | None:
+    return value if isinstance(value := obj.get(name), str) else None
+
+
+def _read_object_names(obj: JsonObject, name: str) -> tuple[str, ...]:
+    return tuple(map(_format_object_name, get_objects(obj, name)))
+
+
+def _format_object_name(obj: JsonObject) -> str:
+    namespace = f"{get_str(obj, 'namespace')}/" if get_str(obj, "namespace") else ""
+    return f"{get_str(obj, 'kind')} {namespace}{get_str(obj, 'name')}"
+
+
+class RollOutCounts(Record, frozen=True):
     """The replica counts of a DaemonSet or Deployment."""
 
     generation: int = 0
@@ -24,8 +53,7 @@ class RollOutCounts:
         return self.observed_generation == self.generation and self.desired > 0 and len(counts) == 1
 
 
-@dataclass(frozen=True, slots=True)
-class Override:
+class Override(Record, frozen=True):
     """A CiliumNodeConfig that sets the mode for some nodes."""
 
     object: str
@@ -33,8 +61,7 @@ class Override:
     nodes: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class HelmJob:
+class HelmJob(Record, frozen=True):
     """A Job that deploys Cilium. `state` is Running, Succeeded or Failed."""
 
     name: str
@@ -43,8 +70,7 @@ class HelmJob:
     message: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class ObservedCilium:
+class ObservedCilium(Record, frozen=True):
     """Cilium as observed by the worker. `value` is None if the key is missing, other fields if their object is.
 
     Attributes:
@@ -54,14 +80,14 @@ class ObservedCilium:
     """
 
     present: bool
-    value: str | None = None
-    agents: RollOutCounts | None = None
-    operator: RollOutCounts | None = None
+    value: Annotated[str | None, _read_optional_str] = None
+    agents: Annotated[RollOutCounts | None, _if_present(RollOutCounts)] = None
+    operator: Annotated[RollOutCounts | None, _if_present(RollOutCounts)] = None
     checksum: str = ""
     template_generation: int = 0
-    template_written: datetime | None = None
-    written: datetime | None = None
-    oldest_start: datetime | None = None
+    template_written: datetime | None = field(default=None, name="templateWrittenAt")
+    written: datetime | None = field(default=None, name="configWrittenAt")
+    oldest_start: datetime | None = field(default=None, name="oldestAgentStart")
     lagging: tuple[str, ...] = ()
     overrides: tuple[Override, ...] = ()
     version: str = ""
@@ -76,37 +102,33 @@ class ObservedCilium:
         return next((job.name for job in self.helm_jobs if job.state == "Running"), "")
 
 
-@dataclass(frozen=True, slots=True)
-class ObservedKubeProxy:
+class ObservedKubeProxy(Record, frozen=True):
     """The kube-proxy objects as observed by the worker. `present` refers to the DaemonSet."""
 
     present: bool
-    roll_out: RollOutCounts | None = None
+    roll_out: Annotated[RollOutCounts | None, _if_present(RollOutCounts)] = None
     pods: int = 0
-    objects: tuple[str, ...] = ()
-    missing: tuple[str, ...] = ()
+    objects: Annotated[tuple[str, ...], _read_object_names] = ()
+    missing: Annotated[tuple[str, ...], _read_object_names] = ()
     rendered: bool = False
     lagging: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class PendingChange:
+class PendingChange(Record, frozen=True):
     """One difference between a machine's configuration and its supplied base."""
 
     path: str
-    cls: str
+    cls: str = field(name="class")
 
 
-@dataclass(frozen=True, slots=True)
-class Problem:
+class Problem(Record, frozen=True):
     """A reason and message for something that blocks an observation or an action."""
 
     reason: str
     message: str
 
 
-@dataclass(frozen=True, slots=True)
-class Gate:
+class Gate(Record, frozen=True):
     """The result of one health check on a machine."""
 
     name: str
@@ -114,28 +136,26 @@ class Gate:
     message: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class ObservedMachine:
+class ObservedMachine(Record, frozen=True):
     """One machine as observed by the worker for an operation."""
 
     name: str
     reachable: bool
-    problem: Problem | None = None
+    problem: Annotated[Problem | None, _if_present(Problem)] = None
     version: str = ""
     type: str = ""
     contract: str = ""
-    proxy: str = ""
+    proxy: str = field(default="", name="kubeProxy")
     hash_active: str = ""
     hash_persistent: str = ""
-    hash_desired: str = ""
+    hash_desired: str = field(default="", name="hashWanted")
     pending: tuple[PendingChange, ...] = ()
-    prism_healthy: bool = False
-    prism_port: int = 0
+    prism_healthy: Annotated[bool, lambda obj, _: get_bool(obj, "kubePrism", "healthy")] = False
+    prism_port: Annotated[int, lambda obj, _: get_int(obj, "kubePrism", "port")] = 0
     gates: tuple[Gate, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class ObservedService:
+class ObservedService(Record, frozen=True):
     """The result of probing the Service `kubernetes`. `request` is the id of the probe request."""
 
     request: str
@@ -144,15 +164,18 @@ class ObservedService:
     message: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class ClusterObservation:
+def _read_machines(obj: JsonObject, name: str) -> Mapping[str, ObservedMachine]:
+    return {machine.name: machine for machine in decode_list(ObservedMachine, obj, name)}
+
+
+class ClusterObservation(Record, frozen=True):
     """The live state of a cluster. `request` is the newest observe request made before this observation began."""
 
-    at: datetime
+    at: Annotated[datetime, get_time]
     request: str = ""
-    cilium: ObservedCilium | None = None
-    proxy: ObservedKubeProxy | None = None
-    machines: Mapping[str, ObservedMachine] = field(default_factory=dict)
-    service: ObservedService | None = None
+    cilium: Annotated[ObservedCilium | None, _if_present(ObservedCilium)] = None
+    proxy: Annotated[ObservedKubeProxy | None, _if_present(ObservedKubeProxy)] = field(default=None, name="kubeProxy")
+    machines: Annotated[Mapping[str, ObservedMachine], _read_machines] = field(default_factory=dict)
+    service: Annotated[ObservedService | None, _if_present(ObservedService)] = None
     kubernetes_version: str = ""
     problems: tuple[Problem, ...] = ()

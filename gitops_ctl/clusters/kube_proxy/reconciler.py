@@ -6,7 +6,7 @@ every iteration, so no plan is based on a cache that has missed the last write. 
 with a compare-and-swap (H13).
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final, Literal, Protocol
@@ -21,7 +21,7 @@ from gitops_ctl.clusters.kube_proxy.model import (
     Cluster,
     ClusterAuthorization,
     ClusterRecord,
-    Machine,
+    ConsentCommit,
     Operation,
     OperationState,
     Phase,
@@ -53,7 +53,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists
 from gitops_ctl.kube.resources import PROPOSAL, TALOS_CLUSTER, TALOS_MACHINE, TALOS_OPERATION
 from gitops_ctl.kube.runtime.events import Emit
-from gitops_ctl.kube.runtime.status import swap_status, write_status
+from gitops_ctl.kube.runtime.status import apply_status, swap_status, write_status
 
 CACHE_RETRY_S: Final = 2.0
 """Requeue delay while the machine or operation cache is incomplete."""
@@ -146,7 +146,8 @@ class TalosClusterReconciler:
             decision = plan(snapshot.inputs)
             if not await self._write(snapshot, decision):
                 await self._update_dependents(snapshot, decision)
-                return _requeue_after_s(snapshot, decision)
+                due = decision.requeue_at
+                return max(0.0, (due - snapshot.now).total_seconds()) if due is not None else None
         raise InternalError(f"the reconcile did not converge after {MAX_WRITES} writes", subject=f"TalosCluster {key}")
 
     async def _read(self, key: NamespacedName, obj: JsonObject) -> _Snapshot:
@@ -156,7 +157,9 @@ class TalosClusterReconciler:
         cluster = parse_cluster(obj)
         inputs = MigrationInputs(
             cluster=cluster,
-            machines=_sort_machines(parse_machine(item) for item in machines),
+            machines=tuple(
+                sorted(map(parse_machine, machines), key=lambda item: (not item.is_control_plane, item.name))
+            ),
             operations=parsed,
             authorization=await self._deps.authorization.read(obj),
             now=self._deps.clock.wall(),
@@ -197,17 +200,17 @@ class TalosClusterReconciler:
         """Make the first write of a decision. Return False if there was nothing to write."""
         self._deps.require_leader()
         if decision.create is not None:
-            await self._create(snapshot, decision)
+            await self._create(snapshot, decision.create)
             return True
         if decision.record is not None:
-            await self._write_record(snapshot, decision.record, problem=decision.problem)
+            status = self._cluster_status(snapshot, decision.record, problem=decision.problem)
+            await self._apply_record(snapshot.obj, status)
             return True
         written = [await self._write_state(snapshot, operation, state) for operation, state in decision.states]
         return any(written)
 
-    async def _create(self, snapshot: _Snapshot, decision: MigrationDecision) -> None:
-        introduced, cluster = decision.create, snapshot.inputs.cluster
-        assert introduced is not None
+    async def _create(self, snapshot: _Snapshot, introduced: ConsentCommit) -> None:
+        cluster = snapshot.inputs.cluster
         body = build_operation(cluster, introduced=introduced, commit=snapshot.inputs.authorization.revision)
         try:
             created = await self._deps.client.create(
@@ -219,10 +222,6 @@ class TalosClusterReconciler:
             note = f"{introduced.person} consented to {cluster.mode} in {introduced.commit[:12]}"
             self._deps.emit(created, "Normal", "SwitchRequested", note)
         self._created.setdefault(cluster.key, set()).add(operation_name(cluster, introduced))
-
-    async def _write_record(self, snapshot: _Snapshot, record: ClusterRecord, *, problem: Problem | None) -> None:
-        status = self._cluster_status(snapshot, record, problem=problem)
-        await self._apply_record(snapshot.obj, status)
 
     def _cluster_status(self, snapshot: _Snapshot, record: ClusterRecord, *, problem: Problem | None) -> JsonObject:
         cluster = replace(snapshot.inputs.cluster, record=record)
@@ -242,17 +241,8 @@ class TalosClusterReconciler:
 
     async def _apply_record(self, obj: JsonObject, status: JsonObject) -> None:
         """Compare-and-swap the reconciler's status fields, leaving those of the worker in place."""
-        metadata: dict[str, JsonValue] = {
-            name: get_str(obj, "metadata", name) for name in ("name", "namespace", "uid", "resourceVersion")
-        }
-        body: JsonObject = {
-            "apiVersion": TALOS_CLUSTER.gvk.api_version,
-            "kind": TALOS_CLUSTER.gvk.kind,
-            "metadata": metadata,
-            "status": status,
-        }
-        path = TALOS_CLUSTER.path(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
-        await self._deps.client.apply(path, body, manager=FIELD_MANAGER_CNI, subresource="status")
+        metadata = {name: get_str(obj, "metadata", name) for name in ("name", "namespace", "uid", "resourceVersion")}
+        await apply_status(self._deps.client, TALOS_CLUSTER, metadata, status, manager=FIELD_MANAGER_CNI)
 
     async def _write_state(self, snapshot: _Snapshot, operation: Operation, state: OperationState) -> bool:
         obj = snapshot.operations[operation.uid]
@@ -336,16 +326,6 @@ class TalosClusterReconciler:
             if stored is not None and is_watched(stored):
                 path = PROPOSAL.path(operation.key.namespace, name)
                 await self._deps.client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER_CNI)
-
-
-def _requeue_after_s(snapshot: _Snapshot, decision: MigrationDecision) -> float | None:
-    """Return the seconds until the first timer expires, or None if only an event triggers the next reconcile."""
-    return max(0.0, (decision.requeue_at - snapshot.now).total_seconds()) if decision.requeue_at is not None else None
-
-
-def _sort_machines(machines: Iterable[Machine]) -> tuple[Machine, ...]:
-    """Sort control planes before workers, each by name."""
-    return tuple(sorted(machines, key=lambda machine: (not machine.is_control_plane, machine.name)))
 
 
 def _obsolete_proposals(operation: Operation, desired: JsonObject | None) -> list[str]:

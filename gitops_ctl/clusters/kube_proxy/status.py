@@ -7,6 +7,8 @@ is removed.
 import hashlib
 from datetime import datetime
 
+from msgspec import to_builtins
+
 from gitops_ctl.api.names import ANNOTATION_INTRODUCED_BY, ANNOTATION_INTRODUCED_COMMIT, ICHOR_API_VERSION
 from gitops_ctl.api.talos.kinds import WORKER_FIELDS
 from gitops_ctl.clusters.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
@@ -25,7 +27,7 @@ from gitops_ctl.clusters.kube_proxy.model import (
 from gitops_ctl.clusters.kube_proxy.observed import Problem
 from gitops_ctl.clusters.kube_proxy.plan.start import check_helm_authorized
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, Status, merge_conditions, truncate
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
 
 
@@ -35,12 +37,7 @@ def build_operation_status(state: OperationState, *, obj: JsonObject, now: datet
     if state.step:
         status["step"] = state.step
     if state.controls is not None:
-        controls = state.controls
-        status["operation"] = {
-            "resume": controls.resume,
-            "cancel": controls.cancel,
-            "breakLock": controls.break_lock,
-        }
+        status["operation"] = to_builtins(state.controls)
     status["clocks"] = [
         {"name": timer.name, "startedAt": to_rfc3339(timer.started), "deadline": to_rfc3339(timer.deadline)}
         for timer in state.timers
@@ -56,7 +53,7 @@ def build_operation_status(state: OperationState, *, obj: JsonObject, now: datet
         }
     if state.pull_request:
         status["pullRequest"] = state.pull_request
-    generation = _generation(obj)
+    generation = get_int(obj, "metadata", "generation")
     status["observedGeneration"] = generation
     status["conditions"] = merge_conditions(
         get_object(obj, "status"), desired=build_conditions(state), generation=generation, now=now
@@ -119,12 +116,7 @@ def build_cluster_status(record: ClusterRecord) -> dict[str, JsonValue]:
     status: dict[str, JsonValue] = {"cni": cni} if cni else {}
     lock = record.lock
     if lock is not None and lock.kind == KIND:
-        status["lock"] = {
-            "holder": lock.holder,
-            "operationUID": lock.uid,
-            "kind": lock.kind,
-            "since": lock.since,
-        }
+        status["lock"] = to_builtins(lock)
     return status
 
 
@@ -225,11 +217,6 @@ def _encode_progress(entry: MachineProgress) -> JsonObject:
         "message": truncate(entry.message, limit=MESSAGE_LIMIT),
     }
     return {name: value for name, value in fields.items() if value}
-
-
-def _generation(obj: JsonObject) -> int:
-    value = get_object(obj, "metadata").get("generation")
-    return value if isinstance(value, int) else 0
 
 
 def _status(is_true: bool) -> Status:

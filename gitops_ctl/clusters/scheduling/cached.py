@@ -4,7 +4,6 @@ Clusters have thousands of Nodes, so only a Node's labels and deletion state are
 Nothing is kept of ConfigMaps and Secrets; only their change events matter.
 """
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from sys import intern
@@ -12,10 +11,12 @@ from sys import intern
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.clusters.scheduling.names import SOURCE_UID
 from gitops_ctl.clusters.scheduling.selectors import Labels
-from gitops_ctl.clusters.scheduling.sources.node_features import get_node_name
+from gitops_ctl.clusters.scheduling.sources.node_features import get_controller, get_node_name
 from gitops_ctl.core.ids import is_terminating
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
-from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.core.json_fields import (
+    get_time,
+)
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 
 _NEVER = datetime.min.replace(tzinfo=UTC)
 
@@ -56,9 +57,7 @@ def trim_node(obj: JsonObject) -> CachedNode:
 
 def trim_feature(obj: JsonObject, *, awaited_until_s: float) -> CachedFeature:
     """Trim a NodeFeature."""
-    owner = next(
-        (item for item in get_objects(obj, "metadata", "ownerReferences") if get_bool(item, "controller")), None
-    )
+    owner = get_controller(obj)
     source = get_str(obj, "metadata", "labels", SOURCE_UID) if owner is None else get_str(owner, "uid")
     requested = get_object(obj, "spec", "labels")
     labels = {intern(key): intern(value) for key, value in requested.items() if isinstance(value, str)}
@@ -67,8 +66,8 @@ def trim_feature(obj: JsonObject, *, awaited_until_s: float) -> CachedFeature:
 
 def last_write_time(obj: JsonObject) -> datetime:
     """Return when an object was last written, by the API server's clock."""
-    times = [get_str(entry, "time") for entry in get_objects(obj, "metadata", "managedFields")]
-    return max(_parse_time(text) for text in (*times, get_str(obj, "metadata", "creationTimestamp")))
+    times = [get_time(entry, "time") for entry in get_objects(obj, "metadata", "managedFields")]
+    return max(filter(None, (*times, get_time(get_object(obj, "metadata"), "creationTimestamp"))), default=_NEVER)
 
 
 def trim_to_nothing(_obj: JsonObject) -> None:
@@ -78,14 +77,4 @@ def trim_to_nothing(_obj: JsonObject) -> None:
 
 def node_object(cached: CachedNode | None) -> JsonObject | None:
     """Return a minimal Node object for planners that take whole objects."""
-    if cached is None:
-        return None
-    metadata: Mapping[str, Labels] = {"labels": cached.labels}
-    return {"metadata": metadata}
-
-
-def _parse_time(text: str) -> datetime:
-    try:
-        return from_rfc3339(text)
-    except ValueError:
-        return _NEVER
+    return None if cached is None else {"metadata": {"labels": cached.labels}}

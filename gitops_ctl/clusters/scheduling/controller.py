@@ -52,7 +52,7 @@ class SchedulingController(ManagedController):
         timing: InformerTiming | None = None,
         pace: RetryIntervals | None = None,
     ) -> None:
-        """Create the controller. `require_leader` raises LeadershipLost when the manager may no longer write."""
+        """Create the controller. `require` raises LeadershipLost when the manager may no longer write."""
         self.options = options or SchedulingOptions()
         self.caches = SchedulingCaches(client, options=self.options, timing=timing)
         pace = pace or RetryIntervals(blocked_s=60.0)
@@ -64,13 +64,11 @@ class SchedulingController(ManagedController):
         self._informers = InformerManager(
             client.clock, self.caches, on_ready=self._on_ready, on_availability=self._report_availability
         )
-        profiles = ProfileIndex(self.caches.nodes.cache, options=self.options, clock=client.clock)
-        flavor_index = FlavorIndex(options=self.options)
         deps = SchedulingDependencies(
             client=client,
             caches=self.caches,
-            profiles=profiles,
-            flavor_index=flavor_index,
+            profiles=ProfileIndex(self.caches.nodes.cache, options=self.options, clock=client.clock),
+            flavor_index=FlavorIndex(options=self.options),
             clock=client.clock,
             emit=emit,
             require_leader=require,
@@ -83,14 +81,7 @@ class SchedulingController(ManagedController):
         wired = self._build_controllers(client)
         super().__init__(*wired, *self._build_optional(deps, timing), informer_manager=self._informers.run)
         self.work = WorkQueues(*(item.controller.queue for item in wired))
-        self._handlers = EventHandlers(
-            self.caches,
-            self.work,
-            profiles=profiles,
-            flavor_index=flavor_index,
-            topologies=self._topologies,
-            options=self.options,
-        )
+        self._handlers = EventHandlers(deps, self.work, self._topologies)
         self._handlers.register()
         self.caches.sources.add_handler(self._on_source_status)
 

@@ -76,7 +76,5 @@ class OptionalApi:
             return
         others = ", ".join(get_str(version, "version") for version in get_objects(group, "versions"))
         if others:
-            self.state, self.problem = (
-                f"it serves {others} but not {KUEUE_VERSION}",
-                ErrorCode.KUEUE_VERSION_UNSUPPORTED,
-            )
+            self.state = f"it serves {others} but not {KUEUE_VERSION}"
+            self.problem = ErrorCode.KUEUE_VERSION_UNSUPPORTED

@@ -9,11 +9,9 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.clusters.scheduling.cached import CachedFeature, CachedNode, node_object
-from gitops_ctl.clusters.scheduling.caches import SchedulingCaches, cluster_key
-from gitops_ctl.clusters.scheduling.flavors.index import FlavorIndex
+from gitops_ctl.clusters.scheduling.caches import cluster_key
+from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
 from gitops_ctl.clusters.scheduling.names import PROFILE
-from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.clusters.scheduling.profiles.index import ProfileIndex
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, is_managed
 from gitops_ctl.clusters.scheduling.queues.plan import pool_nodes, queues_for_flavor
@@ -55,22 +53,13 @@ class WorkQueues:
 class EventHandlers:
     """The informer event handlers of the scheduling controller."""
 
-    def __init__(
-        self,
-        caches: SchedulingCaches,
-        work: WorkQueues,
-        *,
-        profiles: ProfileIndex,
-        flavor_index: FlavorIndex,
-        topologies: TopologyReconciler,
-        options: SchedulingOptions,
-    ) -> None:
-        self._caches = caches
+    def __init__(self, deps: SchedulingDependencies, work: WorkQueues, topologies: TopologyReconciler) -> None:
+        self._caches = deps.caches
+        self._profiles = deps.profiles
+        self._flavor_index = deps.flavor_index
+        self._options = deps.options
         self._work = work
-        self._profiles = profiles
-        self._flavor_index = flavor_index
         self._topologies = topologies
-        self._options = options
         self._pools: dict[NamespacedName, ManagedQueue] = {}
 
     def register(self) -> None:

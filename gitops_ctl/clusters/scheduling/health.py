@@ -2,7 +2,8 @@
 
 from typing import Final
 
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 
 _READY: Final = "Ready"
 _TOPOLOGY_READY: Final = "TopologyReady"
@@ -22,7 +23,7 @@ def queue_pending_reason(queue: JsonObject) -> str:
 
 
 def _unmet_condition(obj: JsonObject, name: str) -> str:
-    condition = next((item for item in get_objects(obj, "status", "conditions") if get_str(item, "type") == name), {})
+    condition = get_condition(get_object(obj, "status"), name) or {}
     if get_str(condition, "status") == "True":
         return ""
     return get_str(condition, "message") or get_str(condition, "reason") or f"has no condition {name} yet"

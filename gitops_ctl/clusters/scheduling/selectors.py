@@ -4,7 +4,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TypeGuard
 
 from gitops_ctl.clusters.scheduling.names import is_label_key, is_label_value
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
+from gitops_ctl.core.json_fields import (
+    get_str_map,
+)
+from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.label_selector import OPERATORS, OPERATORS_WITH_VALUES
 
 Labels = Mapping[str, str]
@@ -69,4 +72,4 @@ def _value_problems(value: JsonValue, path: str) -> Iterator[tuple[str, str]]:
 
 def get_labels(obj: JsonObject) -> Labels:
     """Return an object's labels, omitting values that are not strings."""
-    return {key: value for key, value in get_object(obj, "metadata", "labels").items() if isinstance(value, str)}
+    return get_str_map(obj, "metadata", "labels")

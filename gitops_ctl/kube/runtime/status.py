@@ -117,6 +117,26 @@ async def replace_status(
     return await client.replace(path, body, manager=manager, subresource="status")
 
 
+async def apply_status(
+    client: KubeClient,
+    resource: Resource,
+    metadata: JsonObject,
+    status: JsonObject,
+    *,
+    manager: str,
+    force: bool = False,
+) -> JsonObject:
+    """Apply `status` without comparing it. A UID or resource version in `metadata` is a precondition."""
+    body: JsonObject = {
+        "apiVersion": resource.gvk.api_version,
+        "kind": resource.gvk.kind,
+        "metadata": metadata,
+        "status": status,
+    }
+    path = resource.path(get_str(metadata, "namespace"), get_str(metadata, "name"))
+    return await client.apply(path, body, manager=manager, force=force, subresource="status")
+
+
 def _build_body(
     resource: Resource, object: JsonObject, status: JsonObject, *, foreign: Collection[str] = (), version: str = ""
 ) -> JsonObject | None:

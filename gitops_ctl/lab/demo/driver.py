@@ -85,6 +85,16 @@ class DemoDriver:
         self.show(f"$ gitops-ctl status -n {namespace}" if namespace else "$ gitops-ctl status")
         await show_status(self.client, namespace=namespace)
 
+    def show_diff(self, file: str, *, context: int) -> None:
+        """Show the uncommitted changes of a file with `context` lines around them."""
+        self.show(f"$ git diff {file}")
+        self.show(self.git.run("diff", f"--unified={context}", file).partition(f"+++ b/{file}\n")[2])
+
+    async def show_rejection(self) -> None:
+        """Show why the source rejected a commit."""
+        rejected = get_object(await self.get_source(), "status", "rejected")
+        self.show("\n".join(f"{field}: {get_str(rejected, field)}" for field in ("path", "rule", "hint")))
+
     async def commit(self, message: str, *, author: str) -> str:
         """Sign and push the changes in the checkout, and return the commit id."""
         self.show("$ git commit -S && git push")
@@ -138,6 +148,17 @@ class DemoDriver:
             return accepted and get_str(sync, "lastAppliedRevision") == commit and is_true(sync, "Ready")
 
         await self.wait_until(description, is_applied)
+
+    async def wait_until_rejected(self, commit: str, *, accepted: str) -> None:
+        """Wait until the GitSource has rejected `commit` and still accepts the earlier one."""
+
+        async def is_rejected() -> bool:
+            status = get_object(await self.get_source(), "status")
+            return (
+                get_str(status, "rejected", "commit") == commit and get_str(status, "accepted", "revision") == accepted
+            )
+
+        await self.wait_until(f"{commit[:12]} is rejected and {accepted[:12]} stays in force", is_rejected)
 
     async def list_relevant_objects(self) -> list[JsonObject]:
         """Return the objects whose status helps to explain a timeout."""

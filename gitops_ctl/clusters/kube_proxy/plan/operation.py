@@ -206,7 +206,7 @@ def _plan_running(inputs: MigrationInputs, operation: Operation) -> MigrationDec
     handled = state.controls or OperationControls()
     if state.phase is Phase.PAUSED and controls.resume <= handled.resume:
         return _decide(inputs, operation, replace(state, note=_describe_ignored_controls(inputs, operation)))
-    mirror = replace(controls, resume=max(controls.resume, handled.resume))
+    mirror = OperationControls(max(controls.resume, handled.resume), controls.cancel, controls.break_lock)
     if state.phase is Phase.PAUSED:
         resumed = replace(state, controls=mirror, progress=reset_failed(state.progress))
         return _decide(

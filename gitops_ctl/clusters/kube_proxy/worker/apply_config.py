@@ -13,7 +13,6 @@ from typing import Final
 from gitops_ctl.clusters.kube_proxy.model import RequestResult, WorkerRequest
 from gitops_ctl.clusters.kube_proxy.worker.desired import DesiredMode, build_desired_config, resolve_contract
 from gitops_ctl.clusters.kube_proxy.worker.observe.machine import (
-    MachineConfigs,
     MachineConnection,
     MachineSnapshot,
     read_configuration,
@@ -203,10 +202,6 @@ async def _read_state(request: WorkerRequest, watch: MachineWatch) -> ReadBackSt
             configuration = await read_configuration(machine, base=None)
     except GitopsError:
         return ReadBackState.UNREADABLE
-    return _compare_hashes(configuration, request)
-
-
-def _compare_hashes(configuration: MachineConfigs, request: WorkerRequest) -> ReadBackState:
     hashes = {configuration.hash_active, configuration.hash_persistent}
     if hashes == {request.hash_desired}:
         return ReadBackState.DESIRED

@@ -123,11 +123,11 @@ class ClusterRunner:
         self._admin_kubeconfig = b""
         self._target_snapshot: TargetSnapshot | None = None
         self._service: ServiceObservation | None = None
-        self.target = TargetCluster(kubeconfig=self._kubeconfig, on_change=self._on_target_change, clock=self._clock)
+        self._target_task = PeriodicTask("target", self._observe_target, clock=self._clock, subject=str(key))
+        self.target = TargetCluster(kubeconfig=self._kubeconfig, on_change=self._target_task.trigger, clock=self._clock)
         self.helm = HelmRelease(key, own=deps.own, target=self.target, machines=self.snapshots)
         self._helm_inputs: tuple[JsonObject | str | bool, ...] = ()
         self._helm_reason = APPLIED
-        self._target_task = PeriodicTask("target", self._observe_target, clock=self._clock, subject=str(key))
         self._probe_task = PeriodicTask("probe", self._probe, clock=self._clock, subject=str(key))
 
     def trigger(self) -> None:
@@ -225,13 +225,10 @@ class ClusterRunner:
 
     def _operation(self) -> Operation | None:
         """Return the operation to observe. This is called often, so operations are parsed only when they change."""
-        objects = self._operations()
+        objects = self._caches.operations(self.key)
         if objects != self._parsed[0]:
             self._parsed = objects, [operation for obj in objects if (operation := parse_operation(obj)) is not None]
         return select_operation(self._parsed[1], lock=get_str(self._cluster(), "status", "lock", "operationUID"))
-
-    def _operations(self) -> Sequence[JsonObject]:
-        return self._caches.operations(self.key)
 
     def _store(self, operation: Operation) -> OperationStore:
         return OperationStore(self._deps.own, operation.key, worker=self._deps.worker)
@@ -364,9 +361,6 @@ class ClusterRunner:
                 failure = error
         raise failure
 
-    def _on_target_change(self) -> None:
-        self._target_task.trigger()
-
     async def _observe_target(self) -> None:
         self._sync_watches()
         self._target_snapshot = await self.target.observe(nodes=self.nodes(), helm=uses_helm(self._cluster()))
@@ -468,7 +462,10 @@ class ClusterRunner:
             owned["observed"] = new
             return not is_same_observation(old, new)
 
-        cached = next((obj for obj in self._operations() if get_str(obj, "metadata", "uid") == operation.uid), EMPTY)
+        cached = next(
+            (obj for obj in self._caches.operations(self.key) if get_str(obj, "metadata", "uid") == operation.uid),
+            EMPTY,
+        )
         if write(cached, operation, {}):
             await self._store(operation).update(write)
             self._written_s = self._clock.boot_s()

@@ -29,9 +29,9 @@ from gitops_ctl.clusters.talos.machine_config import (
 )
 from gitops_ctl.clusters.talos.model import Contract, Mode
 from gitops_ctl.clusters.talos.static_pods import check_static_pods
-from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, is_true, truncate
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 
 MAX_VERSION_LENGTH: Final = 128
 MAX_NAME_LENGTH: Final = 253
@@ -196,8 +196,7 @@ def _gate(name: str, problem: str) -> Gate:
 
 
 def _node_gate(node: JsonObject) -> Gate:
-    conditions = get_objects(node, "status", "conditions")
-    ready = any(get_str(item, "type") == "Ready" and get_str(item, "status") == "True" for item in conditions)
+    ready = is_true(get_object(node, "status"), "Ready")
     return _gate(
         "node", "" if ready else "the Node is not Ready" if node else "the Node does not exist or cannot be read"
     )

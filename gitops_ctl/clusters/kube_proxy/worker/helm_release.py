@@ -10,7 +10,6 @@ import structlog
 
 from gitops_ctl.api.names import FIELD_MANAGER_CNI_WORKER
 from gitops_ctl.api.talos.helm import HelmJobObservation, HelmStatus
-from gitops_ctl.clusters.kube_proxy.decode import parse_kube_proxy
 from gitops_ctl.clusters.kube_proxy.helm.job import (
     ANNOTATION_HASH,
     ANNOTATION_REQUEST,
@@ -21,6 +20,7 @@ from gitops_ctl.clusters.kube_proxy.helm.job import (
 from gitops_ctl.clusters.kube_proxy.helm.reasons import APPLIED, FAILED, LOCKED, RUNNING
 from gitops_ctl.clusters.kube_proxy.helm.spec import parse_helm_spec
 from gitops_ctl.clusters.kube_proxy.model import Mode, Operation, RequestResult, WorkerRequest
+from gitops_ctl.clusters.kube_proxy.observed import ObservedKubeProxy
 from gitops_ctl.clusters.kube_proxy.plan.mode import check_kube_proxy
 from gitops_ctl.clusters.kube_proxy.worker.helm_plan import find_job, find_mode_to_keep, plan_run, require_spec
 from gitops_ctl.clusters.kube_proxy.worker.observe.cilium import CiliumObjects, live_mode
@@ -40,6 +40,9 @@ from gitops_ctl.clusters.kube_proxy.worker.status import ObservedStatusWriter
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_fields import (
+    decode_record,
+)
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists
@@ -188,8 +191,10 @@ def _require_safe(mode: Mode, cilium: CiliumObjects, proxy: KubeProxyState) -> N
     """Require that no Job is running, and that kube-proxy is ready before Cilium stops replacing it."""
     if (running := _find_running(cilium)) is not None:
         raise PreconditionFailed(RUNNING, _describe_running(running.name).message)
-    if mode is Mode.ENABLED and (missing := check_kube_proxy(parse_kube_proxy(proxy.to_observation(None).to_dict()))):
-        raise PreconditionFailed("KubeProxyNotReady", "; ".join(missing))
+    if mode is Mode.ENABLED:
+        observed = decode_record(ObservedKubeProxy, proxy.to_observation(None).to_dict())
+        if missing := check_kube_proxy(observed):
+            raise PreconditionFailed("KubeProxyNotReady", "; ".join(missing))
 
 
 async def _require_account(client: KubeClient, run: HelmRun) -> None:

@@ -15,6 +15,7 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import TALOS_CLUSTER, TALOS_MACHINE, Resource
+from gitops_ctl.kube.runtime.status import apply_status
 
 _CACHE_TTL_S: Final = 300.0
 _HELM_MANAGER: Final = f"{FIELD_MANAGER_CNI_WORKER}-helm"
@@ -69,11 +70,4 @@ class ObservedStatusWriter:
 
     async def _send(self, resource: Resource, obj: JsonObject, status: JsonObject, *, manager: str) -> None:
         metadata = {name: get_str(obj, "metadata", name) for name in ("name", "namespace", "uid")}
-        body: JsonObject = {
-            "apiVersion": resource.gvk.api_version,
-            "kind": resource.gvk.kind,
-            "metadata": metadata,
-            "status": status,
-        }
-        path = resource.path(metadata["namespace"], metadata["name"])
-        await self._client.apply(path, body, manager=manager, subresource="status")
+        await apply_status(self._client, resource, metadata, status, manager=manager)

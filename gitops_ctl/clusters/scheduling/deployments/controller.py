@@ -1,6 +1,7 @@
 """Wire the informers and work queues for ModelDeployments. The scheduling controller runs them."""
 
 from collections.abc import Callable, Collection
+from dataclasses import dataclass
 
 from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
 from gitops_ctl.clusters.scheduling.deployments.caches import DeploymentCaches, build_caches
@@ -43,14 +44,11 @@ def build_deployment_controllers(
     ]
 
 
+@dataclass(frozen=True, slots=True)
 class _EventHandlers:
-    def __init__(
-        self,
-        caches: DeploymentCaches,
-        add_deployment: Callable[[NamespacedName], None],
-        add_workload: Callable[[NamespacedName], None],
-    ) -> None:
-        self._caches, self._add_deployment, self._add_workload = caches, add_deployment, add_workload
+    caches: DeploymentCaches
+    add_deployment: Callable[[NamespacedName], None]
+    add_workload: Callable[[NamespacedName], None]
 
     def on_pod(self, change: CacheChange[Member]) -> None:
         old, new = change.values
@@ -58,18 +56,18 @@ class _EventHandlers:
             return
         for member in filter(None, (old, new)):
             if member.owner:
-                self._add_deployment(NamespacedName(change.key.namespace, member.owner))
+                self.add_deployment(NamespacedName(change.key.namespace, member.owner))
             elif member.group:  # an orphan's Workload is no longer held
-                self._add_workload(NamespacedName(change.key.namespace, member.group))
+                self.add_workload(NamespacedName(change.key.namespace, member.group))
 
     def on_workload(self, change: CacheChange[QueuedWorkload]) -> None:
         old, new = change.values
-        if (owner := self._caches.get_owner(change.key)) is not None:
-            self._add_deployment(owner)
+        if (owner := self.caches.get_owner(change.key)) is not None:
+            self.add_deployment(owner)
         elif needs_answer(new):
-            self._add_workload(change.key)
+            self.add_workload(change.key)
         elif new is None and old is not None and old.is_pod_group:
             # It may have outlived the Pods of a replica, whose successor waits for its name.
-            for key in self._caches.deployments.cache:
+            for key in self.caches.deployments.cache:
                 if key.namespace == change.key.namespace:
-                    self._add_deployment(key)
+                    self.add_deployment(key)

@@ -12,6 +12,7 @@ from gitops_ctl.core.conditions import Condition, is_true, merge_conditions
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.kube.resources import ADMISSION_CHECK
+from gitops_ctl.kube.runtime.status import apply_status
 
 CHECK_KEY: Final = NamespacedName("", JOINT_CHECK)
 """The key of the AdmissionCheck. Every other key is a Workload."""
@@ -44,23 +45,20 @@ class JointCheckReconciler:
     async def _activate_check(self) -> float | None:
         if not self._caches.checks.synced.is_set():
             return RETRY_S
-        client, path = self._writer.client, ADMISSION_CHECK.path("", JOINT_CHECK)
-        identity: JsonObject = {
-            "apiVersion": ADMISSION_CHECK.gvk.api_version,
-            "kind": ADMISSION_CHECK.gvk.kind,
-            "metadata": {"name": JOINT_CHECK},
-        }
+        client, gvk, metadata = self._writer.client, ADMISSION_CHECK.gvk, {"name": JOINT_CHECK}
         check = self._caches.checks.cache.get(CHECK_KEY)
         if check is None:
+            spec = {"controllerName": JOINT_CONTROLLER}
+            body: JsonObject = {"apiVersion": gvk.api_version, "kind": gvk.kind, "metadata": metadata, "spec": spec}
             self._writer.require_leader()
-            await client.apply(path, {**identity, "spec": {"controllerName": JOINT_CONTROLLER}}, manager=FIELD_MANAGER)
+            await client.apply(ADMISSION_CHECK.path("", JOINT_CHECK), body, manager=FIELD_MANAGER)
             return None
         status = get_object(check, "status")
         if get_str(check, "spec", "controllerName") == JOINT_CONTROLLER and not is_true(status, "Active"):
             active = Condition("Active", "True", "Active", "gitops-ctl answers this check")
             generation = get_int(check, "metadata", "generation")
             conditions = merge_conditions(status, desired=[active], generation=generation, now=client.clock.wall())
-            body: JsonObject = {**identity, "status": {"conditions": conditions}}
+            status = {"conditions": conditions}
             self._writer.require_leader()
-            await client.apply(path, body, manager=FIELD_MANAGER, force=True, subresource="status")
+            await apply_status(client, ADMISSION_CHECK, metadata, status, manager=FIELD_MANAGER, force=True)
         return None

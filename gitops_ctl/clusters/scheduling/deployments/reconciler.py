@@ -23,8 +23,8 @@ from gitops_ctl.clusters.scheduling.deployments.status import (
 )
 from gitops_ctl.clusters.scheduling.deployments.writer import ReplicaWriter
 from gitops_ctl.core.errors import BlockedError, Forbidden, GitopsError
-from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.ids import NamespacedName, is_terminating
+from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
 from gitops_ctl.kube.errors import AlreadyExists, ServerRefused, WebhookFailed
 from gitops_ctl.kube.resources import CLUSTER_QUEUE, LOCAL_QUEUE, MODEL_DEPLOYMENT
 from gitops_ctl.kube.runtime.events import Emit
@@ -147,7 +147,7 @@ class DeploymentReconciler:
 
     async def _write_result(self, plan: _Plan, obstacle: Obstacle | None) -> None:
         obj, now = plan.obj, self._clock.wall()
-        if obj is None or _is_deleted(obj):
+        if obj is None or is_terminating(obj):
             return
         if plan.deployment is None:
             problem = next(check_spec(obj))
@@ -165,9 +165,5 @@ def _is_over_quota(error: GitopsError) -> bool:
     return "exceeded quota" in error.message
 
 
-def _is_deleted(obj: JsonObject) -> bool:
-    return "deletionTimestamp" in get_object(obj, "metadata")
-
-
 def _parse(obj: JsonObject | None) -> Deployment | None:
-    return None if obj is None or _is_deleted(obj) or any(check_spec(obj)) else Deployment.from_json(obj)
+    return None if obj is None or is_terminating(obj) or any(check_spec(obj)) else Deployment.from_json(obj)

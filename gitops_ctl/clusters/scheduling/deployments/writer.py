@@ -19,7 +19,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import KUEUE_WORKLOAD, MODEL_DEPLOYMENT, POD
 from gitops_ctl.kube.runtime.events import Emit
-from gitops_ctl.kube.runtime.status import write_status
+from gitops_ctl.kube.runtime.status import apply_status, write_status
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,16 +63,11 @@ class ReplicaWriter:
             "lastTransitionTime": to_rfc3339(self.client.clock.wall()),
         }
         workload = answer.workload
-        body: JsonObject = {
-            "apiVersion": KUEUE_WORKLOAD.gvk.api_version,
-            "kind": KUEUE_WORKLOAD.gvk.kind,
-            "metadata": {"name": workload.name, "namespace": namespace, "resourceVersion": workload.version},
-            "status": {"admissionChecks": [check]},
-        }
-        path = KUEUE_WORKLOAD.path(namespace, workload.name)
+        metadata = {"name": workload.name, "namespace": namespace, "resourceVersion": workload.version}
+        status = {"admissionChecks": [check]}
         self.require_leader()
         with suppress(NotFound):
-            await self.client.apply(path, body, manager=FIELD_MANAGER, force=True, subresource="status")
+            await apply_status(self.client, KUEUE_WORKLOAD, metadata, status, manager=FIELD_MANAGER, force=True)
 
     async def set_parked(self, namespace: str, workload: QueuedWorkload, attempt: str | None) -> None:
         """Deactivate a Workload for this attempt, which releases its quota, or reactivate it if `attempt` is None."""

@@ -1,6 +1,6 @@
 """Explain the context of a Node or queue: where labels come from, and which Workloads hold or await quota.
 
-This adds to `scheduling.explain.decisions`, which explains how profiles and plans are computed.
+This adds to `decisions`, which explains how profiles and plans are computed.
 """
 
 from collections.abc import Iterable, Iterator, Mapping

@@ -31,29 +31,16 @@ class ExplanationLine:
         return f"{self.label}: {self.text}"
 
 
-def explain_node(
-    labels: Labels, sources: tuple[TopologySource, ...], *, options: SchedulingOptions
-) -> tuple[ExplanationLine, ...]:
-    """Explain a Node's profile: sources, levels, hash input, first gap and resulting flavors."""
-    return tuple(_node_lines(labels, sources, options))
-
-
-def explain_queue(
-    queue: ManagedQueue, inputs: QueueInputs, desired: DesiredQueue, *, now: datetime, options: SchedulingOptions
-) -> tuple[ExplanationLine, ...]:
-    """Explain a queue's plan: pool, flavors, first failed check, removals, drain and foreign stop policy."""
-    return tuple(_queue_lines(queue, inputs, desired, now, options))
-
-
 def hostname_clashes(nodes: Mapping[str, Labels], level: str) -> tuple[str, ...]:
     """Return the Nodes whose hostname is also a value of the coarsest level. Some Kueue versions never use them."""
     domains = {labels[level] for labels in nodes.values() if level in labels}
     return tuple(sorted(name for name, labels in nodes.items() if labels.get(HOSTNAME) in domains))
 
 
-def _node_lines(
-    labels: Labels, sources: tuple[TopologySource, ...], options: SchedulingOptions
+def explain_node(
+    labels: Labels, sources: tuple[TopologySource, ...], *, options: SchedulingOptions
 ) -> Iterator[ExplanationLine]:
+    """Explain a Node's profile: sources, levels, hash input, first gap and resulting flavors."""
     profile = compute_profile(labels, sources, options=options)
     for candidate in profile.candidates:
         yield ExplanationLine(
@@ -83,9 +70,10 @@ def _node_lines(
         yield ExplanationLine("warning", warning)
 
 
-def _queue_lines(
-    queue: ManagedQueue, inputs: QueueInputs, desired: DesiredQueue, now: datetime, options: SchedulingOptions
+def explain_queue(
+    queue: ManagedQueue, inputs: QueueInputs, desired: DesiredQueue, *, now: datetime, options: SchedulingOptions
 ) -> Iterator[ExplanationLine]:
+    """Explain a queue's plan: pool, flavors, first failed check, removals, drain and foreign stop policy."""
     pool = sorted(pool_nodes(queue, inputs.nodes, options=options))
     yield ExplanationLine("pool", f"{len(pool)} managed Nodes: {format_list(pool)}" if pool else "no managed Node")
     plan = plan_queue(queue, inputs, options=options)

@@ -50,6 +50,9 @@ from gitops_ctl.clusters.scheduling.sources.triggers import get_references
 from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type, profile_in_flavor_name
 from gitops_ctl.clusters.scheduling.validation.queues import move_policy_to_annotation
 from gitops_ctl.core.ids import GroupVersionKind, is_terminating
+from gitops_ctl.core.json_fields import (
+    get_str_map,
+)
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 
 PROJECTED: Final = "nfd.node.kubernetes.io/feature-labels"
@@ -270,9 +273,7 @@ class _SourceEvaluator:
             return _SourceResult((ready.status, ready.reason), message, labels=_NO_LABELS if decision.removes else kept)
         # With no existing NodeFeatures, the plan creates everything that the source publishes.
         whole = plan_source(obj, read, replace(cluster, features=()), now=self.now, options=self.options).features
-        published = {
-            get_node_name(feature): _string_values(get_object(feature, "spec", "labels")) for feature in whole.creates
-        }
+        published = {get_node_name(feature): get_str_map(feature, "spec", "labels") for feature in whole.creates}
         snapshot = decode(read).snapshot
         revision = snapshot.revision if snapshot is not None else ""
         return _SourceResult((ready.status, ready.reason), valid.message, revision, published)
@@ -332,7 +333,8 @@ def _owners(live: LiveCluster, proposed: ProposedDocuments) -> frozenset[str]:
         names = {get_str(obj, "metadata", "name") for obj in desired}
         declared += [obj for obj in existing if get_str(obj, "metadata", "name") in names]
     all_owners = map(_owner, (*live.sources, *live.queues, *config_maps.values()))
-    named = (owner for owner in all_owners if _sync_key(owner) in proposed.syncs)
+    # An owner has the form cluster/namespace/source/sync.
+    named = (owner for owner in all_owners if tuple(owner.split("/")[1::2]) in proposed.syncs)
     return frozenset((*named, *map(_owner, declared))) - {""}
 
 
@@ -361,13 +363,8 @@ def _merge(
             yield name, (DocumentChange.NEW, {**new, "metadata": {**get_object(new, "metadata"), "uid": name}})
         else:
             applied = _apply_document(old, new)
-            yield (
-                name,
-                (
-                    DocumentChange.SAME if _covers(old, new) and _covers(applied, old) else DocumentChange.CHANGED,
-                    applied,
-                ),
-            )
+            is_same = _covers(old, new) and _covers(applied, old)
+            yield name, (DocumentChange.SAME if is_same else DocumentChange.CHANGED, applied)
 
 
 def _apply_document(old: JsonObject, new: JsonObject) -> JsonObject:
@@ -403,14 +400,9 @@ def _owner(obj: JsonObject) -> str:
     return owner if identity.endswith(f":{namespace}/{name}") else ""
 
 
-def _sync_key(owner: str) -> tuple[str, ...]:
-    """Return the Sync's namespace and name from an owner id of the form cluster/namespace/source/sync."""
-    return tuple(owner.split("/")[1::2])
-
-
 def _published_labels(node: JsonObject, sources: Iterable[TopologySource]) -> Labels:
     """Return the labels that NFD set on a Node for these sources. Others, as from a NodeFeatureRule, are kept."""
-    labels, set_by_nfd = get_labels(node), _projected_keys(node)
+    labels, set_by_nfd = get_labels(node), get_str(node, "metadata", "annotations", PROJECTED).split(",")
     return {
         level: labels[level]
         for source in sources
@@ -426,14 +418,6 @@ def _managed_flavors(flavors: tuple[JsonObject, ...] | None) -> frozenset[str] |
         return None
     ours = (obj for obj in flavors if has_resource_type(obj, FLAVOR_MARK) and not is_terminating(obj))
     return frozenset(get_str(obj, "metadata", "name") for obj in ours)
-
-
-def _projected_keys(node: JsonObject) -> frozenset[str]:
-    return frozenset(get_str(node, "metadata", "annotations", PROJECTED).split(","))
-
-
-def _string_values(labels: JsonObject) -> Labels:
-    return {key: value for key, value in labels.items() if isinstance(value, str)}
 
 
 def _source_change(obj: JsonObject, change: DocumentChange, evaluated: _SourceResult | None) -> SourceChange:

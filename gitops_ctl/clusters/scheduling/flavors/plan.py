@@ -28,7 +28,17 @@ from gitops_ctl.clusters.scheduling.topologies.plan import (
     profile_in_flavor_name,
 )
 from gitops_ctl.core.ids import is_terminating
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
+from gitops_ctl.core.json_fields import (
+    get_str_map,
+)
+from gitops_ctl.core.json_value import (
+    JsonObject,
+    JsonValue,
+    get_list,
+    get_object,
+    get_objects,
+    get_str,
+)
 
 MARK: Final = "nodes"
 LOST_PROFILE_S: Final = 10.0
@@ -172,7 +182,7 @@ def retiring_siblings(name: str, live: Iterable[JsonObject], desired: Collection
 
 def node_labels(flavor: JsonObject) -> Labels:
     """Return the Node selector of a live flavor."""
-    return {key: value for key, value in get_object(flavor, "spec", "nodeLabels").items() if isinstance(value, str)}
+    return get_str_map(flavor, "spec", "nodeLabels")
 
 
 _MIXING: Final = "only the selector for mixed-on-node differs"
@@ -228,8 +238,7 @@ def _spec_difference(live: JsonObject, flavor: DesiredFlavor) -> str:
 def _tolerations(live: JsonObject) -> list[tuple[str, str, str, str]]:
     return [
         (get_str(item, "operator"), get_str(item, "key"), get_str(item, "value"), get_str(item, "effect"))
-        for item in get_list(live, "spec", "tolerations")
-        if isinstance(item, Mapping)
+        for item in get_objects(live, "spec", "tolerations")
     ]
 
 

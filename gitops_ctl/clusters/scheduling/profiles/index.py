@@ -54,10 +54,8 @@ class ProfileIndex:
 
         Time alone never changes a profile: when a source's last revision expires, its reconcile updates its status.
         """
-        before, after = (
-            self._sources.get(name),
-            None if obj is None else TopologySource.from_json(obj).as_of(self._clock.wall()),
-        )
+        before = self._sources.get(name)
+        after = None if obj is None else TopologySource.from_json(obj).as_of(self._clock.wall())
         if before == after:
             return False
         if after is None:

@@ -45,7 +45,10 @@ from gitops_ctl.clusters.scheduling.queues.model import (
 from gitops_ctl.clusters.scheduling.queues.plan import RETRY_S, PlanRejection, QueuePlan
 from gitops_ctl.core.conditions import Condition, Status, format_list
 from gitops_ctl.core.duration import format_duration
-from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.core.json_fields import (
+    get_time,
+)
+from gitops_ctl.core.timestamps import to_rfc3339
 
 CONDITION: Final = "TopologyReady"
 DRAINING: Final = "draining"
@@ -174,11 +177,8 @@ def is_draining(queue: ManagedQueue) -> bool:
 
 def drain_age_s(queue: ManagedQueue, *, now: datetime) -> float | None:
     """Return the seconds since the drain started, or None if that is unknown."""
-    try:
-        started = from_rfc3339(queue.managed.annotations.get(STARTED_AT, ""))
-    except ValueError:
-        return None
-    return (now - started).total_seconds()
+    started = get_time(queue.managed.annotations, STARTED_AT)
+    return None if started is None else (now - started).total_seconds()
 
 
 def _plan_migrating(context: _QueueContext) -> QueueDecision:

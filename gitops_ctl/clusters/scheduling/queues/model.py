@@ -14,7 +14,11 @@ from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION, has_resource_type
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import is_terminating
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_fields import (
+    get_str_map,
+    get_strings,
+)
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.kube.quantity import parse_quantity
 
 MARK: Final = "instancetypes"
@@ -138,8 +142,7 @@ class ManagedQueue:
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
         """Parse a ClusterQueue."""
-        items = get_object(obj, "metadata", "annotations").items()
-        annotations = {key: value for key, value in items if isinstance(value, str)}
+        annotations = get_str_map(obj, "metadata", "annotations")
         checks = get_objects(obj, "spec", "admissionChecksStrategy", "admissionChecks")
         return cls(
             name=get_str(obj, "metadata", "name"),
@@ -195,7 +198,7 @@ def parse_groups(obj: JsonObject) -> Groups:
     """Parse the resource groups of a ClusterQueue. An invalid quantity becomes -1."""
     return tuple(
         ResourceGroup(
-            tuple(name for name in get_list(group, "coveredResources") if isinstance(name, str)),
+            get_strings(group, "coveredResources"),
             tuple((get_str(flavor, "name"), _parse_quotas(flavor)) for flavor in get_objects(group, "flavors")),
         )
         for group in get_objects(obj, "spec", "resourceGroups")

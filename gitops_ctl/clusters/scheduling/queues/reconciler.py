@@ -25,7 +25,6 @@ from gitops_ctl.clusters.scheduling.queues.migration import (
 from gitops_ctl.clusters.scheduling.queues.model import (
     FIELD_MANAGER,
     PHASE,
-    ManagedFields,
     ManagedQueue,
     build_apply,
     build_removal_patch,
@@ -51,9 +50,10 @@ from gitops_ctl.core.conditions import (
 )
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
 from gitops_ctl.kube.resources import CLUSTER_QUEUE
 from gitops_ctl.kube.retry import ConflictRetry, retry_on_conflict
+from gitops_ctl.kube.runtime.status import apply_status
 
 _RETRY: Final = ConflictRetry.immediately(attempts=3)
 """How many consecutive conflicts are tried before the queue is requeued."""
@@ -98,8 +98,7 @@ class QueueReconciler:
         try:
             obj = await deps.client.get(CLUSTER_QUEUE.path("", key.name))
         except NotFound:
-            self._states.pop(key, None)
-            return None
+            obj = EMPTY
         if not is_managed(obj):
             self._states.pop(key, None)
             return None
@@ -219,15 +218,10 @@ class QueueReconciler:
             status, desired=[desired], generation=get_int(obj, "metadata", "generation"), now=now
         )
         # Include the UID: without it, applying to a deleted queue would create one.
-        body: JsonObject = {
-            "apiVersion": CLUSTER_QUEUE.gvk.api_version,
-            "kind": CLUSTER_QUEUE.gvk.kind,
-            "metadata": {"name": name, "uid": get_str(obj, "metadata", "uid")},
-            "status": {"conditions": entries},
-        }
+        metadata = {"name": name, "uid": get_str(obj, "metadata", "uid")}
         deps.require_leader()
-        await deps.client.apply(
-            CLUSTER_QUEUE.path("", name), body, manager=FIELD_MANAGER, force=True, subresource="status"
+        await apply_status(
+            deps.client, CLUSTER_QUEUE, metadata, {"conditions": entries}, manager=FIELD_MANAGER, force=True
         )
         state.reported_s = deps.clock.boot_s()
 
@@ -256,12 +250,6 @@ class QueueReconciler:
         if isinstance(plan, PlanRejection) or desired.unsettled is not None:
             return
         managed = decision.write or queue.managed
-        if managed.groups == plan.groups and _is_plan_applied(managed, decision):
+        is_running = decision.condition is not None and decision.condition.status == "True"
+        if managed.groups == plan.groups and (is_running or managed.annotations.get(PHASE) == SWITCHED):
             state.members = plan.members
-
-
-def _is_plan_applied(managed: ManagedFields, decision: QueueDecision) -> bool:
-    """Return True if the queue is running with its plan, or has been switched to it."""
-    if managed.annotations.get(PHASE) == SWITCHED:
-        return True
-    return decision.condition is not None and decision.condition.status == "True"

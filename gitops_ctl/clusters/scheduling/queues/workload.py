@@ -6,6 +6,9 @@ from typing import Final, Self
 
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue
 from gitops_ctl.core.conditions import get_condition, is_true
+from gitops_ctl.core.json_fields import (
+    get_str_map,
+)
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 
 _PODS: Final = "pods"
@@ -49,12 +52,7 @@ class Workload:
             name=f"{namespace}/{get_str(obj, 'metadata', 'name')}",
             queue=get_str(status, "admission", "clusterQueue"),
             local_queue=f"{namespace}/{get_str(obj, 'spec', 'queueName')}",
-            flavors=frozenset(
-                flavor
-                for item in assigned
-                for flavor in get_object(item, "flavors").values()
-                if isinstance(flavor, str)
-            ),
+            flavors=frozenset(flavor for item in assigned for flavor in get_str_map(item, "flavors").values()),
             required=frozenset(required - {""}),
             requests=tuple(sorted({name for item in pod_sets for name in _requested_resources(item)} - {_PODS})),
             since=get_str(reserved, "lastTransitionTime"),

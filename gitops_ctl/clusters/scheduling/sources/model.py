@@ -5,11 +5,14 @@ from datetime import UTC, datetime, timedelta
 from typing import Final, Literal, Self
 
 from gitops_ctl.clusters.scheduling.selectors import Labels
-from gitops_ctl.clusters.scheduling.sources.spec_rules import has_valid_selection
-from gitops_ctl.core.go_duration import parse_nanoseconds
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
+from gitops_ctl.clusters.scheduling.sources.spec_rules import get_nanoseconds, has_valid_selection
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_fields import (
+    get_strings,
+    get_time,
+)
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.label_selector import matches_selector
-from gitops_ctl.core.timestamps import from_rfc3339
 
 SourceKind = Literal["NodeLabels", "ConfigMap", "Webhook"]
 _KINDS: Final[tuple[tuple[str, SourceKind], ...]] = (
@@ -51,19 +54,19 @@ class TopologySource:
         spec = get_object(obj, "spec")
         source_type = next(((config, kind) for config, kind in _KINDS if spec.get(config) is not None), None)
         config = get_object(spec, source_type[0]) if source_type is not None else {}
-        ready = next((item for item in _conditions(obj) if get_str(item, "type") == "Ready"), {})
-        staleness_s = _parse_seconds(config.get("maxStaleness"))
+        ready = get_condition(get_object(obj, "status"), "Ready") or {}
+        staleness_s = _get_seconds(config, "maxStaleness")
         has_invalid_spec = get_str(ready, "reason") == "InvalidSpec"
         return cls(
             name=get_str(obj, "metadata", "name"),
             uid=get_str(obj, "metadata", "uid"),
             kind=None if source_type is None else source_type[1],
-            levels=tuple(level for level in get_list(spec, "levels") if isinstance(level, str)),
+            levels=get_strings(spec, "levels"),
             selector=get_object(spec, "nodeSelector"),
             write_prefix=get_str(spec, "additionalWritePrefix"),
             ready=(get_str(ready, "status"), get_str(ready, "reason")),
             max_staleness_s=staleness_s,
-            poll_interval_s=_parse_seconds(config.get("pollInterval")),
+            poll_interval_s=_get_seconds(config, "pollInterval"),
             usable_until=_expiry_time(obj, staleness_s) if has_invalid_spec and has_valid_selection(spec) else None,
         )
 
@@ -84,10 +87,7 @@ class TopologySource:
 
 def last_success(source: JsonObject) -> datetime | None:
     """Return when the last revision was applied, or None if there was none or the time is invalid."""
-    try:
-        return from_rfc3339(get_str(source, "status", "lastSuccessfulRefreshTime"))
-    except ValueError:
-        return None
+    return get_time(get_object(source, "status"), "lastSuccessfulRefreshTime")
 
 
 def _expiry_time(obj: JsonObject, staleness_s: float | None) -> datetime | None:
@@ -98,13 +98,6 @@ def _expiry_time(obj: JsonObject, staleness_s: float | None) -> datetime | None:
     return _NEVER_EXPIRES if staleness_s is None else succeeded_at + timedelta(seconds=staleness_s)
 
 
-def _conditions(obj: JsonObject) -> list[JsonObject]:
-    return [item for item in get_list(obj, "status", "conditions") if isinstance(item, dict)]
-
-
-def _parse_seconds(text: JsonValue) -> float | None:
-    try:
-        length = parse_nanoseconds(text) if isinstance(text, str) else 0
-    except ValueError:
-        return None
-    return length / _SECOND if length > 0 else None
+def _get_seconds(config: JsonObject, name: str) -> float | None:
+    length = get_nanoseconds(config, name)
+    return None if length is None else length / _SECOND

@@ -6,7 +6,8 @@ concurrently.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Sequence
+from functools import partial
 from typing import Final
 
 from gitops_ctl.clusters.scheduling.queues.model import FIELD_MANAGER
@@ -55,24 +56,22 @@ async def write_features(
 def _phases(plan: FeaturePlan, deps: TopologySourceDependencies) -> list[list[Write]]:
     """Return the writes in phases that run one after another. The order within a phase does not matter."""
     new = {_name(feature) for feature in plan.creates}
-    replaced = [_delete(delete, deps) for delete in plan.deletes if _name(delete) in new]
-    others = [_delete(delete, deps) for delete in plan.deletes if _name(delete) not in new]
-    written = [*(_create(create, deps) for create in plan.creates), *(_update(update, deps) for update in plan.updates)]
+    replaced: list[Write] = [partial(_delete, delete, deps) for delete in plan.deletes if _name(delete) in new]
+    others: list[Write] = [partial(_delete, delete, deps) for delete in plan.deletes if _name(delete) not in new]
+    written: list[Write] = [partial(_create, create, deps) for create in plan.creates]
+    written += [partial(_update, update, deps) for update in plan.updates]
     if deps.options.write_rate > 0:
         return [replaced, written, others]
     return [[*replaced, *others], written]
 
 
 async def _write_concurrently(writes: Sequence[Write]) -> None:
-    for batch in _batches(writes):
+    for start in range(0, len(writes), MAX_CONCURRENT_WRITES):
+        batch = writes[start : start + MAX_CONCURRENT_WRITES]
         done = await asyncio.gather(*(write() for write in batch), return_exceptions=True)
         failed = [item for item in done if isinstance(item, BaseException)]
         if failed:
             raise failed[0]
-
-
-def _batches(writes: Sequence[Write]) -> Iterator[Sequence[Write]]:
-    return (writes[start : start + MAX_CONCURRENT_WRITES] for start in range(0, len(writes), MAX_CONCURRENT_WRITES))
 
 
 async def _write_rate_limited(
@@ -88,35 +87,24 @@ async def _write_rate_limited(
         await deps.clock.sleep(gap_s)
 
 
-def _delete(feature: JsonObject, deps: TopologySourceDependencies) -> Write:
+async def _delete(feature: JsonObject, deps: TopologySourceDependencies) -> None:
     uid, version = (get_str(feature, "metadata", name) for name in ("uid", "resourceVersion"))
-
-    async def write() -> object:
-        deps.require_leader()
-        return await deps.client.delete(_path(feature), uid=uid, resource_version=version)
-
-    return write
+    deps.require_leader()
+    await deps.client.delete(_path(feature, _name(feature)), uid=uid, resource_version=version)
 
 
-def _create(feature: JsonObject, deps: TopologySourceDependencies) -> Write:
-    async def write() -> object:
-        deps.require_leader()
-        path = NODE_FEATURE.path(get_str(feature, "metadata", "namespace"))
-        return await deps.client.create(path, feature, manager=FIELD_MANAGER)
-
-    return write
+async def _create(feature: JsonObject, deps: TopologySourceDependencies) -> None:
+    deps.require_leader()
+    await deps.client.create(_path(feature), feature, manager=FIELD_MANAGER)
 
 
-def _update(feature: JsonObject, deps: TopologySourceDependencies) -> Write:
-    async def write() -> object:
-        deps.require_leader()
-        return await deps.client.replace(_path(feature), feature, manager=FIELD_MANAGER)
-
-    return write
+async def _update(feature: JsonObject, deps: TopologySourceDependencies) -> None:
+    deps.require_leader()
+    await deps.client.replace(_path(feature, _name(feature)), feature, manager=FIELD_MANAGER)
 
 
-def _path(feature: JsonObject) -> str:
-    return NODE_FEATURE.path(get_str(feature, "metadata", "namespace"), _name(feature))
+def _path(feature: JsonObject, name: str = "") -> str:
+    return NODE_FEATURE.path(get_str(feature, "metadata", "namespace"), name)
 
 
 def _name(feature: JsonObject) -> str:

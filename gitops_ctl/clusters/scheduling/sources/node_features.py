@@ -3,7 +3,7 @@
 Labels reach Nodes only through NFD; no plan in this module writes a Node.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
@@ -65,7 +65,7 @@ def get_node_name(feature: JsonObject) -> str:
 
 def is_owned(feature: JsonObject, source_uid: str) -> bool:
     """Return True if the source owns the NodeFeature: as its controller or, if it has none, by label and name."""
-    controller = _controller(feature)
+    controller = get_controller(feature)
     if controller is not None:
         return _is_source(controller, source_uid)
     node = get_node_name(feature)
@@ -96,7 +96,7 @@ def plan_features(
         live = existing.get(name)
         if live is None:
             creates.append(_build_feature(source, node, labels, namespace))
-        elif (controller := _controller(live)) is not None and not _is_source(controller, source.uid):
+        elif (controller := get_controller(live)) is not None and not _is_source(controller, source.uid):
             foreign.append(name)
         elif not _is_current(live, source, node, labels):
             updates.append(_repair(live, source, node, labels))
@@ -125,7 +125,8 @@ def _is_desired(feature: JsonObject, desired: Mapping[str, tuple[str, Labels]]) 
     return entry is not None and entry[0] == get_node_name(feature)
 
 
-def _controller(feature: JsonObject) -> JsonObject | None:
+def get_controller(feature: JsonObject) -> JsonObject | None:
+    """Return the owner reference that is marked as the controller, if any."""
     owners = get_objects(feature, "metadata", "ownerReferences")
     return next((owner for owner in owners if get_bool(owner, "controller")), None)
 
@@ -168,7 +169,7 @@ def _owner_reference(source: TopologySource) -> JsonObject:
 def _is_current(live: JsonObject, source: TopologySource, node: str, labels: Labels) -> bool:
     """Return True if no write is needed. An absent mapping counts as empty."""
     live_labels = get_object(live, "metadata", "labels")
-    owner = _controller(live)
+    owner = get_controller(live)
     return (
         owner is not None
         and get_str(owner, "name") == source.name
@@ -182,16 +183,13 @@ def _is_current(live: JsonObject, source: TopologySource, node: str, labels: Lab
 def _repair(live: JsonObject, source: TopologySource, node: str, labels: Labels) -> JsonObject:
     """Return the live object with our fields overwritten, keeping foreign labels, annotations and owners."""
     metadata = get_object(live, "metadata")
+    others = (owner for owner in get_objects(metadata, "ownerReferences") if not _is_source(owner, source.uid))
     return {
         **live,
         "metadata": {
             **metadata,
             "labels": {**get_object(metadata, "labels"), **_owner_labels(source, node)},
-            "ownerReferences": [*_other_owners(metadata, source.uid), _owner_reference(source)],
+            "ownerReferences": [*others, _owner_reference(source)],
         },
         "spec": {**get_object(live, "spec"), "features": _EMPTY_FEATURES, "labels": dict(labels)},
     }
-
-
-def _other_owners(metadata: JsonObject, uid: str) -> Iterator[JsonObject]:
-    return (owner for owner in get_objects(metadata, "ownerReferences") if not _is_source(owner, uid))

@@ -6,7 +6,6 @@ name, a UID or a resourceVersion), so a reconcile with stale data fails and is p
 """
 
 import asyncio
-from collections.abc import Sequence
 from contextlib import nullcontext
 from dataclasses import replace
 from datetime import datetime
@@ -29,10 +28,14 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition, truncate
 from gitops_ctl.core.errors import BlockedError, Conflict, NotFound, TerminalError
 from gitops_ctl.core.ids import NamespacedName, is_terminating
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_str
+from gitops_ctl.core.json_fields import (
+    get_strings,
+)
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.resources import NODE_FEATURE, TOPOLOGY_SOURCE
 from gitops_ctl.kube.runtime.leader_election import LeadershipLost
+from gitops_ctl.kube.runtime.status import apply_status
 
 CACHE_RETRY_S: Final = 30.0
 """Requeue delay while the caches are incomplete. The controller requeues earlier once they are ready."""
@@ -74,7 +77,7 @@ class TopologySourceReconciler:
         if is_terminating(obj) and step is LifecycleStep.NOTHING:
             return None
         if step is LifecycleStep.ADD_FINALIZER:
-            obj = await self._set_finalizers(obj, [*_finalizers(obj), SOURCE_FINALIZER])
+            obj = await self._set_finalizer(obj, is_present=True)
         cluster = await self._read_inputs(obj, step)
         if cluster is None:
             return CACHE_RETRY_S
@@ -86,7 +89,7 @@ class TopologySourceReconciler:
             plan = await self._plan(obj, read, cluster, now)
             obj = await self._write_features(obj, plan, read)
         if step is LifecycleStep.REMOVE_FEATURES:
-            obj = await self._set_finalizers(obj, [item for item in _finalizers(obj) if item != SOURCE_FINALIZER])
+            obj = await self._set_finalizer(obj, is_present=False)
         if plan.decision is None:
             return None
         await self._write_status(obj, plan, now)
@@ -178,15 +181,9 @@ class TopologySourceReconciler:
         """Replace the status that was read. Return None if the source was deleted."""
         self._deps.require_leader()
         metadata = {name: get_str(obj, "metadata", name) for name in ("name", "uid", "resourceVersion")}
-        body: dict[str, JsonValue] = {"apiVersion": TOPOLOGY_SOURCE.gvk.api_version, "kind": TOPOLOGY_SOURCE.gvk.kind}
-        body |= {"metadata": metadata, "status": status}
         try:
-            return await self._deps.client.apply(
-                TOPOLOGY_SOURCE.path(name=metadata["name"]),
-                body,
-                manager=FIELD_MANAGER,
-                force=True,
-                subresource="status",
+            return await apply_status(
+                self._deps.client, TOPOLOGY_SOURCE, metadata, status, manager=FIELD_MANAGER, force=True
             )
         except NotFound:
             return None
@@ -205,11 +202,13 @@ class TopologySourceReconciler:
         )
         self._deps.emit(obj, "Normal" if is_ready else "Warning", get_str(after, "reason"), note)
 
-    async def _set_finalizers(self, obj: JsonObject, finalizers: Sequence[str]) -> JsonObject:
-        """Set the finalizers and return the updated source, or the given one if it was deleted."""
+    async def _set_finalizer(self, obj: JsonObject, *, is_present: bool) -> JsonObject:
+        """Add or remove our finalizer and return the updated source, or the given one if it was deleted."""
         self._deps.require_leader()
         version = get_str(obj, "metadata", "resourceVersion")
-        patch: JsonObject = {"metadata": {"resourceVersion": version, "finalizers": list(finalizers)}}
+        others = [item for item in get_strings(get_object(obj, "metadata"), "finalizers") if item != SOURCE_FINALIZER]
+        finalizers = [*others, SOURCE_FINALIZER] if is_present else others
+        patch: JsonObject = {"metadata": {"resourceVersion": version, "finalizers": finalizers}}
         path = TOPOLOGY_SOURCE.path(name=get_str(obj, "metadata", "name"))
         try:
             return await self._deps.client.patch_merge(path, patch, manager=FIELD_MANAGER)
@@ -234,7 +233,3 @@ def _note_write_rate(decision: SourceDecision, plan: SourcePlan, options: Schedu
 def _stable_fields(status: JsonObject) -> JsonObject:
     """Drop the fields that differ between equivalent reconciles, so that a lagging watch triggers nothing."""
     return {name: value for name, value in status.items() if name not in _VOLATILE_FIELDS}
-
-
-def _finalizers(obj: JsonObject) -> list[str]:
-    return [item for item in get_list(obj, "metadata", "finalizers") if isinstance(item, str)]

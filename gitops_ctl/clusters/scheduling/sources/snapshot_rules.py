@@ -90,11 +90,8 @@ def is_writable(key: str, write_prefix: str) -> bool:
 
 def _check_content(snapshot: Snapshot, scope: SourceScope, options: SchedulingOptions) -> Iterator[SnapshotProblem]:
     if snapshot.api_version != SNAPSHOT_API_VERSION:
-        yield SnapshotProblem(
-            SnapshotRule.API_VERSION,
-            f"apiVersion must be {SNAPSHOT_API_VERSION}",
-            position=snapshot.position("apiVersion"),
-        )
+        message = f"apiVersion must be {SNAPSHOT_API_VERSION}"
+        yield SnapshotProblem(SnapshotRule.API_VERSION, message, position=snapshot.position("apiVersion"))
     if is_blank(snapshot.revision):
         yield SnapshotProblem(
             SnapshotRule.REVISION, "revision must not be blank", position=snapshot.position("revision")
@@ -108,12 +105,8 @@ def _check_content(snapshot: Snapshot, scope: SourceScope, options: SchedulingOp
     for node, labels in snapshot.nodes.items():
         reason = "" if node in tolerated else _check_node(node, scope)
         if reason:
-            yield SnapshotProblem(
-                SnapshotRule.NODE_SELECTED,
-                f"node {_safe_name(node)} {reason}",
-                node,
-                position=snapshot.position("nodes", node),
-            )
+            message = f"node {_safe_name(node)} {reason}"
+            yield SnapshotProblem(SnapshotRule.NODE_SELECTED, message, node, position=snapshot.position("nodes", node))
         yield from _label_problems(snapshot, node, labels, scope)
     for conflict in find_parent_conflicts(snapshot.nodes, scope.levels):
         position = snapshot.position("nodes", conflict.node, scope.levels[conflict.level])
@@ -147,29 +140,14 @@ def _label_problems(snapshot: Snapshot, node: str, labels: Labels, scope: Source
         position = snapshot.position("nodes", node, key)
         level = scope.levels.index(key) if key in scope.levels else len(scope.levels)
         if key not in scope.levels:
-            yield SnapshotProblem(
-                SnapshotRule.DECLARED_LEVEL,
-                f"{_describe_label(key, node)} is not one of spec.levels",
-                node,
-                level,
-                position,
-            )
+            message = f"{_describe_label(key, node)} is not one of spec.levels"
+            yield SnapshotProblem(SnapshotRule.DECLARED_LEVEL, message, node, level, position)
         if key not in READ_ONLY_PARENTS and not is_writable(key, scope.write_prefix):
-            yield SnapshotProblem(
-                SnapshotRule.WRITABLE_KEY,
-                f"{_describe_label(key, node)} is not a label that a source may write",
-                node,
-                level,
-                position,
-            )
+            message = f"{_describe_label(key, node)} is not a label that a source may write"
+            yield SnapshotProblem(SnapshotRule.WRITABLE_KEY, message, node, level, position)
         if not is_label_value(value):
-            yield SnapshotProblem(
-                SnapshotRule.LABEL_VALUE,
-                f"the value of {_describe_label(key, node)} is not a valid label value",
-                node,
-                level,
-                position,
-            )
+            message = f"the value of {_describe_label(key, node)} is not a valid label value"
+            yield SnapshotProblem(SnapshotRule.LABEL_VALUE, message, node, level, position)
         missing = next((coarser for coarser in scope.levels[:level] if coarser not in labels), None)
         if key in scope.levels and missing is not None:
             message = f"node {_safe_name(node)} has {key} but not the coarser {missing}"

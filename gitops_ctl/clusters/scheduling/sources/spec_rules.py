@@ -146,7 +146,7 @@ def _webhook_problems(config: JsonObject, options: SchedulingOptions) -> Iterato
         yield "webhook.url", problem
     for name in _DURATIONS:
         yield from _duration_problems(config, "webhook", name)
-    poll, timeout = _get_duration(config, "pollInterval"), _get_duration(config, "timeout")
+    poll, timeout = get_nanoseconds(config, "pollInterval"), get_nanoseconds(config, "timeout")
     if poll is not None and timeout is not None and timeout > poll:
         yield "webhook.timeout", "must not be longer than pollInterval"
     if options.short_staleness == "refuse" and _is_short(config):
@@ -184,7 +184,8 @@ def _duration_problems(config: JsonObject, type_name: str, name: str) -> Iterato
         yield f"{type_name}.{name}", "must be longer than zero"
 
 
-def _get_duration(config: JsonObject, name: str) -> int | None:
+def get_nanoseconds(config: JsonObject, name: str) -> int | None:
+    """Return a duration field, or None unless it is valid and longer than zero."""
     text = config.get(name)
     try:
         length = parse_nanoseconds(text) if isinstance(text, str) else 0
@@ -194,5 +195,5 @@ def _get_duration(config: JsonObject, name: str) -> int | None:
 
 
 def _is_short(webhook: JsonObject) -> bool:
-    poll, staleness = _get_duration(webhook, "pollInterval"), _get_duration(webhook, "maxStaleness")
+    poll, staleness = get_nanoseconds(webhook, "pollInterval"), get_nanoseconds(webhook, "maxStaleness")
     return poll is not None and staleness is not None and staleness < poll

@@ -15,7 +15,7 @@ from gitops_ctl.clusters.scheduling.sources.node_features import Overlap
 from gitops_ctl.clusters.scheduling.sources.snapshot import SnapshotProblem, SnapshotRule
 from gitops_ctl.clusters.scheduling.sources.spec_rules import SpecProblem
 from gitops_ctl.core.conditions import Condition, merge_conditions
-from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
 
 CONFLICT_S: Final = 60.0
@@ -233,8 +233,7 @@ def build_source_status(
 
     The time of the last success is renewed on every success, even for an unchanged revision, and is kept after expiry.
     """
-    stored = source.get("status")
-    before: JsonObject = stored if isinstance(stored, dict) else {}
+    before = get_object(source, "status")
     status: dict[str, JsonValue] = {
         "observedGeneration": generation,
         "sourceKind": TopologySource.from_json(source).kind or "",

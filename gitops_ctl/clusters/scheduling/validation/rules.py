@@ -22,6 +22,9 @@ from gitops_ctl.clusters.scheduling.validation.queues import check_queue, is_man
 from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOURCE, snapshot_problems
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.json_fields import (
+    get_str_map,
+)
 from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic, Severity
 from gitops_ctl.documents.loader import Document
@@ -117,8 +120,8 @@ def check_queue_document(document: Document) -> Iterator[ObjectDiagnostic]:
 
 def check_config_map(document: Document) -> Iterator[ObjectDiagnostic]:
     """Reject a ConfigMap above the API server's size limit before a Sync tries to apply it."""
-    texts = (value for value in get_object(document.tree, "data").values() if isinstance(value, str))
-    encoded = (value for value in get_object(document.tree, "binaryData").values() if isinstance(value, str))
+    texts = get_str_map(document.tree, "data").values()
+    encoded = get_str_map(document.tree, "binaryData").values()
     size = sum(len(text.encode(errors="replace")) for text in texts)
     size += sum(len(text.rstrip("=")) * 3 // 4 for text in encoded)
     if size > MAX_CONFIG_MAP_BYTES:

@@ -15,7 +15,10 @@ from gitops_ctl.clusters.scheduling.sources.snapshot_rules import SourceScope, c
 from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_fields import (
+    get_str_map,
+)
+from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, compose
@@ -58,7 +61,7 @@ def snapshot_problems(
         if document.id.group_kind == CONFIG_MAP
         for usage in usages
         if (document.id.namespace or default_namespace, document.id.name) == (usage.namespace, usage.name)
-        for problem in _validate(document, usage, _SnapshotValidator(options, nodes))
+        for problem in _validate(document, usage, options, nodes)
     )
 
 
@@ -78,26 +81,22 @@ def _find_references(documents: tuple[Document, ...], options: SchedulingOptions
             )
 
 
-class _SnapshotValidator(NamedTuple):
-    """Validates snapshots. `nodes` holds labels by Node name, or None when offline."""
-
-    options: SchedulingOptions
-    nodes: Mapping[str, Labels] | None
-
-    def problems(self, text: str, source: TopologySource) -> tuple[SnapshotProblem, ...]:
-        """Return the snapshot's problems. If it cannot be decoded, return only the decoding problems."""
-        decoded = decode(text)
-        if decoded.snapshot is None:
-            return decoded.problems
-        nodes = self.nodes
-        selected = None if nodes is None else {name: nodes[name] for name in nodes if source.selects(nodes[name])}
-        scope = SourceScope(source.levels, source.write_prefix, selected, frozenset(nodes or ()))
-        content = content_problems(decoded.snapshot, scope, options=self.options)
-        return (*content, *publish_problems(decoded.snapshot, scope))
+def _check_text(
+    text: str, source: TopologySource, options: SchedulingOptions, nodes: Mapping[str, Labels] | None
+) -> tuple[SnapshotProblem, ...]:
+    """Return the snapshot's problems. If it cannot be decoded, return only the decoding problems."""
+    decoded = decode(text)
+    if decoded.snapshot is None:
+        return decoded.problems
+    selected = None if nodes is None else {name: nodes[name] for name in nodes if source.selects(nodes[name])}
+    scope = SourceScope(source.levels, source.write_prefix, selected, frozenset(nodes or ()))
+    return (*content_problems(decoded.snapshot, scope, options=options), *publish_problems(decoded.snapshot, scope))
 
 
-def _validate(document: Document, usage: _SnapshotReference, validator: _SnapshotValidator) -> Iterator[Diagnostic]:
-    text = _text(document.tree, usage.key)
+def _validate(
+    document: Document, usage: _SnapshotReference, options: SchedulingOptions, nodes: Mapping[str, Labels] | None
+) -> Iterator[Diagnostic]:
+    text = get_str_map(document.tree, "data").get(usage.key)
     if usage.key in get_object(document.tree, "binaryData"):
         message = f"source {usage.source.name} reads its snapshot from data, never from binaryData"
         yield _problem(
@@ -112,7 +111,7 @@ def _validate(document: Document, usage: _SnapshotReference, validator: _Snapsho
         message = "a snapshot must be a literal block scalar (|), so that its lines match the lines of the file"
         yield _problem(document, message, document.where(format_pointer(("data", usage.key))), "data", usage.key)
         return
-    for problem in validator.problems(text, usage.source):
+    for problem in _check_text(text, usage.source, options, nodes):
         message = f"invalid snapshot for TopologySource {usage.source.name}: {block.describe(problem)}"
         yield _problem(document, message, block.file_position(problem.position), "data", usage.key, hint=problem.hint)
 
@@ -125,11 +124,6 @@ def _missing_key(document: Document, usage: _SnapshotReference) -> Iterator[Diag
     hint = "make spec.configMap.key of the source match the key in the ConfigMap's data"
     yield document.to_diagnostic(ObjectDiagnostic(ErrorCode.RULE, message, "/data", hint=hint))
     yield usage.document.to_diagnostic(ObjectDiagnostic(ErrorCode.RULE, message, "/spec/configMap/key", hint=hint))
-
-
-def _text(obj: JsonObject, key: str) -> str | None:
-    value = get_object(obj, "data").get(key)
-    return value if isinstance(value, str) else None
 
 
 def _problem(document: Document, message: str, position: tuple[int, int], *path: str, hint: str = "") -> Diagnostic:

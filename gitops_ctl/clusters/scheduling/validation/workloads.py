@@ -24,11 +24,6 @@ class LevelRequirement(NamedTuple):
     pointer: str
 
 
-def find_requirements(obj: JsonObject) -> Iterator[LevelRequirement]:
-    """Yield every level that an object or its Pod templates require."""
-    yield from _walk(obj, ())
-
-
 def get_local_queue(obj: JsonObject) -> str:
     """Return an object's LocalQueue as namespace/name; empty if it names none."""
     name = get_str(obj, "metadata", "labels", QUEUE_NAME)
@@ -47,13 +42,14 @@ def check_required_levels(document: Document) -> Iterator[ObjectDiagnostic]:
             yield ObjectDiagnostic(ErrorCode.RULE, message, requirement.pointer, hint)
 
 
-def _walk(value: JsonValue, path: tuple[str, ...]) -> Iterator[LevelRequirement]:
+def find_requirements(value: JsonValue, path: tuple[str, ...] = ()) -> Iterator[LevelRequirement]:
+    """Yield every level that an object or its Pod templates require."""
     if isinstance(value, Mapping):
         level = get_object(value, "metadata", "annotations").get(REQUIRED_TOPOLOGY)
         if isinstance(level, str):
             yield LevelRequirement(level, format_pointer((*path, "metadata", "annotations", REQUIRED_TOPOLOGY)))
         for name, child in value.items():
-            yield from _walk(child, (*path, name))
+            yield from find_requirements(child, (*path, name))
     elif isinstance(value, list | tuple):
         for index, child in enumerate(value):
-            yield from _walk(child, (*path, str(index)))
+            yield from find_requirements(child, (*path, str(index)))

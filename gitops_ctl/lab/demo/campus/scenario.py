@@ -99,18 +99,9 @@ class CampusScenario:
         demo, accepted, before = self._demo, self._demo.head(), self._read_running()
         self._edit(_ACCESS_FILE, "name: printers", "name: servers")
         commit = await demo.commit("Use VLAN 30 for servers", author=PLATFORM)
-
-        async def is_rejected() -> bool:
-            status = get_object(await demo.get_source(), "status")
-            return (get_str(status, "rejected", "commit"), get_str(status, "accepted", "revision")) == (
-                commit,
-                accepted,
-            )
-
-        await demo.wait_until(f"{commit[:12]} is rejected and {accepted[:12]} stays in force", is_rejected)
+        await demo.wait_until_rejected(commit, accepted=accepted)
         demo.kubectl("get", "gitsources", "-n", DEVICE_NAMESPACE)
-        rejected = get_object(await demo.get_source(), "status", "rejected")
-        demo.show("\n".join(f"{field}: {get_str(rejected, field)}" for field in ("path", "rule", "hint")))
+        await demo.show_rejection()
         require(self._read_running() == before, "a rejected commit changed a switch")
         self._require_vlans(_ALL_VLANS)
 
@@ -118,8 +109,7 @@ class CampusScenario:
         """Change the raw data, show the changed lines, and resolve again."""
         demo = self._demo
         demo.repository.replace(file, {old: new})
-        demo.show(f"$ git diff {file}")
-        demo.show(demo.git.run("diff", "--unified=1", file).partition(f"+++ b/{file}\n")[2])
+        demo.show_diff(file, context=1)
         self._resolve()
 
     def _resolve(self, *options: str) -> None:

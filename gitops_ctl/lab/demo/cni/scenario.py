@@ -231,10 +231,8 @@ class MigrationScenario:
     def _require_control_planes_first(self) -> None:
         roles = {machine.name: machine.role for machine in list_example_machines()}
         order = [roles[name] for name in self._done]
-        if sorted(self._done) != sorted(roles) or order != sorted(order):
-            raise TerminalError(
-                f"the machines finished in an unexpected order: {', '.join(self._done)}", code=ErrorCode.LOCAL_SYSTEM
-            )
+        is_expected = sorted(self._done) == sorted(roles) and order == sorted(order)
+        require(is_expected, f"the machines finished in an unexpected order: {', '.join(self._done)}")
 
     async def _wait_for_pull_request_link(self, target: str) -> None:
         async def names_it() -> bool:

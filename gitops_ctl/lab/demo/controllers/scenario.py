@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Iterator
 from typing import Final
 
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_objects, get_str
 from gitops_ctl.lab.demo.controllers.environment import CONTROLLER, NAMESPACE, ControllersDriver
 from gitops_ctl.lab.demo.driver import require
 from gitops_ctl.lab.demo.repository import APPROVER, NETWORK
@@ -89,15 +89,13 @@ class ControllersScenario:
             return get_str(await demo.get_source(), "status", "rejected", "commit") == commit
 
         await demo.wait_until(f"{commit[:12]} is rejected", is_rejected)
-        rejected = get_object(await demo.get_source(), "status", "rejected")
-        demo.show("\n".join(f"{field}: {get_str(rejected, field)}" for field in ("path", "rule", "hint")))
+        await demo.show_rejection()
         self._require_changes(_ENTRIES)
 
     async def _set_mode(self, old: str, new: str, *, author: str) -> str:
         demo = self._demo
         demo.repository.replace(_CONFIG_FILE, {f"mode: {old}": f"mode: {new}"})
-        demo.show(f"$ git diff {_CONFIG_FILE}")
-        demo.show(demo.git.run("diff", "--unified=0", _CONFIG_FILE).partition(f"+++ b/{_CONFIG_FILE}\n")[2])
+        demo.show_diff(_CONFIG_FILE, context=0)
         return await demo.commit(f"Set the Catalyst Center to {new} mode", author=author)
 
     async def _check_now(self) -> None:

@@ -47,16 +47,8 @@ class LabScenario:
         demo = self._demo
         path = "/api/v1/namespaces/network/configmaps/site-a-targets"
         before = get_str(await demo.client.get(path), "data", "config.yaml")
-        demo.kubectl(
-            "patch",
-            "configmap",
-            "site-a-targets",
-            "-n",
-            "network",
-            "--type=merge",
-            "-p",
-            '{"data":{"config.yaml":"hand-made"}}',
-        )
+        patch = '{"data":{"config.yaml":"hand-made"}}'
+        demo.kubectl("patch", "configmap", "site-a-targets", "-n", "network", "--type=merge", "-p", patch)
 
         async def repaired() -> bool:
             return get_str(await demo.client.get(path), "data", "config.yaml") == before
@@ -69,14 +61,7 @@ class LabScenario:
         accepted = demo.head()
         demo.repository.replace("clusters/lab/rbac/readers.yaml", {"[get, list, watch]": "[get, list, watch, delete]"})
         commit = await demo.commit("Let readers delete", author=NETWORK)
-
-        async def rejected() -> bool:
-            status = get_object(await demo.get_source(), "status")
-            return (
-                get_str(status, "rejected", "commit") == commit and get_str(status, "accepted", "revision") == accepted
-            )
-
-        await demo.wait_until(f"{commit[:12]} is rejected and {accepted[:12]} stays in force", rejected)
+        await demo.wait_until_rejected(commit, accepted=accepted)
         await demo.status()
 
     async def withdraw_commit(self) -> None:

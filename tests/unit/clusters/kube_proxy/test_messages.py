@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+from msgspec import structs
 
 from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus, describe_awaiting, describe_success
 from gitops_ctl.clusters.kube_proxy.model import Mode
@@ -15,7 +16,7 @@ MACHINES = {"cp-1": ObservedMachine("cp-1", reachable=True, prism_port=7445)}
 
 def seen(**changes: object) -> ClusterObservation:
     return ClusterObservation(
-        at=BEGIN, cilium=replace(ObservedCilium(present=True, value="false"), **changes), machines=MACHINES
+        at=BEGIN, cilium=structs.replace(ObservedCilium(present=True, value="false"), **changes), machines=MACHINES
     )  # type: ignore[arg-type]
 
 
@@ -44,7 +45,7 @@ def test_the_live_value_is_shown_as_it_is(value: str | None, text: str) -> None:
 
 
 def test_another_port_of_kube_prism_is_the_one_that_is_asked_for() -> None:
-    other = replace(seen(), machines={"cp-1": ObservedMachine("cp-1", reachable=True, prism_port=7446)})
+    other = structs.replace(seen(), machines={"cp-1": ObservedMachine("cp-1", reachable=True, prism_port=7446)})
     assert "k8sServicePort: 7446" in describe_awaiting(other, target=Mode.REPLACED, location=PLACE)
 
 

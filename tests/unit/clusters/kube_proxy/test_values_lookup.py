@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from msgspec import structs
 
 from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.clusters.kube_proxy.decode import parse_cluster, parse_operation
@@ -135,7 +136,7 @@ async def test_values_that_are_found_become_a_proposal_with_exactly_their_edits(
 
 def with_cilium(operation: Operation, **seen: Any) -> Operation:
     before = observed(operation)
-    return replace(operation, observed=replace(before, cilium=replace(before.cilium, **seen)))
+    return replace(operation, observed=structs.replace(before, cilium=structs.replace(before.cilium, **seen)))
 
 
 async def test_the_proposal_does_not_move_agents_from_their_live_host_to_kube_prism(repository: Repository) -> None:
@@ -145,7 +146,7 @@ async def test_the_proposal_does_not_move_agents_from_their_live_host_to_kube_pr
     operation = with_cilium(operation, service_host="192.0.2.10")
     obj: Any = await repository.desk.desired_proposal(cluster, operation, bench.authority)
     assert [change["pointer"] for change in obj["spec"]["changes"]] == ["/kubeProxyReplacement"]
-    unread = replace(operation, observed=replace(observed(operation), cilium=None))
+    unread = replace(operation, observed=structs.replace(observed(operation), cilium=None))
     assert await repository.desk.desired_proposal(cluster, unread, bench.authority) is None
 
 

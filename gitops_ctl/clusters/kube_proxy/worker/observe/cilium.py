@@ -19,14 +19,16 @@ from gitops_ctl.clusters.kube_proxy.worker.observe.rollout_status import (
     MAX_NAMES,
     daemonset_counts,
     deployment_counts,
-    is_ready,
-    matches_template,
+    list_lagging_pods,
     template_generation,
 )
 from gitops_ctl.core.conditions import truncate
+from gitops_ctl.core.json_fields import (
+    get_time,
+)
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.label_selector import matches_selector
-from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.core.timestamps import to_rfc3339
 
 KEY: Final = "kube-proxy-replacement"
 CHECKSUM: Final = "cilium.io/cilium-configmap-checksum"
@@ -95,7 +97,7 @@ def observe_cilium(objects: CiliumObjects) -> CiliumObservation:
         ),
         config_written_at=_format_time(_config_write_time(config or EMPTY)),
         oldest_agent_start=_format_time(_oldest_start(objects)),
-        lagging=_lagging_pods(objects),
+        lagging=list_lagging_pods(daemonset or EMPTY, objects.pods),
         overrides=tuple(_find_overrides(objects))[:MAX_NAMES],
         version=version,
         service_host=_optional(_service_host(objects)),
@@ -142,7 +144,7 @@ def _oldest_start(objects: CiliumObjects) -> datetime | None:
 def _agent_start(pod: JsonObject) -> datetime | None:
     for status in get_objects(pod, "status", "containerStatuses"):
         if get_str(status, "name") == AGENT:
-            return _parse_time(get_str(status, "state", "running", "startedAt"))
+            return get_time(get_object(status, "state", "running"), "startedAt")
     return None
 
 
@@ -154,29 +156,12 @@ def _config_write_time(config: JsonObject) -> datetime | None:
 
 def _latest_write(managed: Sequence[JsonObject], path: tuple[str, ...]) -> datetime | None:
     """Return the last write by a field manager that owns something at `path`."""
-    times = (_parse_time(get_str(entry, "time")) for entry in managed if _owns(entry, path))
-    return max((time for time in times if time is not None), default=None)
-
-
-def _owns(entry: JsonObject, path: tuple[str, ...]) -> bool:
-    return not path or path[-1] in get_object(entry, "fieldsV1", *path[:-1])
+    owners = (entry for entry in managed if not path or path[-1] in get_object(entry, "fieldsV1", *path[:-1]))
+    return max(filter(None, (get_time(entry, "time") for entry in owners)), default=None)
 
 
 def _format_time(time: datetime | None) -> str | None:
     return to_rfc3339(time) if time is not None else None
-
-
-def _parse_time(text: str) -> datetime | None:
-    try:
-        return from_rfc3339(text).replace(microsecond=0)
-    except ValueError:
-        return None
-
-
-def _lagging_pods(objects: CiliumObjects) -> tuple[str, ...]:
-    generation = template_generation(objects.daemonset or EMPTY)
-    late = [pod for pod in objects.pods if not is_ready(pod) or not matches_template(pod, generation)]
-    return tuple(sorted(get_str(pod, "metadata", "name") for pod in late))[:MAX_NAMES]
 
 
 def _find_overrides(objects: CiliumObjects) -> Iterator[NodeOverride]:

@@ -18,11 +18,8 @@ from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy_objects import (
     object_path,
 )
 from gitops_ctl.clusters.kube_proxy.worker.observe.rollout_status import (
-    MAX_NAMES,
     daemonset_counts,
-    is_ready,
-    matches_template,
-    template_generation,
+    list_lagging_pods,
 )
 from gitops_ctl.clusters.talos.manifests import FIELD_MANAGER, NAMESPACE, is_kube_proxy_object
 from gitops_ctl.core.errors import GitopsError
@@ -94,9 +91,8 @@ async def read_kube_proxy(client: KubeClient) -> KubeProxyState:
     objects.extend(sorted(item for item in config_maps.items if item is not None))
     pods = (await client.list_all(PODS, label_selector=POD_LABELS)).items
     daemonset = named[NAMED.index(DAEMON_SET)]
-    generation = template_generation(daemonset) if daemonset is not None else 0
-    lagging = [pod for pod in pods if not is_ready(pod) or not matches_template(pod, generation)]
-    return KubeProxyState(daemonset, tuple(objects), _names(pods), _names(lagging)[:MAX_NAMES])
+    names = tuple(sorted(get_str(pod, "metadata", "name") for pod in pods))
+    return KubeProxyState(daemonset, tuple(objects), names, list_lagging_pods(daemonset or {}, pods))
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,7 +144,3 @@ async def restore_objects(
 
 def _config_map(obj: JsonObject) -> ProxyObject | None:
     return ProxyObject.from_json(obj) if is_kube_proxy_object(obj) else None
-
-
-def _names(pods: Sequence[JsonObject]) -> tuple[str, ...]:
-    return tuple(sorted(get_str(pod, "metadata", "name") for pod in pods))

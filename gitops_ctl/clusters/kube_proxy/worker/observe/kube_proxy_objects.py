@@ -1,6 +1,6 @@
 """The kinds of the kube-proxy objects, their order, and their representation in a status.
 
-`talos.manifests` decides which objects belong to kube-proxy.
+`clusters.talos.manifests` decides which objects belong to kube-proxy.
 """
 
 from collections.abc import Iterable, Mapping

@@ -38,7 +38,7 @@ CONTROL_PLANE_SERVICES: Final = ("kubelet", "etcd", "apid", "machined")
 
 
 class MachineConnection(Protocol):
-    """A connection to one machine; implemented by `talos.client.TalosClient`."""
+    """A connection to one machine; implemented by `clusters.talos.client.TalosClient`."""
 
     async def require_identity(self) -> MachineIdentity: ...
     async def machine_config(self, resource_id: Literal["v1alpha1", "persistent"]) -> bytes: ...

@@ -1,10 +1,12 @@
 """Read the rollout progress of a DaemonSet or Deployment."""
 
+from collections.abc import Iterable
 from typing import Final
 
 from gitops_ctl.api.talos.observed import WorkloadCounts
+from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.ids import is_terminating
-from gitops_ctl.core.json_value import JsonObject, get_int, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 
 TEMPLATE_GENERATION: Final = "deprecated.daemonset.template.generation"
 """Annotation in which the API server counts the changes of a DaemonSet's pod template."""
@@ -47,17 +49,14 @@ def template_generation(daemonset: JsonObject) -> int:
     return int(text) if text.isdigit() else get_int(daemonset, "metadata", "generation")
 
 
-def is_ready(pod: JsonObject) -> bool:
-    """Return True if a pod is Ready and not terminating."""
-    if is_terminating(pod):
-        return False
-    return any(
-        get_str(item, "type") == "Ready" and get_str(item, "status") == "True"
-        for item in get_objects(pod, "status", "conditions")
+def list_lagging_pods(daemonset: JsonObject, pods: Iterable[JsonObject]) -> tuple[str, ...]:
+    """Return the first of the pods that are not Ready, are terminating, or come from another template generation."""
+    current = ("", str(template_generation(daemonset)))
+    late = (
+        pod
+        for pod in pods
+        if is_terminating(pod)
+        or not is_true(get_object(pod, "status"), "Ready")
+        or get_str(pod, "metadata", "labels", _POD_GENERATION) not in current
     )
-
-
-def matches_template(pod: JsonObject, generation: int) -> bool:
-    """Return True if a pod was created from that template generation, or has no generation label."""
-    text = get_str(pod, "metadata", "labels", _POD_GENERATION)
-    return not text or text == str(generation)
+    return tuple(sorted(get_str(pod, "metadata", "name") for pod in late))[:MAX_NAMES]

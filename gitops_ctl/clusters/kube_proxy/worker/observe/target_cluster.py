@@ -162,11 +162,8 @@ class TargetCluster:
             await self._close()
 
     async def _close(self) -> None:
-        self._client, self._kubeconfig_data, self._tls = (
-            None,
-            b"",
-            None,
-        )  # first, so no watch starts on a closing client
+        self._client = None  # first, so no watch starts on a closing client
+        self._kubeconfig_data, self._tls = b"", None
         for task in self._watches:
             task.cancel()
         await asyncio.gather(*self._watches, return_exceptions=True)

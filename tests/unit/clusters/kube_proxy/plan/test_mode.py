@@ -4,6 +4,7 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from msgspec import structs
 
 from gitops_ctl.clusters.kube_proxy.model import Baseline, Cluster, ClusterRecord, Mode
 from gitops_ctl.clusters.kube_proxy.observed import (
@@ -63,7 +64,7 @@ def test_old_and_new_values_have_their_meaning(value: str | None, meaning: Repla
 
 def test_the_live_value_wins_over_status_and_spec() -> None:
     cluster = Cluster(NamespacedName("lab", "north"), "u", Mode.REPLACED, "", ClusterRecord(mode=Mode.REPLACED))
-    assert current_mode(cluster, seen(replace(GOOD, value="false"))) is Mode.ENABLED
+    assert current_mode(cluster, seen(structs.replace(GOOD, value="false"))) is Mode.ENABLED
     assert current_mode(cluster, seen(ObservedCilium(present=False))) is Mode.REPLACED
     assert current_mode(replace(cluster, record=ClusterRecord()), None) is Mode.REPLACED
     assert current_mode(replace(cluster, record=ClusterRecord(mode=Mode.ENABLED)), None) is Mode.ENABLED
@@ -71,28 +72,28 @@ def test_the_live_value_wins_over_status_and_spec() -> None:
 
 def test_everything_together_is_a_side_that_serves() -> None:
     assert check_cilium(seen(GOOD), Mode.REPLACED, BEFORE) == ()
-    assert check_cilium(seen(replace(GOOD, value=None)), Mode.ENABLED, BEFORE) == ()
+    assert check_cilium(seen(structs.replace(GOOD, value=None)), Mode.ENABLED, BEFORE) == ()
 
 
 @pytest.mark.parametrize(
     "agents",
     [
-        replace(FULL, observed_generation=2),
-        replace(FULL, updated=4),
-        replace(FULL, ready=4),
-        replace(FULL, available=4),
-        replace(FULL, current=6),
+        structs.replace(FULL, observed_generation=2),
+        structs.replace(FULL, updated=4),
+        structs.replace(FULL, ready=4),
+        structs.replace(FULL, available=4),
+        structs.replace(FULL, current=6),
         RollOutCounts(1, 1),
     ],
 )
 def test_agents_that_are_not_all_there_are_not_ready_and_none_at_all_neither(agents: RollOutCounts) -> None:
-    assert check_cilium(seen(replace(GOOD, agents=agents)), Mode.REPLACED, BEFORE) == (
+    assert check_cilium(seen(structs.replace(GOOD, agents=agents)), Mode.REPLACED, BEFORE) == (
         "the Cilium agents are rolling out",
     )
 
 
 def test_a_true_value_and_a_complete_daemon_set_prove_nothing_while_the_agents_are_old() -> None:
-    old = replace(
+    old = structs.replace(
         GOOD,
         checksum="",
         template_written=AT - timedelta(days=3),
@@ -105,33 +106,35 @@ def test_a_true_value_and_a_complete_daemon_set_prove_nothing_while_the_agents_a
 
 
 def test_each_of_the_three_proofs_shows_a_restart() -> None:
-    bare = replace(GOOD, checksum="", oldest_start=None, template_generation=4)
+    bare = structs.replace(GOOD, checksum="", oldest_start=None, template_generation=4)
     assert find_restart_proof(bare, BEFORE) == ""
-    assert find_restart_proof(replace(bare, checksum="two"), BEFORE) == "checksum"
-    assert find_restart_proof(replace(bare, oldest_start=AT + timedelta(seconds=1)), BEFORE) == "containers"
-    assert find_restart_proof(replace(bare, checksum="one", template_generation=5), BEFORE) == "generation"
+    assert find_restart_proof(structs.replace(bare, checksum="two"), BEFORE) == "checksum"
+    assert find_restart_proof(structs.replace(bare, oldest_start=AT + timedelta(seconds=1)), BEFORE) == "containers"
+    assert find_restart_proof(structs.replace(bare, checksum="one", template_generation=5), BEFORE) == "generation"
 
 
 def test_the_same_second_is_not_later() -> None:
-    bare = replace(GOOD, checksum="", template_generation=4)
-    assert find_restart_proof(replace(bare, oldest_start=AT + timedelta(milliseconds=900)), BEFORE) == ""
+    bare = structs.replace(GOOD, checksum="", template_generation=4)
+    assert find_restart_proof(structs.replace(bare, oldest_start=AT + timedelta(milliseconds=900)), BEFORE) == ""
 
 
 def test_a_template_that_is_older_than_the_configuration_proves_nothing() -> None:
-    early = replace(GOOD, oldest_start=None, template_written=AT - timedelta(seconds=1))
+    early = structs.replace(GOOD, oldest_start=None, template_written=AT - timedelta(seconds=1))
     assert find_restart_proof(early, BEFORE) == ""
 
 
 def test_the_operator_must_be_rolled_out_too() -> None:
-    assert check_cilium(seen(replace(GOOD, operator=replace(FULL, ready=4))), Mode.REPLACED, BEFORE) == (
-        "the Cilium operator is rolling out",
-    )
-    assert check_cilium(seen(replace(GOOD, operator=None)), Mode.REPLACED, BEFORE) != ()
+    assert check_cilium(
+        seen(structs.replace(GOOD, operator=structs.replace(FULL, ready=4))), Mode.REPLACED, BEFORE
+    ) == ("the Cilium operator is rolling out",)
+    assert check_cilium(seen(structs.replace(GOOD, operator=None)), Mode.REPLACED, BEFORE) != ()
 
 
 def test_an_override_for_some_nodes_is_named_with_them() -> None:
     [missing] = check_cilium(
-        seen(replace(GOOD, overrides=(Override("kube-system/edge", "false", ("node-2",)),))), Mode.REPLACED, BEFORE
+        seen(structs.replace(GOOD, overrides=(Override("kube-system/edge", "false", ("node-2",)),))),
+        Mode.REPLACED,
+        BEFORE,
     )
     assert "kube-system/edge" in missing
     assert "node-2" in missing
@@ -144,12 +147,12 @@ def test_what_cannot_be_read_does_not_serve() -> None:
 
 
 def test_the_baseline_is_the_last_observation_before_the_value_was_changed() -> None:
-    early = replace(GOOD, value="false", checksum="zero", template_generation=2)
+    early = structs.replace(GOOD, value="false", checksum="zero", template_generation=2)
     first = next_baseline(None, early, Mode.REPLACED, now=AT)
     assert first == Baseline("zero", 2, AT)
     again = next_baseline(first, early, Mode.REPLACED, now=AT + timedelta(minutes=1))
     assert again is first
-    moved = replace(early, checksum="one", template_generation=4)
+    moved = structs.replace(early, checksum="one", template_generation=4)
     second = next_baseline(first, moved, Mode.REPLACED, now=AT + timedelta(minutes=2))
     assert second == Baseline("one", 4, AT + timedelta(minutes=2))
     assert next_baseline(second, GOOD, Mode.REPLACED, now=AT + timedelta(hours=1)) is second

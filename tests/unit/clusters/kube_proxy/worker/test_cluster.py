@@ -170,7 +170,7 @@ async def test_an_operation_is_written_at_most_once_in_ten_seconds(run: Running)
     moments = []
     for value in ("true", "false", "true", "false", "true", "false"):
         run.harness.cilium(value)
-        run.unit._on_target_change()
+        run.unit._target_task.trigger()
         await run.advance(3)
         moments.append(run.observed["at"])
     assert len(set(moments)) <= 3
@@ -192,7 +192,7 @@ async def test_the_observed_mode_keeps_the_time_at_which_it_was_seen_first(run: 
     await run.advance(700)
     assert run.cluster(UNIT_KEY)["status"]["cni"]["observedAt"] == first
     run.harness.cilium("true")
-    run.unit._on_target_change()
+    run.unit._target_task.trigger()
     await run.advance(3)
     assert run.cluster(UNIT_KEY)["status"]["cni"]["observedMode"] == "replaced"
     assert run.cluster(UNIT_KEY)["status"]["cni"]["observedAt"] > first
@@ -296,7 +296,7 @@ async def test_an_operation_that_is_over_is_still_observed(run: Running) -> None
     await run.advance(15)
     run.harness.status(OPERATION_PATH, {"phase": "Succeeded", "requests": []})
     run.harness.cilium("true")
-    run.unit._on_target_change()
+    run.unit._target_task.trigger()
     await run.advance(15)
     assert run.observed["cilium"]["mode"] == "replaced"
 
