@@ -95,137 +95,70 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         network: options for network controllers; None disables them.
         render: options for Syncs that render.
     """
+    # whole: one list of the controllers and what they share
     register_domains(scheduling)
-    builder = _Builder(
+    git, clones, revisions = git or ChildTransport(), CloneCache(cache), AcceptedRevisions()
+    http = ForgeHttpClient(clock=client.clock, jitter=client.draw)
+    # Shared, because the GitSource and Sync controllers read the same files of the same revisions.
+    documents = DocumentCache()
+    reader = RevisionReader(documents, clones=clones)
+    shared = SharedDependencies(client, events, require_leader, namespace, timing, clones, revisions, reader)
+    render_deps = RenderDependencies(client, revisions, reader, documents, clones.root / "remotes")
+    rendering = ManagerRendering(render_deps, render or RenderOptions())
+
+    sources = GitSourceController(
         client,
-        events,
-        require_leader,
-        allow_file,
-        namespace,
-        timing,
-        git or ChildTransport(),
-        CloneCache(cache),
-        render or RenderOptions(),
+        git=git,
+        clones=clones,
+        revisions=revisions,
+        events=events,
+        documents=documents,
+        http=http,
+        options=GitSourceOptions(
+            allow_file=allow_file,
+            require_leader=require_leader,
+            namespace=namespace,
+            timing=timing,
+            find_stale_files=StaleSandbox(STALE_CHECK_MODULE).find_stale_files,
+        ),
     )
-    return builder.build(scheduling, devices, rollouts, network)
+    syncs = _build_syncs(shared, rendering)
+    options = ProposalOptions(allow_file=allow_file, require_leader=require_leader, namespace=namespace, timing=timing)
+    proposals = ProposalController(client, git=git, clones=clones, events=events, http=http, options=options)
+    checks = ChecksController(
+        client,
+        SharedCaches(sources.informer, syncs.informer, git, clones, revisions),
+        events=events,
+        check=replace(
+            build_pull_sandbox(scheduling or SchedulingOptions()),
+            list_programs=rendering.list_programs,
+            remotes=str(render_deps.directory),
+            connect_budget=rendering.connect_budget,
+        ),
+        http=http,
+        options=ChecksOptions(allow_file=allow_file, require_leader=require_leader),
+    )
+    domains = prepare_domains(shared, scheduling, devices, rollouts or RolloutIntervals(), network)
+    return Controllers(sources, syncs, proposals, checks, domains, http, rendering)
+
+
+def _build_syncs(shared: SharedDependencies, rendering: ManagerRendering) -> SyncController:
+    options = SyncOptions(
+        emit=shared.build_emitter("Sync"),
+        require_leader=shared.require_leader,
+        draw=shared.client.draw,
+        render=rendering,
+        forget_render=rendering.forget,
+        list_changes=shared.reader.list_changes,
+        namespace=shared.namespace,
+        timing=shared.timing,
+    )
+    return SyncController(shared.client, revisions=shared.revisions, load=CheckedLoader(shared.reader), options=options)
 
 
 def build_pull_sandbox(options: SchedulingOptions) -> CheckSandbox:
     """Return a sandbox that uses this manager's options, so that its verdict matches the Sync's after the merge."""
     return CheckSandbox(PULL_CHECK_MODULE, settings=msgspec.json.encode(options).decode())
-
-
-@dataclass
-class _Builder:
-    """Holds the clients, caches and settings that the controllers share."""
-
-    client: KubeClient
-    events: EventRecorder
-    require_leader: Callable[[], None]
-    allow_file: bool
-    namespace: str
-    timing: InformerTiming | None
-    git: ProposalGit
-    clones: CloneCache
-    render: RenderOptions
-
-    def __post_init__(self) -> None:
-        self.revisions = AcceptedRevisions()
-        self.http = ForgeHttpClient(clock=self.client.clock, jitter=self.client.draw)
-        # Shared, because the GitSource and Sync controllers read the same files of the same revisions.
-        self.documents = DocumentCache()
-        self.reader = RevisionReader(self.documents, clones=self.clones)
-        self.shared = SharedDependencies(
-            self.client,
-            self.events,
-            self.require_leader,
-            self.namespace,
-            self.timing,
-            self.clones,
-            self.revisions,
-            self.reader,
-        )
-        shared = RenderDependencies(
-            self.client, self.revisions, self.reader, self.documents, self.clones.root / "remotes"
-        )
-        self.rendering = ManagerRendering(shared, self.render)
-
-    def build(
-        self,
-        scheduling: SchedulingOptions | None,
-        devices: ManagedTopologyOptions | None,
-        intervals: RolloutIntervals | None,
-        network: NetworkOptions | None,
-    ) -> Controllers:
-        sources, syncs = self._build_sources(), self._build_syncs()
-        return Controllers(
-            sources=sources,
-            syncs=syncs,
-            proposals=self._build_proposals(),
-            checks=self._build_checks(sources, syncs, scheduling or SchedulingOptions()),
-            domains=prepare_domains(self.shared, scheduling, devices, intervals or RolloutIntervals(), network),
-            http=self.http,
-            rendering=self.rendering,
-        )
-
-    def _build_sources(self) -> GitSourceController:
-        options = GitSourceOptions(
-            allow_file=self.allow_file,
-            require_leader=self.require_leader,
-            namespace=self.namespace,
-            timing=self.timing,
-            find_stale_files=StaleSandbox(STALE_CHECK_MODULE).find_stale_files,
-        )
-        return GitSourceController(
-            self.client,
-            git=self.git,
-            clones=self.clones,
-            revisions=self.revisions,
-            events=self.events,
-            documents=self.documents,
-            http=self.http,
-            options=options,
-        )
-
-    def _build_syncs(self) -> SyncController:
-        options = SyncOptions(
-            emit=self.shared.build_emitter("Sync"),
-            require_leader=self.require_leader,
-            draw=self.client.draw,
-            render=self.rendering,
-            forget_render=self.rendering.forget,
-            list_changes=self.reader.list_changes,
-            namespace=self.namespace,
-            timing=self.timing,
-        )
-        return SyncController(self.client, revisions=self.revisions, load=CheckedLoader(self.reader), options=options)
-
-    def _build_proposals(self) -> ProposalController:
-        options = ProposalOptions(
-            allow_file=self.allow_file, require_leader=self.require_leader, namespace=self.namespace, timing=self.timing
-        )
-        return ProposalController(
-            self.client, git=self.git, clones=self.clones, events=self.events, http=self.http, options=options
-        )
-
-    def _build_checks(
-        self, sources: GitSourceController, syncs: SyncController, scheduling: SchedulingOptions
-    ) -> ChecksController:
-        caches = SharedCaches(sources.informer, syncs.informer, self.git, self.clones, self.revisions)
-        options = ChecksOptions(allow_file=self.allow_file, require_leader=self.require_leader)
-        return ChecksController(
-            self.client,
-            caches,
-            events=self.events,
-            check=replace(
-                build_pull_sandbox(scheduling),
-                list_programs=self.rendering.list_programs,
-                remotes=str(self.rendering.deps.directory),
-                connect_budget=self.rendering.connect_budget,
-            ),
-            http=self.http,
-            options=options,
-        )
 
 
 async def run_controllers(controllers: Controllers, *, until: Iterable["asyncio.Task[Any]"]) -> None:

@@ -8,6 +8,7 @@ from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from pathlib import Path
 
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
+from gitops_ctl.app.lifecycle import cancel_tasks
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.devices.access.gnoi.client import GnoiClient
@@ -156,9 +157,7 @@ class NetworkPlane:
         try:
             await asyncio.gather(*tasks)
         finally:
-            for task in tasks:
-                task.cancel()
-            await asyncio.gather(*tasks, return_exceptions=True)
+            await cancel_tasks(*tasks)
 
     def stop(self) -> None:
         """Stop accepting work and shut down."""

@@ -9,6 +9,7 @@ from collections.abc import Awaitable
 from contextlib import suppress
 from typing import Any, Final, Protocol
 
+from gitops_ctl.app.lifecycle import cancel_tasks
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.telemetry.logs import get_logger
 
@@ -67,7 +68,5 @@ async def run_as_leader(leader: Leadership, *, work: LeaderWork, events: EventRe
             task.result()
         return 1 if leader.lost.is_set() else 0
     finally:
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
+        await cancel_tasks(*tasks)
         await leader.release()

@@ -1,8 +1,8 @@
 """Startup and graceful shutdown of long-running processes."""
 
 import asyncio
-from collections.abc import Awaitable, Callable
-from typing import Protocol, TypeVar
+from collections.abc import Awaitable, Callable, Iterable
+from typing import Any, Protocol, TypeVar
 
 import click
 
@@ -31,18 +31,31 @@ class DeferredRunnable:
         self._stopped = asyncio.Event()
 
     async def run(self) -> None:
-        waits = [asyncio.create_task(event.wait()) for event in (self._start, self._stopped)]
-        try:
-            await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
-        finally:
-            for wait in waits:
-                wait.cancel()
+        await wait_for_first([self._start.wait, self._stopped.wait])
         if not self._stopped.is_set():
             await self._inner.run()
 
     def stop(self) -> None:
         self._stopped.set()
         self._inner.stop()
+
+
+async def cancel_tasks(*tasks: "asyncio.Future[Any]") -> None:
+    """Cancel the tasks and wait until they have ended. Their exceptions are dropped."""
+    for task in tasks:
+        task.cancel()
+    await asyncio.gather(*tasks, return_exceptions=True)
+
+
+async def wait_for_first(waits: Iterable[Callable[[], Awaitable[object]]]) -> None:
+    """Return or raise as the first of `waits` does, after cancelling the others."""
+    tasks = [asyncio.ensure_future(wait()) for wait in waits]
+    try:
+        done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+    finally:
+        await cancel_tasks(*tasks)
+    for task in done:
+        task.result()
 
 
 async def run_unless_shutdown(shutdown: asyncio.Event, *, step: Awaitable[T]) -> T:
@@ -56,9 +69,7 @@ async def run_unless_shutdown(shutdown: asyncio.Event, *, step: Awaitable[T]) ->
     try:
         await asyncio.wait({step_task, shutdown_task}, return_when=asyncio.FIRST_COMPLETED)
     finally:
-        step_task.cancel()
-        shutdown_task.cancel()
-        await asyncio.gather(step_task, shutdown_task, return_exceptions=True)
+        await cancel_tasks(step_task, shutdown_task)
     if step_task.cancelled():
         raise click.exceptions.Exit(0)
     return step_task.result()

@@ -15,10 +15,9 @@ from typing import Any
 from gitops_ctl.api.names import MANAGER_LEASE
 from gitops_ctl.app.controllers import Controllers, build_controllers, run_controllers
 from gitops_ctl.app.crds import require_crds
-from gitops_ctl.app.domain_metrics import measure_domains
 from gitops_ctl.app.leader import Leadership, LeaderWork, run_as_leader
-from gitops_ctl.app.lifecycle import run_unless_shutdown
-from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher
+from gitops_ctl.app.lifecycle import cancel_tasks, run_unless_shutdown
+from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher, measure_domains
 from gitops_ctl.app.monitoring import NotifyOptions, run_monitoring
 from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.app.sharding.coordinator import ShardCoordinator
@@ -106,8 +105,7 @@ async def run_manager(settings: ManagerSettings) -> int:
                 ):
                     return await run_as_leader(leader, work=work, events=events, shutdown=shutdown)
         finally:
-            lag.cancel()
-            await asyncio.gather(lag, return_exceptions=True)
+            await cancel_tasks(lag)
             await transport.close()
 
 
@@ -170,15 +168,10 @@ def _build_endpoints(
     apps = {"health": (build_health_app(is_ready=lambda: not leader.lost.is_set()), settings.health)}
     if settings.metrics:
         _instrument(metrics, controllers, leader)
-        apps["metrics"] = (
-            build_metrics_app(
-                metrics,
-                refresh=build_refresher(
-                    metrics, syncs=controllers.syncs.syncs, drains=controllers.get_drain_ages, holds=_get_holds(leader)
-                ),
-            ),
-            settings.metrics,
+        refresh = build_refresher(
+            metrics, syncs=controllers.syncs.syncs, drains=controllers.get_drain_ages, holds=_get_holds(leader)
         )
+        apps["metrics"] = (build_metrics_app(metrics, refresh=refresh), settings.metrics)
     if settings.webhook:
         app = build_webhook_app(
             get_secret=controllers.sources.reconciler.get_webhook_secret,

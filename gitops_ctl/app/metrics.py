@@ -1,12 +1,15 @@
-"""Connect the manager's metrics to its caches, its controllers and the Git transport."""
+"""Connect the manager's metrics to its caches, its controllers, the optional domains and the Git transport."""
 
 from collections import Counter
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
 from gitops_ctl.api.gitops.sync import SyncCounts
+from gitops_ctl.app.on_demand import DomainControllers
+from gitops_ctl.app.optional_domains import OptionalDomains
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
@@ -17,6 +20,7 @@ from gitops_ctl.kube.telemetry.metrics import Metrics
 from gitops_ctl.sync.lister import SyncLister
 
 if TYPE_CHECKING:
+    from gitops_ctl.app.wiring.fleet import FleetControllers
     from gitops_ctl.clusters.scheduling.controller import SchedulingController
     from gitops_ctl.devices.config.controller import ConfigController
     from gitops_ctl.devices.upgrades.reconciler import RolloutReconciler
@@ -119,3 +123,24 @@ def measure_configs(metrics: Metrics, controller: "ConfigController") -> None:
     """Export the numbers of IOSXEConfigs by phase and by the reason of their grant."""
     metrics.config_phases.read = controller.count_phases
     metrics.config_grants.read = controller.count_grants
+
+
+def measure_domains(metrics: Metrics, domains: OptionalDomains) -> None:
+    """Connect the metrics to each domain when it is loaded, without loading any."""
+    for domain in domains.enabled:
+        domain.when_loaded(partial(_measure_queues, metrics))
+    if domains.scheduling is not None:
+        domains.scheduling.when_loaded(partial(measure_scheduling, metrics))
+    if domains.fleet is not None:
+        domains.fleet.when_loaded(partial(_measure_fleet, metrics))
+
+
+def _measure_queues(metrics: Metrics, controllers: DomainControllers) -> None:
+    for name, queue in controllers.queues.items():
+        metrics.controllers.instrument(name, queue)
+
+
+def _measure_fleet(metrics: Metrics, fleet: "FleetControllers") -> None:
+    metrics.projections.read = fleet.devices.reconcile_counts
+    measure_rollouts(metrics, fleet.rollouts.reconciler)
+    measure_configs(metrics, fleet.configs)

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 
 from gitops_ctl.api.summary import ObjectSummary, summarize
 from gitops_ctl.app.controllers import Controllers
+from gitops_ctl.app.lifecycle import cancel_tasks
 from gitops_ctl.app.metrics import HoldsSource
 from gitops_ctl.app.notify.model import Subject
 from gitops_ctl.app.notify.plan import list_problems
@@ -155,9 +156,7 @@ async def run_monitoring(
     try:
         yield
     finally:
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
+        await cancel_tasks(*tasks)
 
 
 def _build_notifier(path: Path, metrics: Metrics, events: EventRecorder, clock: Clock) -> "Notifier":

@@ -12,7 +12,7 @@ from typing import Any, Final, Generic, Protocol, TypeAlias, TypeVar
 
 import structlog
 
-from gitops_ctl.app.lifecycle import Runnable
+from gitops_ctl.app.lifecycle import Runnable, wait_for_first
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import KubeClient
@@ -72,7 +72,7 @@ class OnDemandDomain(Generic[ControllersT_co]):
     async def run(self) -> None:
         """Wait until the domain is in use, then run its controllers. Return after `stop`."""
         if self._loaded is None:
-            await _wait_for_first([self._stopped.wait, *self._triggers])
+            await wait_for_first([self._stopped.wait, *self._triggers])
             if not self._stopped.is_set():
                 log.info("starting a domain", domain=self.name)
                 # In a thread, because an import takes long enough to delay the renewal of a Lease.
@@ -126,16 +126,4 @@ async def run_together(controllers: Sequence[Runnable], *, until: Iterable["asyn
             task.cancel()
         await asyncio.gather(*running, return_exceptions=True)
     for task in running:
-        task.result()
-
-
-async def _wait_for_first(waits: Iterable[Callable[[], Awaitable[object]]]) -> None:
-    tasks = [asyncio.ensure_future(wait()) for wait in waits]
-    try:
-        done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
-    finally:
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
-    for task in done:
         task.result()

@@ -12,6 +12,7 @@ from threading import Lock
 from typing import Final
 
 from gitops_ctl.api.patterns import normalize_directory
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import DEFAULT_LIMITS, DirectoryCache, TreeLimits, find_entry, walk_tree
 from gitops_ctl.core.repository.tree_entries import DIRECTORY
@@ -43,10 +44,8 @@ class DocumentCache:
     """
 
     def __init__(self, *, limit_bytes: int = 64 * 2**20) -> None:
-        self._limit = limit_bytes
-        self._size = 0
         self._lock = Lock()
-        self._entries: OrderedDict[tuple[str, str], tuple[Loaded, int]] = OrderedDict()
+        self._files = LruCache[tuple[str, str], Loaded](limit_bytes)
         self._sets: OrderedDict[tuple[object, ...], _CachedSet] = OrderedDict()
         self.directories = DirectoryCache()
         self.walk_lock = Lock()
@@ -60,10 +59,8 @@ class DocumentCache:
         """Return the parsed file, calling `read` only on a cache miss."""
         key = (blob, file)
         with self._lock:
-            entry = self._entries.get(key)
-            if entry is not None:
-                self._entries.move_to_end(key)
-                return entry[0]
+            if (cached := self._files.get(key)) is not None:
+                return cached
         data = read()
         loaded = load(data, file=file, blob=blob, limits=limits)
         with self._lock:
@@ -88,13 +85,10 @@ class DocumentCache:
                 self._sets.popitem(last=False)
 
     def _put(self, key: tuple[str, str], loaded: Loaded, *, size: int) -> None:
-        _, before = self._entries.pop(key, (loaded, 0))
-        self._entries[key] = (loaded, size)
-        self._size += size - before
-        while self._size > self._limit and len(self._entries) > 1:
-            _, (_, evicted) = self._entries.popitem(last=False)
-            self._size -= evicted
-            self.evicted += 1
+        count = len(self._files) + (self._files.get(key) is None)
+        self._files.put(key, loaded, weight=size)
+        if evicted := count - len(self._files):
+            self.evicted += evicted
             self._sets.clear()  # they would keep the evicted documents alive
 
 

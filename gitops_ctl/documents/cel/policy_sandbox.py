@@ -1,7 +1,6 @@
 """Evaluate admission policies in a sandbox process, so that a runaway rule cannot hang the caller."""
 
 from collections.abc import Callable, Mapping, Sequence
-from types import TracebackType
 from typing import Final, Self
 
 from gitops_ctl.core.codes import ErrorCode
@@ -46,9 +45,7 @@ class PolicySandbox:
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         self.close()
 
     def evaluate(self, subject: AdmissionSubject) -> list[ObjectDiagnostic]:

@@ -2,11 +2,13 @@
 
 import posixpath
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from functools import cache
-from typing import Any, Final
+from typing import Any, Final, get_args
 
+from gitops_ctl.api import patterns
+from gitops_ctl.api.cisco.iosxe_config import DevicePlatform
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.nac.defaults import apply_defaults
@@ -31,9 +33,9 @@ from gitops_ctl.documents.nac.scalars import INTERFACE_GROUP_PATH, ScalarReader
 from gitops_ctl.documents.nac.secrets import VAULT_HEADER, contains_secret, require_whole_secret
 from gitops_ctl.documents.nac.templates import SourceText, TemplateRenderer, Variables, has_template
 from gitops_ctl.documents.nac.terraform import ProjectInputs
-from gitops_ctl.documents.nac.yang_profile import read_yang_profile
 from gitops_ctl.documents.pointer import format_pointer
 
+_PLATFORMS: Final = get_args(DevicePlatform)
 _MAX_NAME_LENGTH: Final = 253
 _DEFAULTS_LAYER: Final = "defaults"
 
@@ -97,7 +99,7 @@ class DeviceResolver:
             tree=tree,
             secrets=tuple(sorted(secrets, key=lambda secret: secret.pointer)),
             cli=self._collect_cli(levels),
-            yang_profile=read_yang_profile(contributor.section for level in levels for contributor in level),
+            yang_profile=_read_yang_profile(contributor.section for level in levels for contributor in level),
         )
 
     def _list_contributors(self, device: Section) -> list[list[_Contributor]]:
@@ -264,3 +266,23 @@ def _check_resolved(node: Node) -> None:
     if VAULT_HEADER in node.value or node.value.startswith(("!env ", "!vault ")):
         hint = "write the value with the tag !env or !vault in a data file"
         raise NacError("this text looks like a secret reference, but it is not one", node.origin, hint=hint)
+
+
+def _read_yang_profile(sections: Iterable[Section]) -> dict[str, Node]:
+    """Return the device's release and platform by key; a later section wins. Upstream's data model lacks this key."""
+    values: dict[str, Node] = {}
+    for section in sections:
+        for key, node in section.get("yang_profile", {}).items():
+            if node.value is not None:
+                values[key] = node.replace_value(str(node.value)) if type(node.value) is float else node
+    for key, node in values.items():
+        if key not in ("release", "platform"):
+            raise NacError(f"unknown key {key[:60]!r} in yang_profile", node.origin, hint="use release and platform")
+        if key == "release" and not (type(node.value) is str and re.fullmatch(patterns.RELEASE, node.value)):
+            raise NacError("yang_profile.release must be a version", node.origin, hint='write it like "17.12"')
+        if key == "platform" and node.value not in _PLATFORMS:
+            hint = (
+                "write it in capitals; every Catalyst from 9200 to 9600 is C9000; without it, keys of any platform pass"
+            )
+            raise NacError(f"yang_profile.platform must be one of {', '.join(_PLATFORMS)}", node.origin, hint=hint)
+    return values

@@ -1,4 +1,4 @@
-"""Rules that the API server enforces in code rather than in a schema: the syntax of names, labels and keys.
+"""Rules that the API server enforces in code rather than in a schema: names, labels, keys and Pod groups.
 
 Only `check` uses them. A Sync gets the same errors from the server.
 """
@@ -10,9 +10,8 @@ from typing import Final, TypeAlias
 from gitops_ctl.api import patterns
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.pointer import format_pointer
-from gitops_ctl.documents.schemas.pod_groups import check_pod_groups
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _Steps: TypeAlias = tuple[str, ...]
@@ -41,6 +40,12 @@ _DATA: Final = {"v1/Secret": ("data", "stringData"), "v1/ConfigMap": ("binaryDat
 """The data fields of each kind. The first one holds base64."""
 _ANNOTATION_BYTES: Final = 256 * 1024
 
+_POD_GROUP_VERSIONS: Final = ("scheduling.k8s.io/v1alpha2", "scheduling.k8s.io/v1beta1")
+"""Kubernetes 1.36 and 1.37. The rules here are those that both share, from `scheduling/*/types.go` of k8s.io/api."""
+_TEMPLATES: Final = "/spec/podGroupTemplates"
+_MAX_TEMPLATES: Final = 8
+_MAX_CLAIMS: Final = 4
+
 _NAME: Final = re.compile(patterns.OPTIONAL_NAME)
 _LABEL: Final = re.compile(patterns.LABEL)
 _KEY: Final = re.compile(patterns.LABEL_KEY)
@@ -58,7 +63,7 @@ def check_server_rules(obj: JsonObject, gvk: GroupVersionKind, *, is_custom: boo
     yield from _check_metadata(obj, ("metadata",))
     if fields := _DATA.get(str(gvk)):
         yield from _check_data(obj, fields)
-    yield from check_pod_groups(obj, gvk)
+    yield from _check_pod_groups(obj, gvk)
     if kind == _SERVICE:
         yield from _check_labels(obj, ("spec", "selector"))
     if kind in _POD_TEMPLATES:
@@ -148,3 +153,39 @@ def _is_key(key: str) -> bool:
 
 def _is_dns_label(name: str) -> bool:
     return len(name) <= 63 and _LABEL.fullmatch(name) is not None
+
+
+def _check_pod_groups(obj: JsonObject, gvk: GroupVersionKind) -> Iterator[ObjectDiagnostic]:
+    """Validate a native Workload or PodGroup. Other documents are ignored."""
+    if gvk.api_version not in _POD_GROUP_VERSIONS or gvk.kind not in ("Workload", "PodGroup"):
+        return
+    spec = get_object(obj, "spec")
+    problems = _check_workload(spec) if gvk.kind == "Workload" else _check_group(spec, "/spec")
+    yield from (ObjectDiagnostic(ErrorCode.SCHEMA, message, pointer) for pointer, message in problems)
+
+
+def _check_workload(spec: JsonObject) -> Iterator[tuple[str, str]]:
+    templates = get_objects(spec, "podGroupTemplates")
+    if len(templates) > _MAX_TEMPLATES or not (templates or spec.get("compositePodGroupTemplates")):
+        yield _TEMPLATES, f"podGroupTemplates must have 1 to {_MAX_TEMPLATES} entries"
+    for index, template in enumerate(templates):
+        if not _is_dns_label(get_str(template, "name")):
+            yield f"{_TEMPLATES}/{index}/name", f"a template's name must be {_DNS_LABEL}"
+        yield from _check_group(template, f"{_TEMPLATES}/{index}")
+
+
+def _check_group(group: JsonObject, base: str) -> Iterator[tuple[str, str]]:
+    policy = get_object(group, "schedulingPolicy")
+    count = get_object(policy, "gang").get("minCount", 0)
+    if ("basic" in policy) == ("gang" in policy):
+        yield f"{base}/schedulingPolicy", "schedulingPolicy needs exactly one of basic and gang"
+    elif "gang" in policy and isinstance(count, int) and count < 1:
+        yield f"{base}/schedulingPolicy/gang/minCount", "minCount must be at least 1"
+    topology = f"{base}/schedulingConstraints/topology"
+    for index, constraint in enumerate(get_objects(group, "schedulingConstraints", "topology")):
+        if index:
+            yield f"{topology}/{index}", "a group can have only one topology constraint"
+        elif not _KEY.fullmatch(get_str(constraint, "key")):
+            yield f"{topology}/{index}/key", "key must be the key of a Node label, such as topology.kubernetes.io/zone"
+    if len(get_list(group, "resourceClaims")) > _MAX_CLAIMS:
+        yield f"{base}/resourceClaims", f"a group can have at most {_MAX_CLAIMS} resource claims"
