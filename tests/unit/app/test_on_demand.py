@@ -44,7 +44,7 @@ async def main():
             events=manager.EventRecorder(client, instance="tests"),
             require_leader=lambda: None,
             scheduling=command.SchedulingOptions(),
-            devices=command.ManagedTopologyOptions(),
+            devices=manager.ManagedTopologyOptions(),
             network=command.NetworkOptions(namespaces=("campus",), worker_image="worker"),
         )
         manager.measure_domains(manager.Metrics(requests=dict), controllers.domains)
