@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import GROUP, ICHOR_GROUP
-from gitops_ctl.cli.kinds import list_visible_objects, start_summary
+from gitops_ctl.cli.kinds import list_visible_objects
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
@@ -56,10 +56,16 @@ def summarize_operation(obj: JsonObject) -> JsonObject:
     status = get_object(obj, "status")
     phase = get_str(status, "phase", default="Pending")
     condition = get_condition(status, "Paused" if phase == "Paused" else "Succeeded") or EMPTY
+    reason = get_str(condition, "reason") if phase == "Paused" else phase
     return {
-        **start_summary("TalosOperation", obj, condition, revision=get_str(obj, "spec", "sourceCommit")),
+        "kind": "TalosOperation",
+        "namespace": get_str(obj, "metadata", "namespace"),
+        "name": get_str(obj, "metadata", "name"),
         "ready": _READY_BY_PHASE.get(phase, "Unknown"),
-        "reason": get_str(condition, "reason") if phase == "Paused" else phase,
+        "reason": reason,
+        "message": get_str(condition, "message"),
+        "revision": get_str(obj, "spec", "sourceCommit"),
+        "since": get_str(condition, "lastTransitionTime"),
         "cluster": get_str(obj, "spec", "clusterRef", "name"),
         "target": get_str(obj, "spec", "target"),
         "phase": phase,
@@ -73,9 +79,14 @@ def summarize_proposal(obj: JsonObject) -> JsonObject:
     status = get_object(obj, "status")
     ready = get_condition(status, "Ready") or EMPTY
     return {
-        **start_summary("Proposal", obj, ready, revision=get_str(status, "headCommit")),
+        "kind": "Proposal",
+        "namespace": get_str(obj, "metadata", "namespace"),
+        "name": get_str(obj, "metadata", "name"),
+        "ready": get_str(ready, "status", default="Unknown"),
         "reason": get_str(ready, "reason", default=get_str(status, "phase")),
         "message": get_str(status, "url") or get_str(ready, "message"),
+        "revision": get_str(status, "headCommit"),
+        "since": get_str(ready, "lastTransitionTime"),
         "purpose": get_str(obj, "spec", "reason"),
         "phase": get_str(status, "phase"),
         "conditions": list(get_objects(status, "conditions")),

@@ -1,4 +1,4 @@
-"""Object references on the command line, such as `gsrc/network`, and how commands list and summarize objects."""
+"""Object references on the command line, such as `gsrc/network`, and how commands list objects and ask for work."""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
@@ -129,20 +129,6 @@ def get_ready_condition(obj: JsonObject) -> JsonObject:
         "manager is running"
     )
     return {"type": "Ready", "status": "Unknown", "reason": "LatestGenerationNotObserved", "message": message}
-
-
-def start_summary(kind: str, obj: JsonObject, ready: JsonObject, *, revision: str = "") -> JsonObject:
-    """Return the keys that every summary of `status` starts with. `ready` is a condition."""
-    return {
-        "kind": kind,
-        "namespace": get_str(obj, "metadata", "namespace"),
-        "name": get_str(obj, "metadata", "name"),
-        "ready": get_str(ready, "status", default="Unknown"),
-        "reason": get_str(ready, "reason"),
-        "message": get_str(ready, "message"),
-        "revision": revision,
-        "since": get_str(ready, "lastTransitionTime"),
-    }
 
 
 async def list_visible_objects(client: "KubeClient", path: str) -> tuple[JsonObject, ...]:

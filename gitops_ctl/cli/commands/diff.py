@@ -291,7 +291,7 @@ def build_diff_result(comparison: Comparison) -> CommandResult:
     return CommandResult("Diff", data, Table(_COLUMNS, rows), names)
 
 
-def _diagnostic_to_json(item: LiveDiagnostic | DiffItem) -> JsonObject:
+def _diagnostic_to_json(item: LiveDiagnostic) -> JsonObject:
     return {
         "object": str(item.object),
         "file": item.file,
@@ -304,7 +304,11 @@ def _diagnostic_to_json(item: LiveDiagnostic | DiffItem) -> JsonObject:
 def _item_to_json(item: DiffItem) -> JsonObject:
     return {
         "action": item.action.value,
-        **_diagnostic_to_json(item),
+        "object": str(item.object),
+        "file": item.file,
+        "line": item.line,
+        "reason": item.reason,
+        "message": item.message,
         "changes": [
             {"pointer": change.pointer, "live": change.live, "wanted": change.desired} for change in item.changes
         ],

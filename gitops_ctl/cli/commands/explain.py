@@ -56,7 +56,6 @@ _RENDERING_SYNC = "renderingSync"
 """Carries the Sync to the lookup in Git; it is not shown."""
 
 _OBJECT = "object"
-_ABSENT: dict[str, JsonValue] = {"owner": "unknown: the object does not exist"}
 
 
 class _ExplainGroup(DefaultGroup):
@@ -150,14 +149,14 @@ async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId, director
         live = await client.find(resource.path(object_id.namespace, object_id.name)) or EMPTY
         details: dict[str, JsonValue] = {"object": str(object_id), "live": "present" if live else "absent"}
         if object_id.group_kind == OPERATION:
-            return details | (explain_operation(live) if live else _ABSENT)
+            return details | explain_operation(live) if live else _describe_absent(object_id)
         sync = await _find_sync(client, live, object_id=object_id, namespace=target.namespace)
         if live and object_id.group_kind == (IOSXE_CONFIG.group, IOSXE_CONFIG.name):
             details["configuration"] = explain_config(locate_unverified(live, directory))
         if live and any(object_id.group_kind == (kind.group, kind.name) for kind in CONTROLLER_KINDS):
             details["controller"] = explain_controller_object(live)
         if not sync:
-            return details | ({"owner": "not managed by a Sync"} if live else _ABSENT)
+            return details | {"owner": "not managed by a Sync"} if live else _describe_absent(object_id)
         owner, source_name = NamespacedName.from_object(sync), get_str(sync, "spec", "sourceRef", "name")
         source = await client.find(GIT_SOURCE.path(owner.namespace, source_name)) or EMPTY
     ready = get_ready_condition(sync)
@@ -184,6 +183,10 @@ def _describe_render(sync: JsonObject) -> dict[str, JsonValue]:
         step for step in ("helm", "jsonnet", "kustomize", "substitute") if step in get_object(sync, "spec", "render")
     ]
     return {"render": ", ".join(steps), _RENDERING_SYNC: sync} if steps else {}
+
+
+def _describe_absent(object_id: ObjectId) -> dict[str, JsonValue]:
+    return {"object": str(object_id), "live": "absent", "owner": "unknown: the object does not exist"}
 
 
 def _resolve_namespace(object_id: ObjectId, *, is_namespaced: bool, namespace: str) -> ObjectId:

@@ -18,7 +18,7 @@ from gitops_ctl.cli.controllers.status import (
     list_controller_summaries,
 )
 from gitops_ctl.cli.iosxe.status import format_config_details, is_config_pending, list_config_summaries
-from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, CliKind, get_ready_condition, start_summary
+from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, CliKind, get_ready_condition
 from gitops_ctl.cli.manager_hint import build_worker_hint, fetch_manager_hint
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
@@ -188,7 +188,14 @@ def summarize_object(kind: CliKind, obj: JsonObject) -> JsonObject:
         ready = {**resolved, "status": _READY_BY_RESOLVED_FILES[get_str(resolved, "reason")]}
     revision = get_str(state, "lastAppliedRevision") or get_str(state, "accepted", "revision")
     return {
-        **start_summary(kind.name, obj, ready, revision=revision),
+        "kind": kind.name,
+        "namespace": get_str(obj, "metadata", "namespace"),
+        "name": get_str(obj, "metadata", "name"),
+        "ready": get_str(ready, "status", default="Unknown"),
+        "reason": get_str(ready, "reason"),
+        "message": get_str(ready, "message"),
+        "revision": revision,
+        "since": get_str(ready, "lastTransitionTime"),
         "observed": get_str(state, "observed", "revision"),
         "rejected": get_object(state, "rejected"),
         "recoveries": list(get_objects(state, "accepted", "recoveries")),

@@ -8,7 +8,6 @@ from gitops_ctl.cli.kinds import (
     NETWORK_CONTROLLER_CONFIG,
     get_ready_condition,
     list_visible_objects,
-    start_summary,
 )
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
@@ -116,7 +115,12 @@ def _assess_readiness(obj: JsonObject, *, pending: str) -> JsonObject:
 
 def _summarize(obj: JsonObject, ready: JsonObject) -> JsonObject:
     return {
-        **start_summary(get_str(obj, "kind"), obj, ready, revision=get_str(obj, "status", "lastAppliedSourceRevision")),
+        "kind": get_str(obj, "kind"),
+        **{name: get_str(obj, "metadata", name) for name in ("namespace", "name")},
+        "ready": get_str(ready, "status"),
+        **{name: get_str(ready, name) for name in ("reason", "message")},
+        "revision": get_str(obj, "status", "lastAppliedSourceRevision"),
+        "since": get_str(ready, "lastTransitionTime"),
         "phase": get_str(obj, "status", "phase", default="Pending"),
         "conditions": list(get_objects(obj, "status", "conditions")),
     }

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.cli.kinds import IOSXE_CONFIG, get_ready_condition, list_visible_objects, start_summary
+from gitops_ctl.cli.kinds import IOSXE_CONFIG, get_ready_condition, list_visible_objects
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.config.model import SLOT_REASONS, WARNING_REASONS, GrantReason
@@ -61,7 +61,14 @@ def summarize_config_state(obj: JsonObject) -> JsonObject:
     status = get_object(obj, "status")
     ready = _assess_readiness(obj)
     return {
-        **start_summary(IOSXE_CONFIG.name, obj, ready, revision=get_str(status, "lastAppliedCommit")),
+        "kind": IOSXE_CONFIG.name,
+        "namespace": get_str(obj, "metadata", "namespace"),
+        "name": get_str(obj, "metadata", "name"),
+        "ready": get_str(ready, "status", default="Unknown"),
+        "reason": get_str(ready, "reason"),
+        "message": get_str(ready, "message"),
+        "revision": get_str(status, "lastAppliedCommit"),
+        "since": get_str(ready, "lastTransitionTime"),
         "device": get_str(obj, "spec", "deviceRef", "name"),
         "driftPolicy": get_str(obj, "spec", "driftPolicy"),
         "phase": get_str(status, "phase", default="Pending"),

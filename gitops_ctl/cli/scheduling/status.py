@@ -3,7 +3,7 @@
 from datetime import datetime
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.cli.kinds import get_ready_condition, list_visible_objects, start_summary
+from gitops_ctl.cli.kinds import get_ready_condition, list_visible_objects
 from gitops_ctl.cli.scheduling.inputs import SOURCES, kueue_path
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, drain_age_s, is_draining
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, is_managed
@@ -46,8 +46,14 @@ def summarize_model(obj: JsonObject) -> JsonObject:
     """Return the stable JSON summary of one ModelDeployment."""
     status, ready = get_object(obj, "status"), get_ready_condition(obj)
     return {
-        **start_summary(_MODEL_KIND, obj, ready),
+        "kind": _MODEL_KIND,
+        "namespace": get_str(obj, "metadata", "namespace"),
+        "name": get_str(obj, "metadata", "name"),
+        "ready": get_str(ready, "status", default="Unknown"),
+        "reason": get_str(ready, "reason"),
         "message": get_str(ready, "message", default="no status yet; check that the manager runs"),
+        "revision": "",
+        "since": get_str(ready, "lastTransitionTime"),
         "roles": list(get_objects(status, "roles")),
         "waiting": list(get_objects(status, "waiting")),
         "conditions": list(get_objects(status, "conditions")),
@@ -60,8 +66,14 @@ def source_summary(obj: JsonObject) -> JsonObject:
     ready, valid = get_ready_condition(obj), get_condition(status, "Valid") or EMPTY
     message = get_str(valid, "message") if not is_true(status, "Ready") else ""
     return {
-        **start_summary("TopologySource", obj, ready, revision=get_str(status, "lastSuccessfulRevision")),
+        "kind": "TopologySource",
+        "namespace": "",
+        "name": get_str(obj, "metadata", "name"),
+        "ready": get_str(ready, "status", default="Unknown"),
+        "reason": get_str(ready, "reason"),
         "message": message or get_str(ready, "message"),
+        "revision": get_str(status, "lastSuccessfulRevision"),
+        "since": get_str(ready, "lastTransitionTime"),
         "sourceKind": get_str(status, "sourceKind"),
         "selectedNodes": get_int(status, "selectedNodes"),
         "conflictedNodes": get_int(status, "conflictedNodes"),
@@ -78,8 +90,14 @@ def queue_summary(obj: JsonObject, *, now: datetime) -> JsonObject:
     if age is not None:
         message = "; ".join(part for part in (f"draining for {format_duration(max(0, int(age)))}", message) if part)
     return {
-        **start_summary(QUEUE_KIND, obj, ready),
+        "kind": QUEUE_KIND,
+        "namespace": "",
+        "name": queue.name,
+        "ready": get_str(ready, "status", default="Unknown"),
+        "reason": get_str(ready, "reason"),
         "message": message,
+        "revision": "",
+        "since": get_str(ready, "lastTransitionTime"),
         "phase": queue.managed.annotations.get(PHASE, ""),
         "stopPolicy": queue.managed.policy,
         "reservingWorkloads": queue.usage.reserving,
