@@ -1,7 +1,7 @@
 """Build the controllers of the manager, connect them to each other, and run them."""
 
 import asyncio
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -57,10 +57,6 @@ class Controllers:
     def enabled(self) -> tuple[Runnable, ...]:
         """All controllers that are enabled in this process."""
         return (self.sources, self.syncs, self.proposals, self.checks, *self.domains.enabled)
-
-    def get_drain_ages(self) -> Mapping[str, float | None]:
-        """Return the age of each queue's drain in seconds, or None where it is unknown."""
-        return self.domains.get_drain_ages()
 
 
 def build_controllers(  # noqa: PLR0913 - one parameter per setting

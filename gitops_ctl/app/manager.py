@@ -169,7 +169,7 @@ def _build_endpoints(
     if settings.metrics:
         _instrument(metrics, controllers, leader)
         refresh = build_refresher(
-            metrics, syncs=controllers.syncs.syncs, drains=controllers.get_drain_ages, holds=_get_holds(leader)
+            metrics, syncs=controllers.syncs.syncs, drains=controllers.domains.get_drain_ages, holds=_get_holds(leader)
         )
         apps["metrics"] = (build_metrics_app(metrics, refresh=refresh), settings.metrics)
     if settings.webhook:
