@@ -9,7 +9,6 @@ from datetime import datetime
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ICHOR_API_VERSION
 from gitops_ctl.clusters.kube_proxy.announcement import describe_migration
 from gitops_ctl.clusters.kube_proxy.authorization import CONSENT
-from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus
 from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterAuthorization, Operation, Phase
 from gitops_ctl.clusters.kube_proxy.status import cluster_reference, operation_reference
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
@@ -107,12 +106,6 @@ def build_pull_request_status(proposal: JsonObject) -> JsonObject:
         "valuesHash": get_str(status, "contentHash"),
     }
     return {name: value for name, value in fields.items() if value}
-
-
-def with_link(location: ValuesStatus, proposal: JsonObject) -> ValuesStatus:
-    """Return the location with the URL of its pull request, if there is one."""
-    url = get_str(proposal, "status", "url")
-    return ValuesStatus(location.location, location.problem, url) if url else location
 
 
 def _subject(cluster: Cluster) -> dict[str, str]:

@@ -33,7 +33,6 @@ from gitops_ctl.clusters.kube_proxy.proposals import (
     build_pull_request_status,
     cleanup_name,
     values_name,
-    with_link,
 )
 from gitops_ctl.clusters.kube_proxy.status import (
     build_cluster_status,
@@ -193,7 +192,7 @@ class TalosClusterReconciler:
             if operation.state.phase is Phase.AWAITING and operation.observed is not None:
                 location = await self._deps.proposals.locate_values(cluster, operation, operation.observed)
                 stored = self._deps.caches.proposal(NamespacedName(cluster.key.namespace, values_name(operation)))
-                return with_link(location, stored) if stored is not None else location
+                return replace(location, url=get_str(stored or {}, "status", "url") or location.url)
         return UNKNOWN_LOCATION
 
     async def _write(self, snapshot: _Snapshot, decision: MigrationDecision) -> bool:

@@ -20,7 +20,6 @@ from gitops_ctl.api.proto.talos.machine import machine_pb2, machine_pb2_grpc
 from gitops_ctl.api.proto.talos.resource.config import config_pb2
 from gitops_ctl.clusters.talos import resources
 from gitops_ctl.clusters.talos.errors import AnswerUnusable, ApplyUnknown, ConfigRefused, WrongMachine, sanitize_message
-from gitops_ctl.clusters.talos.kubeconfig import MAX_BYTES, extract_kubeconfig
 from gitops_ctl.clusters.talos.machine_config import secret_values
 from gitops_ctl.clusters.talos.manifests import kube_proxy_objects, with_integers
 from gitops_ctl.clusters.talos.model import (
@@ -33,11 +32,19 @@ from gitops_ctl.clusters.talos.model import (
     StaticPod,
 )
 from gitops_ctl.clusters.talos.resources import ResourceKind
-from gitops_ctl.clusters.talos.responses import decode_message, map_apply_error, map_read_error, single_reply
-from gitops_ctl.clusters.talos.static_pods import config_version, is_ready
+from gitops_ctl.clusters.talos.responses import (
+    MAX_BYTES,
+    decode_message,
+    extract_kubeconfig,
+    map_apply_error,
+    map_read_error,
+    single_reply,
+)
+from gitops_ctl.clusters.talos.static_pods import config_version
 from gitops_ctl.clusters.talos.talosconfig import TalosConfig
 from gitops_ctl.clusters.talos.tunnel import DEFAULT_PORT, Tunnel, split_address
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import InternalError
 from gitops_ctl.core.json_value import JsonObject
 
@@ -239,7 +246,7 @@ class TalosClient:
         """Return the machine's static pods and their readiness, sorted by name."""
         specs = await self._list(resources.STATIC_POD_STATUSES)
         statuses = {name: json_format.MessageToDict(spec.pod_status) for name, spec in specs.items()}
-        return tuple(StaticPod(name, ready=is_ready(status)) for name, status in sorted(statuses.items()))
+        return tuple(StaticPod(name, ready=is_true(status, "Ready")) for name, status in sorted(statuses.items()))
 
     async def static_pod_versions(self) -> Mapping[str, str]:
         """Return the config version of each desired static pod. The rest of a definition may contain secrets."""

@@ -99,7 +99,8 @@ def set_kube_proxy_mode(base: bytes, *, mode: Mode, contract: Contract, role: Ro
         desired = _edit_worker(documents, enabled=enabled)
     else:
         desired = _edit_document_form(documents, enabled=enabled, image=image)
-    _require_untouched(documents, split_documents(desired))
+    if _other_settings(documents) != _other_settings(split_documents(desired)):
+        raise ConfigRefused("the edit would change more of the machine configuration than its kube-proxy settings")
     return desired
 
 
@@ -249,12 +250,6 @@ def _format_scalar(value: JsonValue) -> str:
     if isinstance(value, str) and re.fullmatch(r"[A-Za-z][\w./@-]*(:[\w./@-]+)*", value):
         return value if value.lower() not in {"true", "false", "null", "yes", "no", "on", "off"} else json.dumps(value)
     return json.dumps(value, ensure_ascii=False)
-
-
-def _require_untouched(before: tuple[ConfigDocument, ...], after: tuple[ConfigDocument, ...]) -> None:
-    """Raise unless everything other than the kube-proxy settings is semantically unchanged."""
-    if _other_settings(before) != _other_settings(after):
-        raise ConfigRefused("the edit would change more of the machine configuration than its kube-proxy settings")
 
 
 def _other_settings(documents: tuple[ConfigDocument, ...]) -> list[JsonObject]:

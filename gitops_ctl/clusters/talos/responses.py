@@ -3,8 +3,11 @@
 A unary response is a list with one element per machine. This client always talks to exactly one machine.
 """
 
+import io
+import tarfile
+import zlib
 from collections.abc import Sequence
-from typing import TypeVar
+from typing import Final, TypeVar
 
 import grpc
 from google.protobuf.message import DecodeError, Message
@@ -23,6 +26,10 @@ from gitops_ctl.clusters.talos.errors import (
 from gitops_ctl.clusters.talos.tunnel import ConnectionFailure
 from gitops_ctl.core.errors import GitopsError
 
+MAX_BYTES: Final = 2**20
+"""Size limit for both the compressed archive and the kubeconfig in it."""
+
+_GZIP: Final = 31
 M = TypeVar("M", bound=Message)
 
 _BUSY = ("another apply configuration is already in progress", "node is rebooting")
@@ -97,3 +104,26 @@ def decode_message(kind: type[M], data: bytes, *, name: str, subject: str) -> M:
     except DecodeError:
         raise AnswerUnusable(f"{name} from the machine cannot be decoded", subject=subject) from None
     return message
+
+
+def extract_kubeconfig(archive: bytes) -> bytes:
+    """Return the kubeconfig in the archive that a control plane sends.
+
+    The server never closes the tar archive inside the compressed stream, so its padding and end markers are missing.
+    Therefore only the first member is read, and the members are never listed.
+
+    Raises:
+        ValueError: the archive contains no kubeconfig. The message never quotes its content.
+    """
+    try:
+        unpacked = zlib.decompressobj(_GZIP).decompress(archive, MAX_BYTES)
+        with tarfile.open(fileobj=io.BytesIO(unpacked), mode="r:") as tar:
+            member = tar.next()
+            stream = None if member is None or member.name != "kubeconfig" else tar.extractfile(member)
+            content = b"" if stream is None else stream.read(MAX_BYTES)
+            complete = member is not None and len(content) == member.size
+    except (tarfile.TarError, zlib.error, EOFError):
+        raise ValueError("the response is not a valid archive") from None
+    if not content or not complete:
+        raise ValueError("the archive contains no complete kubeconfig")
+    return content

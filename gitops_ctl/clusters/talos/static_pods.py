@@ -8,7 +8,8 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.clusters.talos.model import StaticPod
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.conditions import is_true
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 
 MIRRORS: Final = "tier=control-plane"
 """Label selector for the mirror pods of the control plane components in kube-system."""
@@ -21,12 +22,6 @@ _OPTIONAL: Final = ("kube-controller-manager", "kube-scheduler")
 def config_version(pod: JsonObject) -> str:
     """Return the version of the component configuration that a pod or pod definition was created from."""
     return get_str(pod, "metadata", "annotations", "talos.dev/config-version")
-
-
-def is_ready(status: JsonObject) -> bool:
-    """Return True if the pod status has the condition Ready."""
-    conditions = {get_str(item, "type"): get_str(item, "status") for item in get_objects(status, "conditions")}
-    return conditions.get("Ready") == "True"
 
 
 def check_static_pods(
@@ -53,4 +48,4 @@ def check_static_pods(
 
 
 def _is_running_version(mirror: JsonObject, version: str | None) -> bool:
-    return config_version(mirror) == version and is_ready(get_object(mirror, "status"))
+    return config_version(mirror) == version and is_true(get_object(mirror, "status"), "Ready")

@@ -16,7 +16,10 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.x509.oid import ExtensionOID, NameOID
 
 from gitops_ctl.clusters.talos.errors import TalosconfigInvalid
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
+from gitops_ctl.core.json_fields import (
+    get_strings,
+)
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 
 _LIMITS = ParseLimits(depth=16, size=2**20)
@@ -71,7 +74,7 @@ def parse_talosconfig(text: bytes, *, context: str = "") -> TalosConfig:
     _require_pair(certificate, key)
     return TalosConfig(
         context=name,
-        endpoints=tuple(item for item in get_list(section, "endpoints") if isinstance(item, str)),
+        endpoints=get_strings(section, "endpoints"),
         ca=ca,
         certificate=crt,
         key=key,

@@ -168,10 +168,8 @@ def _plan_pending(inputs: MigrationInputs, operation: Operation) -> MigrationDec
     if lock.is_held_by(record, operation):
         started = replace(operation, state=replace(state, controls=controls))
         return _decide(inputs, operation, _enter_step(inputs, started, STEPS[operation.target][0]))
-    consent, finished = (
-        check_consent_recorded(inputs.cluster, operation, inputs.authorization),
-        _check_target_changed(inputs, operation),
-    )
+    consent = check_consent_recorded(inputs.cluster, operation, inputs.authorization)
+    finished = _check_target_changed(inputs, operation)
     if isinstance(consent, Problem):
         finished = replace(state, phase=Phase.CANCELLED, status=StatusMessage(consent.reason, consent.message))
     if finished is not None:
@@ -332,11 +330,8 @@ def _wait_for_worker(inputs: MigrationInputs, operation: Operation) -> Operation
     limit = worker_timeout("the observation request is still pending", name=WORKER_TIMER)
     if find_expired(state, [limit], now=inputs.now) is not None:
         return _pause(inputs, operation, StatusMessage(limit.reason, limit.message))
-    return (
-        state
-        if state.status.message
-        else replace(state, status=StatusMessage("", "waiting for the cluster worker to observe the cluster"))
-    )
+    waiting = StatusMessage("", "waiting for the cluster worker to observe the cluster")
+    return state if state.status.message else replace(state, status=waiting)
 
 
 def _apply_outcome(inputs: MigrationInputs, operation: Operation, outcome: StepOutcome) -> OperationState:

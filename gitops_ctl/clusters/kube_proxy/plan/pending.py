@@ -41,15 +41,11 @@ def build_machine_report(cluster: Cluster, machine: Machine) -> MachineReport:
     others = [item for item in waiting if not is_kube_proxy(item)]
     restarts = _api_server_paths(machine)
     if is_pending(cluster) and not others and not restarts:
-        return MachineReport(
-            Condition(
-                "Ready",
-                "False",
-                "KubeProxySwitchPending",
-                f"the kube-proxy migration to {cluster.mode} applies this change without a reboot; do not reboot "
-                "the machine for it",
-            )
+        message = (
+            f"the kube-proxy migration to {cluster.mode} applies this change without a reboot; do not reboot "
+            "the machine for it"
         )
+        return MachineReport(Condition("Ready", "False", "KubeProxySwitchPending", message))
     paths = tuple(item.path for item in waiting)
     message = f"a reboot applies {format_list(paths)}"
     if is_pending(cluster) and len(others) < len(waiting):

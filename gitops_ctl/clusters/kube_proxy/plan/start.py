@@ -58,35 +58,25 @@ def find_usable_consent(
         )
     introduced = authorization.introduced
     if introduced is None:
-        return Problem(
-            "ConsentMissing" if authorization.void_reason else NOT_FROM_GIT,
-            authorization.void_reason
-            or (
-                "no signer with the verb consent has introduced the current value of the annotation since the "
-                "pinned root; remove it, then add it again in a later commit"
-            ),
+        message = authorization.void_reason or (
+            "no signer with the verb consent has introduced the current value of the annotation since the "
+            "pinned root; remove it, then add it again in a later commit"
         )
-    if authorization.held:
-        return None
+        return Problem("ConsentMissing" if authorization.void_reason else NOT_FROM_GIT, message)
+    return None if authorization.held else _check_unused(cluster, operations, introduced)
+
+
+def _check_unused(
+    cluster: Cluster, operations: Sequence[Operation], introduced: ConsentCommit
+) -> ConsentCommit | Problem | None:
+    given = f"the consent that {introduced.person} gave in {introduced.commit}"
     if is_consumed(cluster, operations, introduced.commit):
-        return _consumed_problem(introduced) if all(operation.is_finished for operation in operations) else None
-    return _inherited_problem(introduced) if introduced.commit == cluster.record.inherited else introduced
-
-
-def _inherited_problem(introduced: ConsentCommit) -> Problem:
-    return Problem(
-        "ConsentMissing",
-        f"the consent that {introduced.person} gave in {introduced.commit} predates this object and may have "
-        "been used already; remove it, and to migrate add it again in a later commit",
-    )
-
-
-def _consumed_problem(introduced: ConsentCommit) -> Problem:
-    return Problem(
-        "ConsentMissing",
-        f"the consent that {introduced.person} gave in {introduced.commit} has already been used; remove it, "
-        "then add it again in a later commit",
-    )
+        message = f"{given} has already been used; remove it, then add it again in a later commit"
+        return Problem("ConsentMissing", message) if all(operation.is_finished for operation in operations) else None
+    if introduced.commit == cluster.record.inherited:
+        remedy = "remove it, and to migrate add it again in a later commit"
+        return Problem("ConsentMissing", f"{given} predates this object and may have been used already; {remedy}")
+    return introduced
 
 
 def is_consumed(cluster: Cluster, operations: Sequence[Operation], commit: str) -> bool:

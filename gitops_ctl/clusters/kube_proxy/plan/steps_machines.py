@@ -16,7 +16,6 @@ from gitops_ctl.clusters.kube_proxy.model import (
     MachinePhase,
     MachineProgress,
     Mode,
-    Receipt,
     RequestResult,
     WorkerRequest,
 )
@@ -161,20 +160,13 @@ def _handle_request(inputs: StepInputs, context: _MachinesContext, request: Work
         case RequestResult.REFUSED if request.id in inputs.operation.claims and entry.state is MachinePhase.APPLYING:
             context.progress[entry.name] = replace(entry, state=MachinePhase.PREPARING, message=receipt.message)
             context.message = f"retrying {entry.name}: the first attempt changed nothing"
+        case RequestResult.UNKNOWN:
+            message = receipt.message or "the reply was lost and reading the configuration back was inconclusive"
+            _fail(context, entry, "ApplyUnknown", message)
         case _:
-            _fail(context, entry, *_parse_failure(receipt))
-
-
-def _parse_failure(receipt: Receipt) -> tuple[str, str]:
-    word, colon, _ = receipt.message.partition(": ")
-    if receipt.result is RequestResult.UNKNOWN:
-        return (
-            "ApplyUnknown",
-            receipt.message or "the reply was lost and reading the configuration back was inconclusive",
-        )
-    return (
-        word if colon and _REASON.fullmatch(word) else "ApplyRefused"
-    ), receipt.message or "the worker rejected the request"
+            word, colon, _ = receipt.message.partition(": ")
+            reason = word if colon and _REASON.fullmatch(word) else "ApplyRefused"
+            _fail(context, entry, reason, receipt.message or "the worker rejected the request")
 
 
 def _verify(inputs: StepInputs, context: _MachinesContext, machine: Machine, observed: ObservedMachine | None) -> None:
@@ -182,12 +174,8 @@ def _verify(inputs: StepInputs, context: _MachinesContext, machine: Machine, obs
     entry = context.progress[machine.name]
     if entry.state is MachinePhase.DONE:
         if _is_reverted(inputs, observed) and not machine.held:
-            _fail(
-                context,
-                entry,
-                "ConfigChangedByOthers",
-                f"{entry.name}: its kube-proxy settings were changed after the migration",
-            )
+            message = f"{entry.name}: its kube-proxy settings were changed after the migration"
+            _fail(context, entry, "ConfigChangedByOthers", message)
         return
     if entry.state is not MachinePhase.VERIFYING:
         return
@@ -273,9 +261,8 @@ def _may_start(inputs: StepInputs, context: _MachinesContext, machine: Machine) 
     """Return True if the machine is next: control planes alone and in order, then workers up to the limit."""
     busy = [entry for entry in context.progress.values() if entry.state in _IN_FLIGHT and entry.name != machine.name]
     if context.progress[machine.name].state is MachinePhase.PREPARING:
-        busy = [
-            entry for entry in busy if not _is_waiting(context, entry)
-        ]  # second attempts do not wait for each other
+        # Second attempts do not wait for each other.
+        busy = [entry for entry in busy if not _is_waiting(context, entry)]
     if machine.is_control_plane:
         return all(entry.role == "worker" and _is_waiting(context, entry) for entry in busy)
     finished = (MachinePhase.DONE, MachinePhase.ON_HOLD)

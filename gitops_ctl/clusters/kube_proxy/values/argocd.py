@@ -7,6 +7,9 @@ from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles, YamlDoc
 from gitops_ctl.clusters.kube_proxy.values.helm import UmbrellaChart, umbrella_values
 from gitops_ctl.clusters.kube_proxy.values.layers import check_layer_source, file_layer, is_cilium, nest_layer
 from gitops_ctl.clusters.kube_proxy.values.model import CiliumDeployment, ValuesLayer
+from gitops_ctl.core.json_fields import (
+    get_strings,
+)
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.documents.edit.editor import EmbeddedLocation
@@ -77,7 +80,7 @@ class _LayerBuilder:
         helm = get_object(source, "helm")
         prefix = umbrella.key if umbrella else ""
         layers = self._inline(f"{pointer_prefix}/helm", helm, prefix)
-        files = [path for path in get_list(helm, "valueFiles") if isinstance(path, str)]
+        files = get_strings(helm, "valueFiles")
         layers += [self._file(path, source, prefix) for path in reversed(files)]
         if umbrella is not None:
             layers.append(self._check_source(umbrella_values(self._repository, umbrella), source))
@@ -99,12 +102,9 @@ class _LayerBuilder:
         return layers
 
     def _layer(self, shape: str, pointer: str, description: str) -> ValuesLayer:
+        document = self._document
         return ValuesLayer(
-            shape,
-            self._document.file,
-            f"{description} of Application {self._document.name}",
-            self._document.index,
-            pointer,
+            shape, document.file, f"{description} of Application {document.name}", document.index, pointer
         )
 
     def _file(self, path: str, source: JsonObject, prefix: str) -> ValuesLayer:
@@ -113,13 +113,11 @@ class _LayerBuilder:
             ref, _, rest = path[1:].partition("/")
             named = next((source for source in self._sources if get_str(source, "ref") == ref), None)
             if named is None:
-                return ValuesLayer(
-                    shape, "", path, blocked_reason="RefMissing", blocked_message=f"no source has the ref {ref}"
-                )
+                return ValuesLayer(shape, "", path).block("RefMissing", f"no source has the ref {ref}")
             layer = file_layer(self._repository, resolve_path("", rest), shape=shape, description=rest, prefix=prefix)
             if layer.blocked_reason == "FileMissing" and self._repository.origin is None:
                 message = f"{rest} is in another repository, {redact_text(get_str(named, 'repoURL'))}"
-                return replace(layer, blocked_reason="OtherRepository", blocked_message=message)
+                return layer.block("OtherRepository", message)
             return self._check_source(layer, named)
         if "chart" in source or "://" in path:
             message = f"{path} is part of the chart"

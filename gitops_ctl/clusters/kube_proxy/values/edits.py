@@ -272,12 +272,8 @@ def _host_notes(
         has_port = layers.lookup(PORT) or layers.lookup(HOST) == "auto" or desired.live_host
         return [] if has_port else [f"{layers.title} sets a host but no {PORT}: set the port of that address"]
     if desired.live_host:
-        return [
-            (
-                f"the live {HOST} {desired.live_host} is kept, but {layers.title} does not show it: make sure that it is "
-                "set"
-            )
-        ]
+        kept = f"the live {HOST} {desired.live_host} is kept"
+        return [f"{kept}, but {layers.title} does not show it: make sure that it is set"]
     written = [layer for layer, values in changes.items() if HOST in values and desired.live_host is None]
     hidden = [message for layer in written for message in layers.hidden_below(layer)]
     return [

@@ -81,7 +81,13 @@ class RepositoryFiles:
     def documents(self, file: str) -> tuple[YamlDocument, ...]:
         """Return the mappings in a YAML file. If it cannot be parsed, return none and record why in `unreadable`."""
         if file not in self._read:
-            self._read[file] = self._documents(file)
+            try:
+                objects = self._text(file).read_documents()
+            except SpliceRefused as error:
+                self.unreadable[file], objects = error, ()
+            self._read[file] = tuple(
+                YamlDocument(file, n, obj) for n, obj in enumerate(objects) if isinstance(obj, dict)
+            )
         return self._read[file]
 
     def candidates(self) -> Iterator[YamlDocument]:
@@ -126,14 +132,6 @@ class RepositoryFiles:
             self._texts[file] = YamlReader(self._files[file])
         return self._texts[file]
 
-    def _documents(self, file: str) -> tuple[YamlDocument, ...]:
-        try:
-            objects = self._text(file).read_documents()
-        except SpliceRefused as error:
-            self.unreadable[file] = error
-            return ()
-        return tuple(YamlDocument(file, index, obj) for index, obj in enumerate(objects) if isinstance(obj, dict))
-
 
 def resolve_sibling(file: str, path: str) -> str:
     """Resolve `path` relative to the directory of `file`. Return an empty string if it leaves the repository."""
@@ -144,8 +142,3 @@ def resolve_path(directory: str, path: str) -> str:
     """Resolve `path` relative to a directory. Return an empty string if it leaves the repository."""
     joined = posixpath.normpath(posixpath.join(directory, path))
     return "" if joined.startswith("..") or joined.startswith("/") or joined == "." else joined
-
-
-def parent_directory(file: str) -> str:
-    """Return the directory of a file; empty for the root."""
-    return posixpath.dirname(file)

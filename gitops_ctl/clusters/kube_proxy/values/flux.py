@@ -10,7 +10,10 @@ from gitops_ctl.clusters.kube_proxy.values.layers import check_layer_source, fil
 from gitops_ctl.clusters.kube_proxy.values.model import CiliumDeployment, ValuesLayer
 from gitops_ctl.clusters.kube_proxy.values.nearest import resolve_reference
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_fields import (
+    get_strings,
+)
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.documents.edit.editor import EmbeddedLocation, SpliceRefused, read_documents
 from gitops_ctl.documents.pointer import format_pointer
 
@@ -101,7 +104,7 @@ def _build_deployment(repository: RepositoryFiles, document: YamlDocument, chart
 
 def _umbrella_files(repository: RepositoryFiles, document: YamlDocument, umbrella: UmbrellaChart) -> list[ValuesLayer]:
     """Return the values files that the release lists, last one first, or the chart's own if it lists none."""
-    files = [item for item in get_list(document.obj, "spec", "chart", "spec", "valuesFiles") if isinstance(item, str)]
+    files = get_strings(get_object(document.obj, "spec", "chart", "spec"), "valuesFiles")
     if not files:
         return [umbrella_values(repository, umbrella)]
     paths = [resolve_path("", file) for file in reversed(files)]
@@ -124,9 +127,7 @@ def _parse_values_from(repository: RepositoryFiles, release: YamlDocument, sourc
     kind, name = get_str(source, "kind"), get_str(source, "name")
     key = get_str(source, "valuesKey", default="values.yaml")
     description = f"{key} of {kind} {name}"
-    closed = ValuesLayer(
-        "C", "", description, blocked_reason="NotReadable", blocked_message=f"{description} is not in this repository"
-    )
+    closed = ValuesLayer("C", "", description).block("NotReadable", f"{description} is not in this repository")
     if get_str(source, "targetPath"):
         message = f"{description} sets only {get_str(source, 'targetPath')}"
         return replace(closed, blocked_reason="TargetPath", blocked_message=message, preferred=False)
@@ -136,7 +137,7 @@ def _parse_values_from(repository: RepositoryFiles, release: YamlDocument, sourc
     if len(matches) > 1:
         files = format_list(sorted(match.document.file for match in matches))
         message = f"ConfigMap {name} is defined in {files}, and it is not known which of them the release uses"
-        return replace(closed, blocked_reason="SeveralGenerators", blocked_message=message)
+        return closed.block("SeveralGenerators", message)
     if not matches:
         return closed
     document, generator = matches[0].document, matches[0].generator
@@ -150,16 +151,14 @@ def _parse_values_from(repository: RepositoryFiles, release: YamlDocument, sourc
 def _from_generator(
     repository: RepositoryFiles, document: YamlDocument, generator: JsonObject, *, key: str, description: str
 ) -> ValuesLayer:
-    for entry in get_list(generator, "files"):
-        if not isinstance(entry, str):
-            continue
+    for entry in get_strings(generator, "files"):
         named, equals, path = entry.partition("=")
         path = path if equals else entry
         if (named if equals else path.rpartition("/")[2]) == key:
             file = resolve_sibling(document.file, path)
             return file_layer(repository, file, shape="C", description=f"{file or path}, as {description}")
     message = f"the generator in {document.file} has no file with the key {key}"
-    return ValuesLayer("C", "", description, blocked_reason="KeyMissing", blocked_message=message)
+    return ValuesLayer("C", "", description).block("KeyMissing", message)
 
 
 def _with_patches(

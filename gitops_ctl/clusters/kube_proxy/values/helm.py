@@ -4,9 +4,12 @@ import posixpath
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles, YamlDocument, parent_directory, resolve_sibling
+from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles, YamlDocument, resolve_sibling
 from gitops_ctl.clusters.kube_proxy.values.layers import CHART, file_layer, is_cilium
 from gitops_ctl.clusters.kube_proxy.values.model import CiliumDeployment, ValuesLayer
+from gitops_ctl.core.json_fields import (
+    get_strings,
+)
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
 
 KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
@@ -31,7 +34,7 @@ def find_umbrellas(repository: RepositoryFiles) -> Mapping[str, UmbrellaChart]:
     """Return the charts that depend on Cilium or vendor it in `charts/`, by directory."""
     charts: dict[str, UmbrellaChart] = {}
     for document in repository.candidates():
-        directory, name = parent_directory(document.file), get_str(document.obj, "name")
+        directory, name = posixpath.dirname(document.file), get_str(document.obj, "name")
         if posixpath.basename(document.file) not in ("Chart.yaml", "requirements.yaml"):
             continue
         for dependency in get_objects(document.obj, "dependencies"):
@@ -47,7 +50,7 @@ def find_umbrellas(repository: RepositoryFiles) -> Mapping[str, UmbrellaChart]:
 
 def is_copy_of_chart(repository: RepositoryFiles, file: str) -> bool:
     """Return True if the file is part of a vendored Cilium chart, whose defaults a chart update overwrites."""
-    directory = parent_directory(file)
+    directory = posixpath.dirname(file)
     chart = f"{directory}/Chart.yaml".lstrip("/")
     return chart in repository and any(
         get_str(document.obj, "name") == CHART and "dependencies" not in document.obj
@@ -90,7 +93,7 @@ def _parse_helm_chart(
 ) -> CiliumDeployment:
     """Parse one entry. Kustomize merges the inline values into the file; additional files override both."""
     at = f"/helmCharts/{index}"
-    files = [file for file in get_list(chart, "additionalValuesFiles") if isinstance(file, str)]
+    files = get_strings(chart, "additionalValuesFiles")
     layers = [_values_file(repository, document, file) for file in reversed(files)]
     inline = ValuesLayer("H", document.file, f"valuesInline in {document.file}", document.index, f"{at}/valuesInline")
     if "valuesInline" in chart:

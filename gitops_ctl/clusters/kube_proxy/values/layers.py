@@ -29,17 +29,15 @@ def file_layer(
     """
     layer = ValuesLayer(shape, file, description, pointer=format_pointer((prefix,)) if prefix else "")
     if file.endswith(TEMPLATE_SUFFIXES):
-        return replace(layer, blocked_reason="Templated", blocked_message=f"{file} is a template")
+        return layer.block("Templated", f"{file} is a template")
     if file not in repository:
-        return replace(
-            layer, blocked_reason="FileMissing", blocked_message=f"{file or description} is not in this repository"
-        )
+        return layer.block("FileMissing", f"{file or description} is not in this repository")
     encrypted = repository.is_encrypted(file)
     error = repository.unreadable.get(file)
     if error is not None:
-        return replace(layer, blocked_reason=error.reason, blocked_message=f"{file}, {error.message}")
+        return layer.block(error.reason, f"{file}, {error.message}")
     if encrypted:
-        return replace(layer, blocked_reason="Encrypted", blocked_message=f"{file} is encrypted with SOPS")
+        return layer.block("Encrypted", f"{file} is encrypted with SOPS")
     return layer
 
 
@@ -51,17 +49,17 @@ def check_layer_source(repository: RepositoryFiles, layer: ValuesLayer, *, url: 
     origin, branch = repository.origin, revision.removeprefix("refs/heads/")
     if origin is not None and _normalize_url(url) != _normalize_url(origin.url):
         message = f"{layer.description} is in another repository, {redact_text(url)}"
-        return replace(layer, blocked_reason="OtherRepository", blocked_message=message)
+        return layer.block("OtherRepository", message)
     is_followed = origin is not None and branch == origin.branch != ""
     if url.startswith("oci://") or (_PINNED.fullmatch(revision) and not is_followed):
         message = f"{layer.description} is pinned to {revision}, which a pull request to a branch does not change"
-        return layer if layer.blocked_reason else replace(layer, blocked_reason="PinnedSource", blocked_message=message)
+        return layer if layer.blocked_reason else layer.block("PinnedSource", message)
     if origin is None:
         source = f"{layer.description} is taken from {redact_text(url)} at {revision or 'HEAD'}"
         return replace(layer, note=f"{source}; make sure that this checkout is that repository and branch")
     if origin.branch and branch not in ("", "HEAD", origin.branch):
         message = f"{layer.description} is taken from the branch {branch}, but the source tracks {origin.branch}"
-        return replace(layer, blocked_reason="OtherBranch", blocked_message=message)
+        return layer.block("OtherBranch", message)
     return layer
 
 

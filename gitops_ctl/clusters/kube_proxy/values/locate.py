@@ -78,9 +78,7 @@ def plan_values(
     Raises:
         ValuesRefused: no location was found, or it cannot be edited.
     """
-    repository = RepositoryFiles(files, origin)
-    planner = _Planner(repository, locator or ValuesLocator(), desired)
-    return planner.plan()
+    return _Planner(RepositoryFiles(files, origin), locator or ValuesLocator(), desired).plan()
 
 
 def search(repository: RepositoryFiles) -> ValuesSearch:
@@ -140,7 +138,7 @@ class _Planner:
             *notes,
         ]
         manual_steps = f"{self._desired.describe(has_host=self._has_host)}, in {target.description}"
-        location = self._build_location(target)
+        location = ValuesLocation(target.file, target.document, target.pointer, target.inner, target.shape)
         return ValuesPlan(target.shape, location, tuple(edits), rationale, manual_steps, tuple(dict.fromkeys(warnings)))
 
     def _choose(self) -> CiliumDeployment:
@@ -325,9 +323,6 @@ class _Planner:
             inner = (*inner[:-1], replace(inner[-1], pointer=f"{inner[-1].pointer}/{KEY}"))
         line = self._repository.line(layer.file, layer.document, pointer, inner)
         return f"{layer.file}:{line}" if line else layer.file
-
-    def _build_location(self, layer: ValuesLayer) -> ValuesLocation:
-        return ValuesLocation(layer.file, layer.document, layer.pointer, layer.inner, layer.shape)
 
     def _error(
         self, reason: str, message: str, *, subject: str = "", candidates: Sequence[str] = (), extra: Sequence[str] = ()

@@ -91,13 +91,8 @@ def _helmfile_layers(
 ) -> Iterator[ValuesLayer]:
     if any(get_str(item, "name") == _KEY for item in get_objects(release, "set")):
         description = f"set of the release {get_str(release, 'name')}"
-        yield ValuesLayer(
-            "A",
-            document.file,
-            description,
-            blocked_reason="SetFlag",
-            blocked_message=f"{description} in {document.file} overrides the values",
-        )
+        message = f"{description} in {document.file} overrides the values"
+        yield ValuesLayer("A", document.file, description).block("SetFlag", message)
     values = get_list(release, "values")
     for index, one in reversed(list(enumerate(values))):
         if isinstance(one, str):
@@ -124,10 +119,10 @@ def _find_in_object(repository: RepositoryFiles, document: YamlDocument) -> Iter
     if document.kind == "Job":
         flag = FLAG.search(repository.text(file))
         if flag is not None:
-            yield ValuesMention(
-                file,
-                f"Job {document.name} in {file} sets {flag.group(0)}, which overrides the values: change it manually",
+            message = (
+                f"Job {document.name} in {file} sets {flag.group(0)}, which overrides the values: change it manually"
             )
+            yield ValuesMention(file, message)
     if not document.kind and _KEY in obj and is_copy_of_chart(repository, file):
         yield ValuesMention(
             file, f"{file} contains the defaults of a vendored chart: an update overwrites it", "CopyOfChart"

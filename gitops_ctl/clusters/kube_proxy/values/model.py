@@ -1,12 +1,15 @@
 """Types used by the search for Cilium values."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_str
+from gitops_ctl.core.json_fields import (
+    get_strings,
+)
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.documents.edit.editor import EmbeddedLocation
 
 
@@ -44,7 +47,7 @@ class ValuesLocator:
             namespace=get_str(named, "namespace"),
             document=get_int(obj, "documentIndex") if "documentIndex" in obj else None,
             key_prefix=get_str(obj, "keyPrefix"),
-            also_sets=tuple(file for file in get_list(obj, "alsoSets") if isinstance(file, str)),
+            also_sets=get_strings(obj, "alsoSets"),
         )
 
     def covers(self, file: str) -> bool:
@@ -90,6 +93,10 @@ class ValuesLayer:
     blocked_message: str = ""
     preferred: bool = True
     note: str = ""
+
+    def block(self, reason: str, message: str) -> "ValuesLayer":
+        """Return the layer marked as one that cannot be read or edited here."""
+        return replace(self, blocked_reason=reason, blocked_message=message)
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,10 +4,11 @@ Kustomize builds are not evaluated. Namespaces and directories decide, and if th
 ambiguous.
 """
 
+import posixpath
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles, YamlDocument, parent_directory
+from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles, YamlDocument
 from gitops_ctl.clusters.kube_proxy.values.helm import is_kustomization
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 
@@ -85,5 +86,5 @@ def _common_depth(first: YamlDocument, other: YamlDocument) -> int:
 
 
 def _path_parts(document: YamlDocument) -> list[str]:
-    directory = parent_directory(document.file)
+    directory = posixpath.dirname(document.file)
     return directory.split("/") if directory else []

@@ -11,7 +11,7 @@ from itertools import islice
 from pathlib import PurePosixPath
 from typing import Final
 
-from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles, YamlDocument, parent_directory
+from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles, YamlDocument
 from gitops_ctl.clusters.kube_proxy.values.helm import KUSTOMIZATIONS, is_kustomization
 from gitops_ctl.clusters.kube_proxy.values.model import CiliumDeployment
 from gitops_ctl.core.conditions import format_list
@@ -88,7 +88,7 @@ class _ReferenceIndex:
         if is_kustomization(document):
             for field_name in ("resources", "bases", "components"):
                 for path in get_list(document.obj, field_name):
-                    target = _join(parent_directory(document.file), str(path))
+                    target = _join(posixpath.dirname(document.file), str(path))
                     self._by_path[target].append(((document.file, document.file), False))
             return
         title = f"{document.kind} {document.name} in {document.file}"

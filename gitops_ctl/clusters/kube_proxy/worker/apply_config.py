@@ -15,9 +15,9 @@ from gitops_ctl.clusters.kube_proxy.worker.desired import DesiredMode, build_des
 from gitops_ctl.clusters.kube_proxy.worker.observe.machine import (
     MachineConnection,
     MachineSnapshot,
+    MachineWatch,
     read_configuration,
 )
-from gitops_ctl.clusters.kube_proxy.worker.observe.machine_watch import MachineWatch
 from gitops_ctl.clusters.kube_proxy.worker.operation_store import (
     Claim,
     PreconditionFailed,

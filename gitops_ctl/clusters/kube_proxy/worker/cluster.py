@@ -22,8 +22,7 @@ from gitops_ctl.clusters.kube_proxy.worker.executor import ExecutorTimeouts, Req
 from gitops_ctl.clusters.kube_proxy.worker.helm_plan import uses_helm
 from gitops_ctl.clusters.kube_proxy.worker.helm_release import HelmRelease
 from gitops_ctl.clusters.kube_proxy.worker.observe.cilium import live_mode
-from gitops_ctl.clusters.kube_proxy.worker.observe.machine import Connect, MachineSnapshot
-from gitops_ctl.clusters.kube_proxy.worker.observe.machine_watch import MachineWatch
+from gitops_ctl.clusters.kube_proxy.worker.observe.machine import Connect, MachineSnapshot, MachineWatch
 from gitops_ctl.clusters.kube_proxy.worker.observe.observation import (
     build_observation,
     is_same_observation,

@@ -20,13 +20,13 @@ from gitops_ctl.clusters.kube_proxy.worker.helm_release import HelmRelease
 from gitops_ctl.clusters.kube_proxy.worker.observe.cilium import observe_cilium
 from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy import (
     KubeProxyState,
+    ProxyObject,
+    index_manifests,
     read_kube_proxy,
     remove_objects,
     restore_objects,
 )
-from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy_objects import ProxyObject, index_manifests
-from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineSnapshot
-from gitops_ctl.clusters.kube_proxy.worker.observe.machine_watch import MachineWatch
+from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineSnapshot, MachineWatch
 from gitops_ctl.clusters.kube_proxy.worker.observe.target_cluster import TargetCluster, observe_target
 from gitops_ctl.clusters.kube_proxy.worker.operation_store import (
     CLAIM_S,

@@ -14,7 +14,7 @@ from gitops_ctl.api.names import FIELD_MANAGER_CNI_WORKER
 from gitops_ctl.api.talos.operation import WORKER_FIELDS
 from gitops_ctl.clusters.kube_proxy.decode import parse_operation
 from gitops_ctl.clusters.kube_proxy.model import Operation, RequestResult, parse_request_number
-from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy_objects import ProxyObject
+from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy import ProxyObject
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
 from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, NotFound, TransientError

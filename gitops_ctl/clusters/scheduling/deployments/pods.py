@@ -4,8 +4,7 @@ from collections.abc import Sequence
 
 from gitops_ctl.clusters.scheduling.deployments import names
 from gitops_ctl.clusters.scheduling.deployments.model import Deployment, Role
-from gitops_ctl.clusters.scheduling.validation.required_level import REQUIRED_TOPOLOGY
-from gitops_ctl.clusters.scheduling.validation.workloads import QUEUE_NAME
+from gitops_ctl.clusters.scheduling.validation.workloads import QUEUE_NAME, REQUIRED_TOPOLOGY
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object
 from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
 

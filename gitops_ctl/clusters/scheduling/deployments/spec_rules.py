@@ -5,8 +5,7 @@ from typing import Final
 
 from gitops_ctl.clusters.scheduling.deployments import names
 from gitops_ctl.clusters.scheduling.names import HOSTNAME, MAX_LABEL_LENGTH, is_label_key
-from gitops_ctl.clusters.scheduling.validation.required_level import REQUIRED_TOPOLOGY
-from gitops_ctl.clusters.scheduling.validation.workloads import QUEUE_NAME
+from gitops_ctl.clusters.scheduling.validation.workloads import QUEUE_NAME, REQUIRED_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.documents.pointer import format_pointer

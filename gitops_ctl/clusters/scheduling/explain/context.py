@@ -34,7 +34,7 @@ from gitops_ctl.clusters.scheduling.selectors import Labels, get_labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
 from gitops_ctl.clusters.scheduling.sources.node_features import get_node_name, is_owned
 from gitops_ctl.clusters.scheduling.topologies.plan import get_levels
-from gitops_ctl.clusters.scheduling.validation.required_level import check_level_available
+from gitops_ctl.clusters.scheduling.validation.workloads import check_level_available
 from gitops_ctl.core.conditions import format_list, get_condition
 from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.ids import is_terminating

@@ -12,7 +12,6 @@ from typing import Final
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.profiles.plan import check_hierarchy, order_note
 from gitops_ctl.clusters.scheduling.selectors import Labels
-from gitops_ctl.clusters.scheduling.sources.drop_guard import ALLOW_NODE_DROP, check_drop, compute_drop
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource, last_success
 from gitops_ctl.clusters.scheduling.sources.node_features import (
     FeaturePlan,
@@ -23,7 +22,10 @@ from gitops_ctl.clusters.scheduling.sources.node_features import (
 )
 from gitops_ctl.clusters.scheduling.sources.snapshot import Snapshot, decode
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import (
+    ALLOW_NODE_DROP,
     SourceScope,
+    check_drop,
+    compute_drop,
     content_problems,
     publish_problems,
     publishable_labels,

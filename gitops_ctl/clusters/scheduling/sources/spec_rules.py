@@ -1,8 +1,10 @@
 """Validate the spec of a TopologySource and report all of its problems.
 
-The same function is used for documents in Git, at the start of every reconcile, and for admission.
+The same function is used for documents in Git, at the start of every reconcile, and for admission. A
+webhook's URL is not read with the standard library's parsers, which silently repair input that must be rejected.
 """
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple
 
@@ -18,11 +20,17 @@ from gitops_ctl.clusters.scheduling.names import (
 )
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.selectors import is_list, selector_problems
-from gitops_ctl.clusters.scheduling.sources.url_rules import url_problem
 from gitops_ctl.core.go_duration import parse_nanoseconds
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.name_formats import is_subdomain
 
+_PARTS: Final = re.compile(
+    r"(?P<scheme>[A-Za-z][A-Za-z0-9+.-]*)://(?P<authority>[^/?#]*)(?P<rest>[^#]*)(?P<fragment>#.*)?"
+)
+_HOST: Final = re.compile(
+    r"(?P<name>\[[0-9A-Fa-f:.]+(?:%25[A-Za-z0-9._~-]+)?\]|[^:\[\]\\<>\"^`{|}]*)(?::(?P<port>[0-9]*))?"
+)
+_BAD_ESCAPE: Final = re.compile(r"%(?![0-9A-Fa-f]{2})")
 SOURCE_TYPES: Final = ("nodeLabels", "configMap", "webhook")
 CREDENTIALS: Final = ("bearerTokenSecretRef", "tlsClientCertificateSecretRef")
 _DURATIONS: Final = ("pollInterval", "timeout", "maxStaleness")
@@ -197,3 +205,30 @@ def get_nanoseconds(config: JsonObject, name: str) -> int | None:
 def _is_short(webhook: JsonObject) -> bool:
     poll, staleness = get_nanoseconds(webhook, "pollInterval"), get_nanoseconds(webhook, "maxStaleness")
     return poll is not None and staleness is not None and staleness < poll
+
+
+def url_problem(url: JsonValue) -> str:
+    """Return why `url` is not a valid inventory URL; empty if it is."""
+    if not isinstance(url, str) or not url:
+        return "must be an https URL"
+    if any(character.isspace() or not character.isprintable() for character in url):
+        return "must not contain spaces or control characters"
+    parts = _PARTS.fullmatch(url)
+    if parts is None or _BAD_ESCAPE.search(url):
+        return "cannot be read as a URL"
+    if parts["scheme"].lower() != "https":
+        return "must begin with https://"
+    return "must not contain a fragment" if parts["fragment"] is not None else _authority_problem(parts["authority"])
+
+
+def _authority_problem(authority: str) -> str:
+    if "@" in authority:
+        return "must not contain user info"
+    host = _HOST.fullmatch(authority)
+    if host is None:
+        return "cannot be read as a URL"
+    if not host["name"]:
+        return "must name a host"
+    if int((host["port"] or "").lstrip("0")[:6] or "0") > 65535:
+        return "must have a port up to 65535"
+    return ""

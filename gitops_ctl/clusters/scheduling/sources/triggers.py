@@ -6,8 +6,8 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.clusters.scheduling.names import SOURCE_FINALIZER, SOURCE_KIND, WORKER_GROUP
 from gitops_ctl.clusters.scheduling.selectors import get_labels
-from gitops_ctl.clusters.scheduling.sources.drop_guard import ALLOW_NODE_DROP
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
+from gitops_ctl.clusters.scheduling.sources.snapshot_rules import ALLOW_NODE_DROP
 from gitops_ctl.core.ids import GroupVersionKind, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
 

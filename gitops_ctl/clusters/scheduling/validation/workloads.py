@@ -3,16 +3,18 @@
 Any kind can contain a Pod template, so the annotation is searched for at any depth.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Final, NamedTuple
 
-from gitops_ctl.clusters.scheduling.validation.required_level import REQUIRED_TOPOLOGY, check_required_level
+from gitops_ctl.clusters.scheduling.names import MAX_LABEL_LENGTH, is_label_key
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
+REQUIRED_TOPOLOGY: Final = "kueue.x-k8s.io/podset-required-topology"
+"""Annotation on every Pod of a replica group. Its value is the key of a level, never a value of that level."""
 QUEUE_NAME: Final = "kueue.x-k8s.io/queue-name"
 """The label that assigns a workload to a LocalQueue in its namespace."""
 
@@ -53,3 +55,19 @@ def find_requirements(value: JsonValue, path: tuple[str, ...] = ()) -> Iterator[
     elif isinstance(value, list | tuple):
         for index, child in enumerate(value):
             yield from find_requirements(child, (*path, str(index)))
+
+
+def check_required_level(key: str) -> str:
+    """Return why a workload cannot require this level; empty if it can."""
+    if not is_label_key(key):
+        return "must be a label key such as topology.kubernetes.io/zone"
+    if len(key) > MAX_LABEL_LENGTH:
+        return f"Kueue accepts at most {MAX_LABEL_LENGTH} characters, so this level is valid but cannot be required"
+    return ""
+
+
+def check_level_available(key: str, topologies: Iterable[tuple[str, ...]]) -> str:
+    """Return a warning if no flavor of the queue has this level. `topologies` holds each flavor's level keys."""
+    if any(key in levels for levels in topologies):
+        return ""
+    return f"no flavor of the queue has the level {key}: the workload would wait forever"

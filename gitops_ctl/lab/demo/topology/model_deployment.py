@@ -8,8 +8,7 @@ from typing import Final
 
 from gitops_ctl.clusters.scheduling.deployments import names
 from gitops_ctl.clusters.scheduling.deployments.admission import HELD
-from gitops_ctl.clusters.scheduling.validation.required_level import REQUIRED_TOPOLOGY
-from gitops_ctl.clusters.scheduling.validation.workloads import QUEUE_NAME
+from gitops_ctl.clusters.scheduling.validation.workloads import QUEUE_NAME, REQUIRED_TOPOLOGY
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.kube.resources import KUEUE_WORKLOAD, MODEL_DEPLOYMENT, POD
 from gitops_ctl.lab.demo.driver import require

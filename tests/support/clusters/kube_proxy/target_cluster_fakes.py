@@ -17,8 +17,12 @@ from gitops_ctl.clusters.kube_proxy.worker.credentials import MountedCredentials
 from gitops_ctl.clusters.kube_proxy.worker.desired import DesiredMode
 from gitops_ctl.clusters.kube_proxy.worker.executor import ExecutorTimeouts, RequestExecutor
 from gitops_ctl.clusters.kube_proxy.worker.helm_release import HelmRelease
-from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineConnection, MachineSnapshot, MachineSpec
-from gitops_ctl.clusters.kube_proxy.worker.observe.machine_watch import MachineWatch
+from gitops_ctl.clusters.kube_proxy.worker.observe.machine import (
+    MachineConnection,
+    MachineSnapshot,
+    MachineSpec,
+    MachineWatch,
+)
 from gitops_ctl.clusters.kube_proxy.worker.observe.probe import ProbeOptions
 from gitops_ctl.clusters.kube_proxy.worker.observe.target_cluster import TargetSnapshot, observe_target
 from gitops_ctl.clusters.kube_proxy.worker.operation_store import OperationStore

@@ -11,7 +11,7 @@ from gitops_ctl.cli.ui.snapshot import Snapshot, get_key
 from gitops_ctl.cli.ui.steps import FILE, Step
 from gitops_ctl.cli.ui.waits import list_waits
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.clusters.scheduling.sources.drop_guard import NodeDrop, check_drop
+from gitops_ctl.clusters.scheduling.sources.snapshot_rules import NodeDrop, check_drop
 from gitops_ctl.sync.prune.plan import format_consent_hint
 from tests.support.api.documents import a_condition, a_source, a_sync, with_status
 from tests.support.api.network_controllers import a_controller

@@ -6,7 +6,7 @@ import tarfile
 
 import pytest
 
-from gitops_ctl.clusters.talos.kubeconfig import MAX_BYTES, extract_kubeconfig
+from gitops_ctl.clusters.talos.responses import MAX_BYTES, extract_kubeconfig
 from gitops_ctl.lab.simulators.talos.service import build_unterminated_archive
 
 

@@ -14,6 +14,7 @@ from gitops_ctl.api.talos.fields import LiveMode
 from gitops_ctl.api.talos.observed import CiliumObservation, NodeOverride
 from gitops_ctl.clusters.kube_proxy.cilium_features import find_in_config
 from gitops_ctl.clusters.kube_proxy.helm.job import observe_jobs
+from gitops_ctl.clusters.kube_proxy.plan.mode import Replacement, parse_replacement
 from gitops_ctl.clusters.kube_proxy.plan.versions import parse_version
 from gitops_ctl.clusters.kube_proxy.worker.observe.rollout_status import (
     MAX_NAMES,
@@ -38,13 +39,7 @@ MAX_VALUE_LENGTH: Final = 253
 _HOST: Final = "KUBERNETES_SERVICE_HOST"
 _TEMPLATE: Final = ("f:spec", "f:template")
 
-_MODES: Final[Mapping[str, LiveMode]] = {
-    "": "enabled",
-    "false": "enabled",
-    "disabled": "enabled",
-    "true": "replaced",
-    "strict": "replaced",
-}
+_MODES: Final[Mapping[Replacement, LiveMode]] = {Replacement.FALSE: "enabled", Replacement.TRUE: "replaced"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +66,7 @@ class CiliumObjects:
 
 def parse_live_mode(value: str) -> LiveMode:
     """Parse a value of the key. An unrecognized value is `mixed`: neither on nor off."""
-    return _MODES.get(value.strip().lower(), "mixed")
+    return _MODES.get(parse_replacement(value), "mixed")
 
 
 def live_mode(config: JsonObject | None) -> LiveMode:

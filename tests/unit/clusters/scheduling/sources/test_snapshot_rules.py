@@ -5,10 +5,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.clusters.scheduling.sources.drop_guard import ALLOW_NODE_DROP, check_drop, compute_drop
 from gitops_ctl.clusters.scheduling.sources.snapshot import Position, Snapshot, SnapshotRule, decode
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import (
+    ALLOW_NODE_DROP,
     SourceScope,
+    check_drop,
+    compute_drop,
     content_problems,
     publish_problems,
     publishable_labels,

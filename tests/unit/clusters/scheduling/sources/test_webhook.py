@@ -10,8 +10,8 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from gitops_ctl.clusters.scheduling.sources.snapshot import MAX_BYTES
+from gitops_ctl.clusters.scheduling.sources.spec_rules import url_problem
 from gitops_ctl.clusters.scheduling.sources.status import SnapshotFailure
-from gitops_ctl.clusters.scheduling.sources.url_rules import url_problem
 from gitops_ctl.clusters.scheduling.sources.webhook import ClientCertificate, WebhookRequest, fetch_snapshot
 from tests.support.clusters.scheduling.inventory_server import (
     Authority,

@@ -10,7 +10,7 @@ from gitops_ctl.clusters.scheduling.validation.queues import (
     check_queue,
     move_policy_to_annotation,
 )
-from gitops_ctl.clusters.scheduling.validation.required_level import check_level_available, check_required_level
+from gitops_ctl.clusters.scheduling.validation.workloads import check_level_available, check_required_level
 
 MARK = "resource.gpustack.ai/type"
 POOL = {MARK: "instancetypes", "feature.gpustack.ai/acceleratable": "false", "kubernetes.io/os": "linux"}
