@@ -90,6 +90,7 @@ def _file_error(path: Path, kind: str, reason: str, *, line: int = 0) -> Refused
 _PLURALS = {
     "CiscoDevice": "ciscodevices --all-namespaces",
     "ClusterQueue": "clusterqueues",
+    "ConfigMap": "configmaps --all-namespaces",
     "LocalQueue": "localqueues --all-namespaces",
     "Node": "nodes",
     "NodeFeature": "nodefeatures --all-namespaces",

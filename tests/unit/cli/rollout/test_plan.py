@@ -10,6 +10,9 @@ import yaml
 
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.rollout.plan_command import apply_defaults
+from gitops_ctl.cli.scheduling.files import load_objects
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.model.encoding import compact_json
 from gitops_ctl.devices.upgrades.plan.field_order import order_plan
 from gitops_ctl.devices.upgrades.plan.freeze import freeze
@@ -231,3 +234,11 @@ def test_two_policies_ask_which_one_is_meant(cluster, capsys):
         capsys.readouterr().err
     )
     assert run(["plan", "rollout", "spring.yaml", "--policy-name", "topology-system/other-policy"]) == 2
+
+
+def test_a_policy_file_that_is_no_yaml_is_a_usage_error(tmp_path):
+    file = tmp_path / "policy.yaml"
+    file.write_text("a: [")
+    with pytest.raises(Refused) as refusal:
+        load_objects(file, kind="ConfigMap")
+    assert (refusal.value.code, str(file) in refusal.value.subject) == (ErrorCode.USAGE, True)
