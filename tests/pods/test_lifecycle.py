@@ -21,7 +21,7 @@ from tests.support.pods.cluster import (
     poll,
     read_commands,
 )
-from tests.support.pods.repository import Repository, format_config_map, format_sync
+from tests.support.pods.repository import Repository, format_config_map, format_sync, install_command
 from tools.pods.images import CURRENT_IMAGE, RELEASE, RELEASED_IMAGE, export_release
 
 pytestmark = pytest.mark.timeout(900)
@@ -151,7 +151,7 @@ async def test_an_upgrade_from_the_release_rewrites_nothing_and_an_uninstall_lea
     await cluster.run(f"{read_commands(PAGE, 'Helm chart')[0]} {DEVICE_VALUES}", cwd=release)
     with SwitchServer(address=cluster.address) as server:
         campus = Campus(cluster, server)
-        await campus.set_up(replace(repository, source=release))
+        await campus.set_up(replace(repository, programs=install_command(release, tmp_path / "venv")))
         await wait_for_pods(cluster, f"{IMAGE_REPOSITORY}:0.1.0", count=3)
         before = await campus.read_state()
         campus.switch.requests.clear()

@@ -1,6 +1,8 @@
 """A user's clone of a repository on a Git server that Pods reach."""
 
 import os
+import sysconfig
+import venv
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -10,20 +12,33 @@ import yaml
 
 from gitops_ctl.lab.git.server import GitServer
 from tests.support.pods.cluster import PodCluster, is_ready, poll
-from tools.pods.commands import ROOT
+
+
+def install_command(source: Path, directory: Path) -> Path:
+    """Install the `gitops-ctl` of another checkout, with our dependencies, and return the directory of the command.
+
+    PYTHONPATH would not do: its child processes ignore that, and would run our code.
+    """
+    venv.create(directory, symlinks=True)
+    packages = Path(sysconfig.get_path("purelib", "venv", vars={"base": str(directory)}))
+    (packages / "source.pth").write_text(f"{source}\n{sysconfig.get_path('purelib')}\n")
+    command = directory / "bin/gitops-ctl"
+    command.write_text(f'#!/bin/sh\nexec {directory}/bin/python -P -m gitops_ctl "$@"\n')
+    command.chmod(0o755)
+    return command.parent
 
 
 @dataclass(frozen=True)
 class Repository:
     """`home` has the user's settings, signing key and password, and the work tree `path`.
 
-    `source` is the checkout whose `gitops-ctl` the user runs.
+    `programs` has another `gitops-ctl` for the user to run.
     """
 
     cluster: PodCluster
     home: Path
     url: str
-    source: Path = ROOT
+    programs: Path | None = None
 
     @classmethod
     def create(cls, cluster: PodCluster, home: Path, server: GitServer, ca: Path) -> "Repository":
@@ -45,13 +60,14 @@ class Repository:
 
     async def run(self, line: str, *, stdin: str = "", code: int | None = 0) -> str:
         environment = {
-            "PYTHONPATH": str(self.source),
             "XDG_CONFIG_HOME": str(self.home / "config"),
             "XDG_STATE_HOME": str(self.home / "state"),
             "GIT_CONFIG_GLOBAL": str(self.home / "gitconfig"),
             "GIT_CONFIG_NOSYSTEM": "1",
             "GIT_SSL_CAINFO": str(self.home / "ca.crt"),
         }
+        if self.programs:
+            line = f"PATH={self.programs}:$PATH; {line}"
         return await self.cluster.run(line, cwd=self.path, stdin=stdin, code=code, environment=environment)
 
     async def init(self, namespace: str, *options: str) -> None:
