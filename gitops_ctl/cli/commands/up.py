@@ -181,7 +181,7 @@ def _print_next_steps(state: SystemState, directory: SystemDirectory) -> None:
 def down(purge: bool, directory: Path) -> None:
     """Stop the local system. Its data is kept for the next `up` unless you pass --purge.
 
-    Without --directory, it also stops the lab, and stops and removes any demo that is still running.
+    For the default directory, it also stops the lab, and stops and removes any demo that is still running.
     """
     system = SystemDirectory(directory.absolute())
     require_no_server(system)
