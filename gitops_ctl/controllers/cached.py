@@ -10,6 +10,7 @@ from gitops_ctl.controllers.model import ConfigState
 from gitops_ctl.controllers.names import ANNOTATION_CONTROLLER_NAME
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.trust.attribution.declared import parse_owner
 
@@ -37,7 +38,7 @@ def trim_config(obj: JsonObject, previous: ConfigState | None = None) -> ConfigS
         finalizers=tuple(map(str, get_list(obj, "metadata", "finalizers"))),
         applies=applies,
         wants_cleanup=applies and get_str(obj, "spec", "deletionPolicy") == "Delete",
-        is_deleting=bool(get_str(obj, "metadata", "deletionTimestamp")),
+        is_deleting=is_terminating(obj),
         is_cleaned_up=is_current and get_str(cleanup, "status") == "True",
         uid=uid,
         owner=astuple(owner) if (owner := parse_owner(obj)) else (),

@@ -28,7 +28,7 @@ from gitops_ctl.controllers.plan.workers import WorkerPlan, plan_quiesce, plan_w
 from gitops_ctl.controllers.status import build_status, describe_collision
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, Conflict, NotFound, Refused
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.kube.resources import DEPLOYMENT, NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG, Resource
 from gitops_ctl.kube.runtime.informer import Informer
@@ -69,12 +69,12 @@ class NetworkReconciler:
         if controller is None:
             await self._update_cleanup_finalizers(key.namespace, configs, None)
             return None
-        if get_str(controller, "metadata", "deletionTimestamp") and not configs:
+        if is_terminating(controller) and not configs:
             return await self._finalize(controller)
         if key.namespace not in self._deps.options.namespaces:
             await self._refuse_namespace(controller, configs)
             return None
-        if not get_str(controller, "metadata", "deletionTimestamp"):
+        if not is_terminating(controller):
             controller = await self._set_protection(controller, is_needed=True)
         return await self._reconcile_worker(controller, configs)
 

@@ -21,6 +21,7 @@ from gitops_ctl.api.names import (
 )
 from gitops_ctl.app.backup.model import OWN_RESOURCES, RESOURCES, Backup, format_name, get_label, get_path
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.config.model import SETTLED_REASONS, GrantReason
 from gitops_ctl.devices.model.names import COMPONENT, COMPONENT_LEDGER, COMPONENT_POLICY, LEDGER_UID
@@ -58,8 +59,7 @@ def list_restored(backup: Backup) -> list[JsonObject]:
 
 def _is_restored(obj: JsonObject) -> bool:
     kind = get_str(obj, "kind")
-    is_deleted = get_str(obj, "metadata", "deletionTimestamp")
-    if kind in _RECORDS or is_deleted or get_label(obj, COMPONENT) == COMPONENT_LEDGER:
+    if kind in _RECORDS or is_terminating(obj) or get_label(obj, COMPONENT) == COMPONENT_LEDGER:
         return False
     # The Sync creates these from the newest commit. A TalosCluster then counts a consent in it as used.
     return kind in _STATUS_BUILDERS or kind not in OWN_RESOURCES or not get_label(obj, LABEL_OWNER)

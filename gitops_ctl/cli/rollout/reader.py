@@ -19,14 +19,13 @@ from gitops_ctl.devices.model.node import DeviceNode, decode_node
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.preconditions import list_active_pods
 from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, SyncHold
-from gitops_ctl.devices.upgrades.ledger.store import config_map_path
 from gitops_ctl.devices.upgrades.plan.epochs import ObservedFleetPolicy
 from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScan, FleetScanner
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import list_node_pods, observe_policy
-from gitops_ctl.kube.resources import DEVICE, PROPOSAL, ROLLOUT, UPGRADE
+from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, PROPOSAL, ROLLOUT, UPGRADE
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -162,7 +161,7 @@ class RolloutReader:
             except (Refused, NotFound) as error:
                 return ObservedFleetPolicy("", None, error.message)
             return None if result is None else observe_policy(result)
-        path = config_map_path(rollout.frozen.namespace, rollout.frozen.name)
+        path = CONFIG_MAP.path(rollout.frozen.namespace, rollout.frozen.name)
         what = "the fleet policy"
         result = await self._if_allowed(what, self._client.find(path))
         return None if result is None and what in self._unseen else observe_policy(result)
@@ -175,7 +174,7 @@ class RolloutReader:
 
     async def _read_ledger(self, rollout: FrozenRollout) -> Ledger | None:
         frozen = rollout.frozen
-        obj = await self._client.find(config_map_path(frozen.ledger_namespace, frozen.ledger_name))
+        obj = await self._client.find(CONFIG_MAP.path(frozen.ledger_namespace, frozen.ledger_name))
         if obj is None:
             return None
         return decode_ledger(get_str(get_object(obj, "data"), LEDGER_KEY), frozen.ledger_uid)

@@ -7,7 +7,8 @@ from typing import Final
 from gitops_ctl.controllers.model import ControllerIdentity, LiveObjects, WorkerAction, WorkerObject
 from gitops_ctl.controllers.names import ANNOTATION_CONTROLLER_NAME, ANNOTATION_CONTROLLER_UID
 from gitops_ctl.controllers.plan.manifests import list_worker_objects
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.ids import is_terminating
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object
 from gitops_ctl.kube.merge_patch import covers
 from gitops_ctl.kube.resources import CONFIG_MAP, DEPLOYMENT, ROLE_BINDING
 
@@ -48,7 +49,7 @@ def plan_quiesce(controller: ControllerIdentity, live: LiveObjects) -> WorkerPla
     targets = reversed(list_worker_objects(controller.name))
     owned = [target for target in targets if is_owned(live.get(target, EMPTY), controller)]
     stage = owned[:1] if owned and owned[0].resource == DEPLOYMENT else owned
-    actions = (WorkerAction("delete", target, live[target]) for target in stage if not _is_deleting(live[target]))
+    actions = (WorkerAction("delete", target, live[target]) for target in stage if not is_terminating(live[target]))
     return WorkerPlan(tuple(actions), is_waiting=bool(owned))
 
 
@@ -66,7 +67,7 @@ def plan_worker(
     for target in targets:
         action = None if target in foreign else _plan_object(target, desired.get(target), live.get(target))
         actions += [action] if action else []
-        if target in desired and (_is_deleting(live.get(target, EMPTY)) or (action and action.verb == "delete")):
+        if target in desired and (is_terminating(live.get(target, EMPTY)) or (action and action.verb == "delete")):
             return WorkerPlan(tuple(actions), is_waiting=True)
     is_rolled = any(action.target.resource == DEPLOYMENT for action in actions)
     return WorkerPlan(tuple(actions), ready_replicas=0 if is_rolled else _count_ready_replicas(live[targets[-1]]))
@@ -75,7 +76,7 @@ def plan_worker(
 def _plan_object(target: WorkerObject, manifest: JsonObject | None, live: JsonObject | None) -> WorkerAction | None:
     if live is None:
         return None if manifest is None else WorkerAction("create", target, manifest)
-    if _is_deleting(live):
+    if is_terminating(live):
         return None
     if manifest is None or any(
         get_object(live, *path[:-1]).get(path[-1]) != get_object(manifest, *path[:-1]).get(path[-1])
@@ -96,7 +97,3 @@ def _count_ready_replicas(deployment: JsonObject) -> int:
     status = get_object(deployment, "status")
     is_current = get_int(status, "observedGeneration") >= get_int(deployment, "metadata", "generation")
     return get_int(status, "readyReplicas") if is_current and get_int(status, "updatedReplicas") else 0
-
-
-def _is_deleting(obj: JsonObject) -> bool:
-    return bool(get_str(obj, "metadata", "deletionTimestamp"))

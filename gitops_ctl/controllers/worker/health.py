@@ -16,6 +16,7 @@ from gitops_ctl.controllers.worker.store import FIELD_MANAGER, find_current_cont
 from gitops_ctl.core.conditions import Condition, get_condition, is_true, merge_conditions
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -109,7 +110,7 @@ class ControllerMonitor:
             return False, "waiting for a complete inventory"
         try:
             live = await find_current_controller(deps.kube, deps.controller.metadata)
-            if live is None or get_str(live, "metadata", "deletionTimestamp"):
+            if live is None or is_terminating(live):
                 return False, "the NetworkController has changed"
             return True, await adapter.adopt_devices(deps.kube, live, inventory)
         except GitopsError as error:
@@ -120,7 +121,7 @@ class ControllerMonitor:
         deps = self._deps
         live = await find_current_controller(deps.kube, deps.controller.metadata)
         has_result = bool(self._times) or bool(find_spec_problem(deps))
-        if live is None or get_str(live, "metadata", "deletionTimestamp") or not has_result:
+        if live is None or is_terminating(live) or not has_result:
             return
         previous = get_object(live, "status")
         # Until the manager has seen the Pod ready, it would overwrite the result.

@@ -38,7 +38,7 @@ from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.core.ids import NamespacedName, get_resource_version
+from gitops_ctl.core.ids import NamespacedName, get_resource_version, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_list, get_str
 from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG
 
@@ -271,7 +271,7 @@ class ConfigReconciler:
 
 def _is_retained(obj: JsonObject) -> bool:
     """Return True if the config is being deleted and its entries stay on the controller."""
-    return bool(get_str(obj, "metadata", "deletionTimestamp")) and not (
+    return is_terminating(obj) and not (
         CLEANUP_FINALIZER in get_list(obj, "metadata", "finalizers")
         and (get_str(obj, "spec", "mode"), get_str(obj, "spec", "deletionPolicy")) == ("apply", "Delete")
     )

@@ -5,6 +5,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -51,7 +52,7 @@ def read_workload(pod: JsonObject, spec: AppSpec | Problem | None) -> Workload:
         spec=spec,
         record=_parse_record(get_condition(status, APP_STEP) or EMPTY),
         failure=Problem(get_str(failed, "reason"), get_str(failed, "message")) if failed else None,
-        is_ending=bool(failed or get_str(pod, "metadata", "deletionTimestamp")) or get_str(status, "phase") in _ENDED,
+        is_ending=bool(failed or is_terminating(pod)) or get_str(status, "phase") in _ENDED,
         restarts=get_int(_get_container_status(pod), "restartCount"),
         timeout_s=parse_timeout(pod) or STEP_TIMEOUT_S,
     )

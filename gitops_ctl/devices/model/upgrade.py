@@ -357,9 +357,3 @@ def decode_upgrade(obj: JsonObject) -> Upgrade:
 def parse_binding(annotations: Mapping[str, str]) -> UpgradeBinding:
     """Parse the binding annotations."""
     return decode_record(UpgradeBinding, annotations)
-
-
-def upgrade_path(namespace: str, name: str = "") -> str:
-    """Return the API path of an upgrade, or of the namespace's collection if `name` is empty."""
-    collection = f"/apis/{names.OPERATIONS_GROUP}/v1alpha1/namespaces/{namespace}/iosxesoftwareupgrades"
-    return f"{collection}/{name}" if name else collection

@@ -15,7 +15,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.names import CAMPAIGN_UID, service_account_username
-from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.evaluate.active_upgrades import PREPARATION, find_unplanned, select_stage
 from gitops_ctl.devices.upgrades.evaluate.approval import REVOKED, ApprovalDecision, ApprovalState, evaluate_approval
@@ -66,6 +66,7 @@ from gitops_ctl.devices.upgrades.steps.next_target import admit_next, merge_wait
 from gitops_ctl.devices.upgrades.steps.propagation import propagate_control
 from gitops_ctl.devices.upgrades.steps.recovery import reconcile_recovery
 from gitops_ctl.devices.upgrades.steps.target import StepResult, TargetSteps
+from gitops_ctl.kube.resources import UPGRADE
 
 _NO_RESULTS: Final[Mapping[str, StepResult]] = MappingProxyType({})
 
@@ -398,7 +399,7 @@ class RolloutPipeline:
 
     async def _list_upgrades(self) -> Mapping[str, Upgrade]:
         page = await self._deps.client.list_all(
-            upgrade_path(self._rollout.namespace), label_selector=f"{CAMPAIGN_UID}={self._rollout.uid}"
+            UPGRADE.path(self._rollout.namespace), label_selector=f"{CAMPAIGN_UID}={self._rollout.uid}"
         )
         return {upgrade.name: upgrade for upgrade in map(decode_upgrade, page.items)}
 

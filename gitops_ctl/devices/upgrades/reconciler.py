@@ -10,10 +10,10 @@ from typing import Final
 
 from gitops_ctl.core.conditions import get_condition, truncate
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused, TransientError
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_FINALIZER, UPGRADE_FINALIZER
-from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained, upgrade_path
+from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
 from gitops_ctl.devices.upgrades.blockers import BlockReason
 from gitops_ctl.devices.upgrades.evaluate.activation import INVALID
 from gitops_ctl.devices.upgrades.evaluate.active_upgrades import has_work_after_prepare
@@ -28,13 +28,13 @@ from gitops_ctl.devices.upgrades.evaluate.status import (
 )
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
-from gitops_ctl.devices.upgrades.ledger.lock import device_path
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerSize
 from gitops_ctl.devices.upgrades.pipeline import ReconcileResult, RolloutPipeline
 from gitops_ctl.devices.upgrades.plan.frozen import ENDED, parse_frozen_rollout
-from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies, rollout_path
+from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.fence import release_target
 from gitops_ctl.devices.upgrades.steps.planning import PLANNING_FAILED, PlanningDependencies, plan_rollout
+from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE
 from gitops_ctl.kube.retry import with_preconditions
 from gitops_ctl.kube.runtime.events import Emit, EventKind
 from gitops_ctl.kube.runtime.status import patch_status
@@ -127,12 +127,12 @@ class RolloutReconciler:
             GitopsError: handled by the work queue.
         """
         self._deps.require_leader()
-        obj = await self._client.find(rollout_path(name.namespace, name.name))
+        obj = await self._client.find(ROLLOUT.path(name.namespace, name.name))
         if obj is None:
             await self._release_upgrades(name.namespace, ending=name.name)
             return None
         await self._release_late_locks(obj)
-        if "deletionTimestamp" in get_object(obj, "metadata"):
+        if is_terminating(obj):
             return await self._finalize(obj)
         if ROLLOUT_FINALIZER not in get_list(obj, "metadata", "finalizers"):
             await self._set_finalizers(obj, [*get_list(obj, "metadata", "finalizers"), ROLLOUT_FINALIZER])
@@ -214,7 +214,7 @@ class RolloutReconciler:
             return await self._deps.authorize(obj)
         except (BlockedError, TransientError):
             unknown = GitBlock(known=False)
-            is_deleted = "deletionTimestamp" in get_object(obj, "metadata")
+            is_deleted = is_terminating(obj)
             if evaluate_control(obj, unknown).control.is_neutral and not is_deleted:
                 raise
             return RolloutAuthorization(unknown, unknown, unknown, unknown, unknown)
@@ -233,7 +233,7 @@ class RolloutReconciler:
         change = merge_patch(get_object(obj, "status"), desired)
         if not change:
             return False
-        path = rollout_path(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
+        path = ROLLOUT.path(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
         await patch_status(self._client, path, obj, change, manager=FIELD_MANAGER)
         return True
 
@@ -258,32 +258,32 @@ class RolloutReconciler:
     async def _has_retained_receipts(self, obj: JsonObject) -> bool:
         """Return True if a device still has a receipt from this rollout, neither consumed nor invalidated."""
         namespace, uid = get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "uid")
-        page = await self._client.list_all(upgrade_path(namespace), label_selector=f"{CAMPAIGN_UID}={uid}")
+        page = await self._client.list_all(UPGRADE.path(namespace), label_selector=f"{CAMPAIGN_UID}={uid}")
         for upgrade in find_retained(tuple(map(decode_upgrade, page.items))):
             # Without the device, no worker could respond to an invalidation.
-            if await self._exists(device_path(namespace, upgrade.device_name), upgrade.binding.device_uid):
+            if await self._exists(DEVICE.path(namespace, upgrade.device_name), upgrade.binding.device_uid):
                 return True
         return False
 
     async def _release_upgrades(self, namespace: str, *, ending: str) -> None:
         """Finalize deleted, settled upgrades only with their rollout, or the target would be admitted again."""
-        page = await self._client.list_all(upgrade_path(namespace))
+        page = await self._client.list_all(UPGRADE.path(namespace))
         for obj in page.items:
             upgrade = decode_upgrade(obj)
             if not (upgrade.deleting and upgrade.is_released and UPGRADE_FINALIZER in upgrade.finalizers):
                 continue
             rollout = upgrade.binding.campaign_name
-            if rollout != ending and await self._exists(rollout_path(namespace, rollout), upgrade.binding.campaign_uid):
+            if rollout != ending and await self._exists(ROLLOUT.path(namespace, rollout), upgrade.binding.campaign_uid):
                 continue
             rest = [name for name in upgrade.finalizers if name != UPGRADE_FINALIZER]
             body = with_preconditions(obj, {"metadata": {"finalizers": rest}})
-            await self._client.patch_merge(upgrade_path(namespace, upgrade.name), body, manager=FIELD_MANAGER)
+            await self._client.patch_merge(UPGRADE.path(namespace, upgrade.name), body, manager=FIELD_MANAGER)
 
     async def _exists(self, path: str, uid: str) -> bool:
         return get_str(await self._client.find(path) or {}, "metadata", "uid") == uid
 
     async def _set_finalizers(self, obj: JsonObject, finalizers: list[JsonValue]) -> None:
-        path = rollout_path(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
+        path = ROLLOUT.path(get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"))
         body = with_preconditions(obj, {"metadata": {"finalizers": finalizers}})
         await self._client.patch_merge(path, body, manager=FIELD_MANAGER)
 

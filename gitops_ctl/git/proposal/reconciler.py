@@ -35,7 +35,7 @@ from gitops_ctl.core.errors import (
     TransientError,
     Unavailable,
 )
-from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId
+from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_str
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.core.timestamps import from_rfc3339
@@ -103,7 +103,7 @@ class ProposalReconciler:
         state = self._states.setdefault(key, ProposalState())
         obj = state.select_newest(obj, now_s=self._deps.clock.boot_s())
         proposal = parse_proposal(obj)
-        deleted = bool(get_str(obj, "metadata", "deletionTimestamp"))
+        deleted = is_terminating(obj)
         if deleted and FINALIZER not in get_list(obj, "metadata", "finalizers"):
             return None
         ended = self._get_end_reason(proposal, obj, deleted=deleted)
@@ -266,7 +266,7 @@ class ProposalReconciler:
             if get_str(other, "metadata", "namespace") == proposal.metadata.namespace
             and get_str(other, "spec", "reason") == spec.reason
             and get_list(other, "spec", "changes")
-            and not get_str(other, "metadata", "deletionTimestamp")
+            and not is_terminating(other)
             and _get_age_key(other) > own
             and self._get_repository_key(proposal.metadata.namespace, get_str(other, "spec", "sourceRef", "name"))
             == repository
@@ -306,7 +306,7 @@ class ProposalReconciler:
         return own in names
 
     async def _yield_branch(self, obj: JsonObject, proposal: Proposal, state: ProposalState) -> float | None:
-        if get_str(obj, "metadata", "deletionTimestamp"):
+        if is_terminating(obj):
             return await self._release(obj, None)
         before = parse_record(proposal.status)
         decision = ProposalDecision(

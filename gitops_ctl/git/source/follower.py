@@ -16,7 +16,7 @@ from gitops_ctl.api.gitops.kinds import GitSource, parse_git_source
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import BlockedError, GitopsError, TransientError
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
 from gitops_ctl.core.repository.remote.transport import FetchRequest, RemoteTip
 from gitops_ctl.documents.revision_cache import DocumentCache
@@ -142,7 +142,7 @@ class SourceFollower(ManagedController):
 
     def _get_object(self, key: NamespacedName) -> JsonObject:
         obj = self._informer.cache.get(key) or EMPTY
-        return EMPTY if get_str(obj, "metadata", "deletionTimestamp") else obj
+        return EMPTY if is_terminating(obj) else obj
 
     def _get_record(self, key: NamespacedName) -> Record:
         return _build_record(self._get_object(key))

@@ -19,7 +19,7 @@ from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import BlockedError, GitopsError, InternalError, NotFound
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.core.repository.remote.transport import FetchRequest, RemoteTip
 from gitops_ctl.documents.revision_cache import DocumentCache
@@ -238,7 +238,7 @@ class GitSourceReconciler:
 
     def _get_live(self, key: NamespacedName) -> JsonObject | None:
         obj = self._lookup(key)
-        return None if obj is None or get_str(obj, "metadata", "deletionTimestamp") else obj
+        return None if obj is None or is_terminating(obj) else obj
 
     def _get_state(self, key: NamespacedName, obj: JsonObject, *, source: GitSource) -> GitSourceState:
         if key not in self._states:

@@ -13,7 +13,7 @@ from typing import Final
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.devices.model.names import WORKER_TEMPLATE_DIGEST
@@ -78,7 +78,7 @@ def _find_running(pods: Sequence[JsonObject]) -> WorkerPod | None:
 
 def is_running(pod: JsonObject) -> bool:
     """Return True if a Pod runs and is not terminating."""
-    return get_str(pod, "status", "phase") == "Running" and not get_str(pod, "metadata", "deletionTimestamp")
+    return get_str(pod, "status", "phase") == "Running" and not is_terminating(pod)
 
 
 def parse_pod(obj: JsonObject) -> WorkerPod:

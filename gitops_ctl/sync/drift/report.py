@@ -5,8 +5,8 @@ from collections.abc import Callable
 
 from gitops_ctl.api.names import FIELD_MANAGER
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.ids import GroupVersionKind, ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_object
+from gitops_ctl.core.ids import GroupVersionKind, ObjectId, is_terminating
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.sync.apply.preview import ApplyPreview, preview_same_version
 from gitops_ctl.sync.apply.ssa import ApplyTarget
 from gitops_ctl.sync.desired.holds import fill_from_live
@@ -51,7 +51,7 @@ async def describe_drift(
 
 
 def _is_intact(live: JsonObject, desired: JsonObject) -> bool:
-    return "deletionTimestamp" not in get_object(live, "metadata") and is_unchanged(live, desired)
+    return not is_terminating(live) and is_unchanged(live, desired)
 
 
 async def dry_run(desired: DesiredManifest, *, target: ApplyTarget) -> tuple[JsonObject | None, JsonObject]:

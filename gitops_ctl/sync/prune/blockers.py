@@ -10,7 +10,7 @@ from typing import Final
 
 from gitops_ctl.api.names import GROUP
 from gitops_ctl.core.errors import BlockedError, GitopsError
-from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.ids import GroupKind, ObjectId, is_terminating
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.sync.desired.order import BINDINGS, SERVICE_ACCOUNT, WORKLOADS, Deletion, get_stage, list_containers
 from gitops_ctl.sync.model import ApplyStage, InventoryEntry
@@ -179,7 +179,7 @@ class PruneBlockers:
     async def _find_backends(self, namespace: str, service: JsonObject) -> set[ObjectId]:
         """Return the workloads whose Pods a Service selects, unless that Service is being deleted."""
         selector, backends = get_object(service, "spec", "selector"), set[ObjectId]()
-        if not selector or get_str(service, "metadata", "deletionTimestamp"):
+        if not selector or is_terminating(service):
             return backends
         for item, deletion in self._unblocked.items():
             if item.namespace == namespace and item.group_kind in WORKLOADS:
@@ -217,4 +217,4 @@ def _is_running(item: ObjectId, obj: JsonObject) -> bool:
 
 
 def _is_transient(obj: JsonObject) -> bool:
-    return bool(get_objects(obj, "metadata", "ownerReferences") or get_str(obj, "metadata", "deletionTimestamp"))
+    return bool(get_objects(obj, "metadata", "ownerReferences") or is_terminating(obj))

@@ -3,8 +3,8 @@
 from collections.abc import Collection, Mapping
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.core.json_value import get_list, get_str
+from gitops_ctl.core.ids import GroupKind, ObjectId, is_terminating
+from gitops_ctl.core.json_value import get_list
 from gitops_ctl.kube.discovery import Discovery
 from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG
 from gitops_ctl.sync.desired.order import CLAIM, CRD, NAMESPACE, VOLUME
@@ -51,10 +51,6 @@ async def _describe_contents(
         objects = await remover.list_objects(kind, namespace, metadata_only=True)
     except GitopsError as error:
         return f"the {kind} objects that would be deleted with it cannot be listed ({error.code.reason})"
-    staying = (
-        item
-        for item, obj in objects.items()
-        if item not in ignored and not get_str(obj, "metadata", "deletionTimestamp")
-    )
+    staying = (item for item, obj in objects.items() if item not in ignored and not is_terminating(obj))
     first = min(staying, default=None)
     return f"deleting it would also delete {first}" if first is not None else ""

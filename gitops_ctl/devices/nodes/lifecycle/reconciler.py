@@ -15,7 +15,7 @@ from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import Condition, get_condition, is_true
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_fields import get_str_map, get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
@@ -109,7 +109,7 @@ class DeviceReconciler:
             if is_ours or (policy is not None and matches_fleet(policy, get_str_map(device, "metadata", "labels"))):
                 await self._advance_handoff(device)
             return None
-        if get_str(device, "metadata", "deletionTimestamp"):
+        if is_terminating(device):
             message = find_deletion_blocker(device)
             if is_ours and not message:
                 await self._finalize(device)

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.identity import activation_child_name
@@ -120,7 +121,7 @@ def has_work_after_prepare(rollout: JsonObject) -> bool:
         return False
     if phase == RolloutPhase.CANCELLED:
         return bool(get_object(spec, "preparationInvalidation"))
-    cancels = get_bool(spec, "control", "cancel") or "deletionTimestamp" in get_object(rollout, "metadata")
+    cancels = get_bool(spec, "control", "cancel") or is_terminating(rollout)
     is_requested = cancels or bool(get_object(spec, "activationApproval"))
     return phase == RolloutPhase.SUCCEEDED and is_requested and not _shows_activation(get_object(rollout, "status"))
 

@@ -10,6 +10,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.health import HealthProblem, evaluate_member
@@ -183,7 +184,7 @@ def list_active_pods(pods: Sequence[JsonObject]) -> tuple[str, ...]:
 def is_active_pod(pod: JsonObject) -> bool:
     """Return True if the Pod is terminating or has not finished."""
     is_finished = get_str(pod, "status", "phase") in {"Succeeded", "Failed"}
-    return not is_finished or bool(get_str(pod, "metadata", "deletionTimestamp"))
+    return not is_finished or is_terminating(pod)
 
 
 def build_reserve_request(valid: ValidTarget, acquisition: Acquisition, *, child_name: str) -> ReserveRequest:

@@ -17,11 +17,12 @@ from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.trace_context import extract_trace_context
-from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, NetworkAuthorization, Upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, NetworkAuthorization, Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, RolloutControl
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget, image_source
+from gitops_ctl.kube.resources import UPGRADE
 
 API_VERSION: Final = f"{names.OPERATIONS_GROUP}/v1alpha1"
 CONTROL_REASON: Final = "CampaignControl"
@@ -91,7 +92,7 @@ class UpgradePlan:
 
     @property
     def path(self) -> str:
-        return upgrade_path(self.rollout.namespace, self.name)
+        return UPGRADE.path(self.rollout.namespace, self.name)
 
     def to_manifest(self, *, device: Device | None = None, node: DeviceNode | None = None) -> JsonObject:
         """Build the object to create. Without a device or Node, as for a tombstone, it names no worker Pod."""

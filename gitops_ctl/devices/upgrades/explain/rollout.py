@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list, get_condition, group_by_cause
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.upgrade import find_unused
@@ -65,7 +66,7 @@ def explain_rollout(inputs: ExplainInputs) -> RolloutExplanation:
 def _explain_unplanned(inputs: ExplainInputs) -> Iterator[UnmetCondition]:
     yield from _explain_hold(inputs)
     status = get_object(inputs.rollout, "status")
-    if "deletionTimestamp" in get_object(inputs.rollout, "metadata"):
+    if is_terminating(inputs.rollout):
         yield UnmetCondition("Deleting", "the rollout is being deleted before it was planned")
     ready = get_condition(status, "Ready") or {}
     if get_str(ready, "reason") == "PlanningFailed":

@@ -16,9 +16,10 @@ from gitops_ctl.core.name_formats import is_subdomain
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.ledger.codec import Ledger, decode_ledger, encode_ledger
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, parse_policy
-from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerIdentity, LedgerRef, config_map_path
+from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerIdentity, LedgerRef
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicyRecord
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import CONFIG_MAP
 from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
 
 TRUE: Final = "true"
@@ -81,13 +82,13 @@ async def bind_policy(client: KubeClient, *, namespace: str, name: str) -> Bound
     """
 
     async def attempt() -> BoundPolicy:
-        obj = await client.get(config_map_path(namespace, name))
+        obj = await client.get(CONFIG_MAP.path(namespace, name))
         record = parse_policy_record(obj)
         ref = await _ensure_ledger(client, record)
         if not record.ledger_uid:
             change: JsonObject = {"metadata": {"annotations": {names.LEDGER_UID: ref.uid}}}
             obj = await client.patch_merge(
-                config_map_path(namespace, name), with_preconditions(obj, change), manager=FIELD_MANAGER
+                CONFIG_MAP.path(namespace, name), with_preconditions(obj, change), manager=FIELD_MANAGER
             )
         return BoundPolicy(parse_policy_record(obj), ref)
 
@@ -95,7 +96,7 @@ async def bind_policy(client: KubeClient, *, namespace: str, name: str) -> Bound
 
 
 async def _ensure_ledger(client: KubeClient, policy: PolicyRecord) -> LedgerRef:
-    path = config_map_path(policy.namespace, policy.policy.ledger_name)
+    path = CONFIG_MAP.path(policy.namespace, policy.policy.ledger_name)
     subject = f"ConfigMap {policy.namespace}/{policy.policy.ledger_name}"
     obj = await client.get(path)
     ref = LedgerRef(policy.namespace, policy.policy.ledger_name, get_str(obj, "metadata", "uid"))

@@ -20,6 +20,7 @@ from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerStore
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
 
@@ -43,7 +44,7 @@ class LockClaim:
 
     @property
     def path(self) -> str:
-        return device_path(self.device_namespace, self.device_name)
+        return DEVICE.path(self.device_namespace, self.device_name)
 
 
 @dataclass(frozen=True, slots=True)
@@ -213,8 +214,3 @@ class DeviceLocks:
             "projectionHash": claim.projection_hash,
             "acquiredAt": to_rfc3339(self._clock.wall()),
         }
-
-
-def device_path(namespace: str, name: str) -> str:
-    """Return the API path of a CiscoDevice."""
-    return f"/apis/cisco.vk/v1alpha1/namespaces/{namespace}/ciscodevices/{name}"

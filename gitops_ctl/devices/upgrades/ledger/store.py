@@ -20,6 +20,7 @@ from gitops_ctl.devices.model.ledger.codec import Ledger, decode_ledger, encode_
 from gitops_ctl.devices.model.names import LEDGER_KEY
 from gitops_ctl.devices.upgrades.blockers import Blocker
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import CONFIG_MAP
 from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
 
 FIELD_MANAGER: Final = "gitops-ctl-rollout"
@@ -35,7 +36,7 @@ class LedgerRef:
 
     @property
     def path(self) -> str:
-        return config_map_path(self.namespace, self.name)
+        return CONFIG_MAP.path(self.namespace, self.name)
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,8 +137,3 @@ class LedgerIdentity(Refused):
     """The ledger is not the bound one. Nothing is reserved, granted or released until a user fixes it."""
 
     code = ErrorCode.LEDGER_IDENTITY
-
-
-def config_map_path(namespace: str, name: str) -> str:
-    """Return the API path of a ConfigMap."""
-    return f"/api/v1/namespaces/{namespace}/configmaps/{name}"

@@ -14,7 +14,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.device import Device, Preflight
 from gitops_ctl.devices.model.names import CAMPAIGN_UID
-from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import ENDED, FrozenRollout, parse_frozen_rollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
@@ -26,7 +26,6 @@ from gitops_ctl.devices.upgrades.proposals.desired import (
     desired_proposals,
     proposal_name,
 )
-from gitops_ctl.devices.upgrades.steps.dependencies import rollout_path
 from gitops_ctl.documents.edit.editor import SpliceRefused, read_documents
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.git.forge.proposal_request import (
@@ -37,7 +36,7 @@ from gitops_ctl.git.forge.proposal_request import (
     is_watched,
 )
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import PROPOSAL
+from gitops_ctl.kube.resources import PROPOSAL, ROLLOUT, UPGRADE
 from gitops_ctl.trust.attribution.declared import Declaration
 from gitops_ctl.trust.provenance import AcceptedRevision
 
@@ -80,7 +79,7 @@ class ProposalWriter:
         """Reconcile one rollout's Proposals. Return the seconds until one becomes due, or None."""
         if not self._deps.is_synced():
             return None
-        obj = await self._deps.client.find(rollout_path(name.namespace, name.name))
+        obj = await self._deps.client.find(ROLLOUT.path(name.namespace, name.name))
         rollout = parse_frozen_rollout(obj) if obj is not None else None
         if rollout is None:
             return None
@@ -110,7 +109,7 @@ class ProposalWriter:
         upgrades: tuple[Upgrade, ...] = ()
         if rollout.plan.strategy == PREPARE_ONLY and get_str(rollout.obj, "status", "phase") in ENDED:
             page = await self._deps.client.list_all(
-                upgrade_path(rollout.namespace), label_selector=f"{CAMPAIGN_UID}={rollout.uid}"
+                UPGRADE.path(rollout.namespace), label_selector=f"{CAMPAIGN_UID}={rollout.uid}"
             )
             upgrades = tuple(map(decode_upgrade, page.items))
         now = self._deps.client.clock.wall()

@@ -2,7 +2,6 @@
 
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
-from urllib.parse import quote
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Refused, ReplyLost, TransientError
@@ -11,12 +10,12 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.node import DeviceNode, decode_node
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
-from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.preconditions import TargetInputs, list_active_pods
-from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import API_VERSION, UpgradePlan
+from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan
 from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record
-from gitops_ctl.devices.upgrades.ledger.lock import DeviceLocks, device_path
-from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerRef, LedgerSize, LedgerStore, config_map_path
+from gitops_ctl.devices.upgrades.ledger.lock import DeviceLocks
+from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerRef, LedgerSize, LedgerStore
 from gitops_ctl.devices.upgrades.plan.epochs import ObservedFleetPolicy
 from gitops_ctl.devices.upgrades.plan.fleet_scan import EvidenceLimits, FleetScan
 from gitops_ctl.devices.upgrades.plan.freeze import is_history_lost
@@ -25,6 +24,7 @@ from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists
+from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, NODE, ROLLOUT, UPGRADE
 
 ScanFleet = Callable[[FleetPolicy, EvidenceLimits], FleetScan | None]
 """Scans the cached fleet with a policy and evidence limits. Returns None until the informers have synced."""
@@ -62,34 +62,34 @@ class StepDependencies:
 
     async def read_rollout(self, initial: FrozenRollout) -> FrozenRollout | None:
         """Read the rollout again. Return None if it was deleted or recreated."""
-        obj = await self.client.find(rollout_path(initial.namespace, initial.name))
+        obj = await self.client.find(ROLLOUT.path(initial.namespace, initial.name))
         current = parse_frozen_rollout(obj) if obj is not None else None
         return current if current is not None and current.uid == initial.uid else None
 
     async def read_policy(self, initial: FrozenRollout) -> ObservedFleetPolicy:
         """Read the policy ConfigMap that the plan was frozen with."""
-        obj = await self.client.find(config_map_path(initial.frozen.namespace, initial.frozen.name))
+        obj = await self.client.find(CONFIG_MAP.path(initial.frozen.namespace, initial.frozen.name))
         return observe_policy(obj)
 
     async def read_upgrade(self, namespace: str, name: str) -> Upgrade | None:
         """Read an upgrade, if it exists."""
-        obj = await self.client.find(upgrade_path(namespace, name))
+        obj = await self.client.find(UPGRADE.path(namespace, name))
         return None if obj is None else decode_upgrade(obj)
 
     async def read_device(self, namespace: str, name: str) -> Device | None:
         """Read a device, if it exists."""
-        obj = await self.client.find(device_path(namespace, name))
+        obj = await self.client.find(DEVICE.path(namespace, name))
         return None if obj is None else decode_device(obj)
 
     async def read_node(self, name: str) -> DeviceNode | None:
         """Read a Node, if it exists."""
-        obj = await self.client.find(node_path(name))
+        obj = await self.client.find(NODE.path(name=name))
         return None if obj is None else decode_node(obj)
 
     async def create_upgrade(self, plan: UpgradePlan, manifest: JsonObject) -> JsonObject:
         """Create the upgrade, or return the object that has its name. The caller must compare that with the plan."""
         try:
-            return await self.client.create(upgrade_path(plan.rollout.namespace), manifest, manager=FIELD_MANAGER)
+            return await self.client.create(UPGRADE.path(plan.rollout.namespace), manifest, manager=FIELD_MANAGER)
         except (AlreadyExists, ReplyLost) as error:
             obj = await self.client.find(plan.path)
             if obj is None:
@@ -101,7 +101,7 @@ class StepDependencies:
         rollout, policy = await self.read_rollout(initial), await self.read_policy(initial)
         device = await self.read_device(initial.namespace, target.device_name)
         node = await self.read_node(target.node_name)
-        upgrades = tuple(map(decode_upgrade, (await self.client.list_all(upgrade_path(initial.namespace))).items))
+        upgrades = tuple(map(decode_upgrade, (await self.client.list_all(UPGRADE.path(initial.namespace))).items))
         live = None if policy.record is None else policy.record.policy
         return TargetInputs(
             rollout=rollout,
@@ -132,13 +132,3 @@ async def list_node_pods(client: KubeClient, node: str) -> list[JsonObject]:
     """List the Pods on a Node, in all namespaces."""
     pages = client.list_pages("/api/v1/pods", field_selector=f"spec.nodeName={node}")
     return [pod async for page in pages for pod in page.items]
-
-
-def node_path(name: str) -> str:
-    """Return the API path of a Node."""
-    return f"/api/v1/nodes/{quote(name)}"
-
-
-def rollout_path(namespace: str, name: str) -> str:
-    """Return the API path of a rollout."""
-    return f"/apis/{API_VERSION}/namespaces/{namespace}/iosxesoftwarerollouts/{name}"

@@ -17,7 +17,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.model.policy.model import WorkloadDrain
-from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.drain.model import (
     DRAINING,
@@ -37,6 +37,7 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain_node import RBAC_HINT, NodeWorkloads
+from gitops_ctl.kube.resources import UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import Precondition, patch_status
 
@@ -274,7 +275,7 @@ class DrainSession:
         """Patch the drain of the upgrade version that was read. None removes a settled drain, for a new attempt."""
         upgrade = self._upgrade
         drain = None if change is None else {**change, "updatedAt": to_rfc3339(self._deps.clock.wall())}
-        path, read = upgrade_path(upgrade.namespace, upgrade.name), Precondition(upgrade.uid, upgrade.resource_version)
+        path, read = UPGRADE.path(upgrade.namespace, upgrade.name), Precondition(upgrade.uid, upgrade.resource_version)
         written = await patch_status(self._deps.client, path, read, {"managerDrain": drain}, manager=FIELD_MANAGER)
         self._upgrade = decode_upgrade(written)
         return None

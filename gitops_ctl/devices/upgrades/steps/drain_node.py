@@ -14,8 +14,9 @@ from gitops_ctl.devices.upgrades.drain.model import CORDON_OWNER, FINALIZER, SES
 from gitops_ctl.devices.upgrades.evaluate.preconditions import is_active_pod
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
-from gitops_ctl.devices.upgrades.steps.dependencies import list_node_pods, node_path
+from gitops_ctl.devices.upgrades.steps.dependencies import list_node_pods
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import NODE
 from gitops_ctl.kube.retry import with_preconditions
 
 RBAC_HINT: Final = "list the Pod's namespace in the chart value managedTopology.drainNamespaces"
@@ -30,7 +31,7 @@ class NodeWorkloads:
 
     async def read_node(self) -> JsonObject | None:
         """Read the Node, or return None if the frozen one no longer exists."""
-        return await self._find(node_path(self.target.node_name), self.target.node_uid)
+        return await self._find(NODE.path(name=self.target.node_name), self.target.node_uid)
 
     async def read_pod(self, record: JsonObject) -> JsonObject | None:
         """Read a recorded Pod, or return None if it no longer exists."""
@@ -129,7 +130,7 @@ class NodeWorkloads:
             "metadata": {"annotations": {CORDON_OWNER: token}},
             "spec": {"unschedulable": True if token else None},
         }
-        path = node_path(self.target.node_name)
+        path = NODE.path(name=self.target.node_name)
         await self.client.patch_merge(path, with_preconditions(node, change), manager=FIELD_MANAGER)
 
     async def _read_owners(self, pod: JsonObject) -> list[JsonObject]:

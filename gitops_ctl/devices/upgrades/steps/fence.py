@@ -14,7 +14,7 @@ from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, Terminal
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.ledger.codec import Ledger
-from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.evaluate.preconditions import build_lock_claim
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan, control_patch, get_admitted_acquisition
@@ -26,6 +26,7 @@ from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain import recover_drain
 from gitops_ctl.devices.upgrades.steps.release import release_unclaimed
 from gitops_ctl.kube.errors import NamespaceMissing
+from gitops_ctl.kube.resources import UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
 
@@ -142,7 +143,7 @@ async def release_target(deps: StepDependencies, plan: UpgradePlan, *, is_attest
 
 async def settle_admission(deps: StepDependencies, namespace: str, name: str) -> Upgrade | Blocker:
     """Move a Granted or Revoked admission to Settled. This is the last write, after the device's release."""
-    path = upgrade_path(namespace, name)
+    path = UPGRADE.path(namespace, name)
 
     async def attempt() -> Upgrade | Blocker:
         obj = await deps.client.get(path)

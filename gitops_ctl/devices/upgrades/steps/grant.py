@@ -19,7 +19,7 @@ from gitops_ctl.devices.model.network_gate import (
     check_accepted_sample,
     is_authorization_current,
 )
-from gitops_ctl.devices.model.upgrade import NetworkAuthorization, Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import NetworkAuthorization, Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.drain.model import get_drain
 from gitops_ctl.devices.upgrades.evaluate.preconditions import (
@@ -35,7 +35,7 @@ from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import (
     authorization_to_json,
     get_admitted_acquisition,
 )
-from gitops_ctl.devices.upgrades.ledger.lock import check_held, device_path
+from gitops_ctl.devices.upgrades.ledger.lock import check_held
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
 from gitops_ctl.devices.upgrades.ledger.transitions import grant as grant_record
@@ -43,6 +43,7 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.recount import check_unavailable_budget
+from gitops_ctl.kube.resources import DEVICE, UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
 
@@ -251,7 +252,7 @@ class _GrantContext:
         status: dict[str, JsonValue] = {"managerAdmission": admission}
         if self.rollout.plan.drain is not None:
             status["managerDrain"] = {"state": "Promoted", "updatedAt": to_rfc3339(checked.now)}
-        path = upgrade_path(self.rollout.namespace, self.upgrade_name)
+        path = UPGRADE.path(self.rollout.namespace, self.upgrade_name)
         await patch_status(self.deps.client, path, checked.obj, status, manager=FIELD_MANAGER)
         return GrantResult(checked.acquisition, checked.authorization)
 
@@ -260,14 +261,14 @@ async def renew_network_authorization(
     deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, *, upgrade_name: str
 ) -> bool:
     """Update a grant to the latest accepted sample if that expires later. Return True if it was written."""
-    path = upgrade_path(rollout.namespace, upgrade_name)
+    path = UPGRADE.path(rollout.namespace, upgrade_name)
 
     async def attempt() -> bool:
         obj = await deps.client.get(path)
         admission = decode_upgrade(obj).admission
         if admission is None or admission.state != "Granted" or admission.network is None:
             return False
-        device = decode_device(await deps.client.get(device_path(rollout.namespace, target.device_name)))
+        device = decode_device(await deps.client.get(DEVICE.path(rollout.namespace, target.device_name)))
         authorization = authorize_network(device, rollout, deps.clock.wall())
         if not isinstance(authorization, NetworkAuthorization) or not _expires_later(authorization, admission.network):
             return False

@@ -10,11 +10,12 @@ from typing import Final
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+from gitops_ctl.kube.resources import UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
 
@@ -94,7 +95,7 @@ async def invalidate(
 
 
 async def _request(deps: StepDependencies, rollout: FrozenRollout, upgrade: Upgrade, reference: JsonObject) -> None:
-    path = upgrade_path(upgrade.namespace, upgrade.name)
+    path = UPGRADE.path(upgrade.namespace, upgrade.name)
 
     async def attempt() -> None:
         obj = await deps.client.get(path)

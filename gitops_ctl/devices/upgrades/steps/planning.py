@@ -16,18 +16,17 @@ from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.node import DeviceNode, decode_node
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.model.strict_json import MalformedError
-from gitops_ctl.devices.model.upgrade import decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.status import RolloutPhase, RolloutProgress, build_status, initial_progress
 from gitops_ctl.devices.upgrades.ledger.bootstrap import BoundPolicy
-from gitops_ctl.devices.upgrades.ledger.lock import device_path
 from gitops_ctl.devices.upgrades.plan.fleet_scan import FleetScan
 from gitops_ctl.devices.upgrades.plan.freeze import FreezeInput, FreezeProblem, FrozenPlan, freeze, planning_digest
 from gitops_ctl.devices.upgrades.plan.problem import HELD
 from gitops_ctl.devices.upgrades.plan.selection import select_devices
 from gitops_ctl.devices.upgrades.plan.sources import SourceSecret
 from gitops_ctl.devices.upgrades.plan.spec import parse_plan
-from gitops_ctl.devices.upgrades.steps.dependencies import node_path
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import DEVICE, NODE, UPGRADE
 
 PLANNING_FAILED: Final = "PlanningFailed"
 _CONCURRENT_READS: Final = 16
@@ -123,7 +122,7 @@ async def _read_inputs(
         nodes.pop(former.node_name, None)
         if node is not None:
             nodes[node.name] = node
-    page = await deps.client.list_all(upgrade_path(namespace))
+    page = await deps.client.list_all(UPGRADE.path(namespace))
     return FreezeInput(
         rollout=rollout,
         policy=bound.record,
@@ -154,8 +153,8 @@ async def _reread(
 ) -> tuple[Device, Device | None, DeviceNode | None]:
     """Return the cached device, then the live device and Node, which are None if deleted."""
     async with limit:
-        obj = await client.find(device_path(device.namespace, device.name))
-        node = await client.find(node_path(device.node_name))
+        obj = await client.find(DEVICE.path(device.namespace, device.name))
+        node = await client.find(NODE.path(name=device.node_name))
     return device, None if obj is None else decode_device(obj), None if node is None else decode_node(node)
 
 

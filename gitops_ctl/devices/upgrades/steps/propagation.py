@@ -11,11 +11,12 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.node import DeviceNode
-from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import control_patch, worker_binding
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+from gitops_ctl.kube.resources import UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict, with_preconditions
 from gitops_ctl.kube.runtime.status import patch_status
 
@@ -51,7 +52,7 @@ async def _push_control(deps: StepDependencies, upgrades: Iterable[Upgrade], con
 
 
 async def _patch_control(deps: StepDependencies, upgrade: Upgrade, control: RolloutControl) -> None:
-    path = upgrade_path(upgrade.namespace, upgrade.name)
+    path = UPGRADE.path(upgrade.namespace, upgrade.name)
 
     async def attempt() -> None:
         obj = await deps.client.get(path)
@@ -74,7 +75,7 @@ async def _push_halt(deps: StepDependencies, upgrades: Iterable[Upgrade], *, hal
         upgrade for upgrade in upgrades if upgrade.is_halted != halted and (upgrade.is_halted or _may_claim(upgrade))
     ]
     change: JsonObject = {"metadata": {"annotations": {names.HALTED: "true" if halted else None}}}
-    paths = (upgrade_path(upgrade.namespace, upgrade.name) for upgrade in late)
+    paths = (UPGRADE.path(upgrade.namespace, upgrade.name) for upgrade in late)
     await asyncio.gather(*(deps.client.patch_merge(path, change, manager=FIELD_MANAGER) for path in paths))
 
 
@@ -105,7 +106,7 @@ def find_stale_annotations(upgrade: Upgrade, device: Device, node: DeviceNode) -
 
 async def renew_binding(deps: StepDependencies, upgrade: Upgrade) -> bool:
     """Renew an upgrade's Pod annotations. Return True if it was written."""
-    binding, path = upgrade.binding, upgrade_path(upgrade.namespace, upgrade.name)
+    binding, path = upgrade.binding, UPGRADE.path(upgrade.namespace, upgrade.name)
 
     async def attempt() -> bool:
         obj = await deps.client.find(path)

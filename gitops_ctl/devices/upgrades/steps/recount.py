@@ -8,7 +8,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.health import is_healthy
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation
-from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker
 from gitops_ctl.devices.upgrades.ledger.budgets import (
     EffectivePolicy,
@@ -20,6 +20,7 @@ from gitops_ctl.devices.upgrades.ledger.budgets import (
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
+from gitops_ctl.kube.resources import UPGRADE
 
 
 async def check_unavailable_budget(
@@ -57,7 +58,7 @@ async def hold_reload(deps: StepDependencies, rollout: FrozenRollout, upgrade: U
     message = await _describe_over_budget(deps, rollout, upgrade)
     if message != upgrade.over_budget:
         change: JsonObject = {"metadata": {"annotations": {names.OVER_BUDGET: message or None}}}
-        await deps.client.patch_merge(upgrade_path(upgrade.namespace, upgrade.name), change, manager=FIELD_MANAGER)
+        await deps.client.patch_merge(UPGRADE.path(upgrade.namespace, upgrade.name), change, manager=FIELD_MANAGER)
     return message
 
 

@@ -15,16 +15,16 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_ob
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.ledger.codec import Reservation
-from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.evaluate.authorization import HALTED, GitBlock
-from gitops_ctl.devices.upgrades.ledger.lock import device_path
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.fence import Revocation
 from gitops_ctl.devices.upgrades.steps.settlement import RETIRED, settle_retired
+from gitops_ctl.kube.resources import DEVICE, UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
 
@@ -124,7 +124,7 @@ async def accept_recovery(
     upgrade_name: str,
 ) -> Upgrade | RecoveryHold:
     """Record the recovery on its upgrade and return that, unless validation holds it. Idempotent."""
-    path = upgrade_path(rollout.namespace, upgrade_name)
+    path = UPGRADE.path(rollout.namespace, upgrade_name)
 
     async def attempt() -> Upgrade | RecoveryHold:
         obj = await deps.client.find(path)
@@ -191,7 +191,7 @@ async def retire(
 
 async def _mark_retired(deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> None:
     """Set `status.retired` once, unless the frozen device no longer exists."""
-    path = device_path(rollout.namespace, target.device_name)
+    path = DEVICE.path(rollout.namespace, target.device_name)
     recovery = upgrade.recovery
     assert recovery is not None
 

@@ -21,7 +21,6 @@ from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.drain.model import RECOVERING
 from gitops_ctl.devices.upgrades.evaluate.preconditions import build_lock_claim
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan, get_admitted_acquisition
-from gitops_ctl.devices.upgrades.ledger.lock import device_path
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.ledger.transitions import (
     AttestedProof,
@@ -36,6 +35,7 @@ from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain import recover_drain
 from gitops_ctl.devices.upgrades.steps.fence import release_target, settle_admission
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST, NO_JOURNAL, RemoveRecord, release_device
+from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
 
@@ -300,7 +300,7 @@ async def _release_and_settle(
 
 async def _end_session(deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> None:
     """End the maintenance session of a retired device, whose worker will not do so."""
-    path = device_path(rollout.namespace, target.device_name)
+    path = DEVICE.path(rollout.namespace, target.device_name)
 
     async def attempt() -> None:
         obj = await deps.client.find(path)

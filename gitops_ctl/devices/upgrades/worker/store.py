@@ -12,10 +12,10 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.node import DeviceNode, decode_node
-from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade, upgrade_path
+from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.worker.model import PatchBuilder
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import DEVICE
+from gitops_ctl.kube.resources import DEVICE, UPGRADE
 from gitops_ctl.kube.retry import ConflictRetry, retry_on_conflict
 from gitops_ctl.kube.runtime.status import Precondition, patch_status
 
@@ -29,7 +29,7 @@ class UpgradeStore:
         self._client = client
 
     async def get_upgrade(self, namespace: str, name: str) -> Upgrade | None:
-        obj = await self._client.find(upgrade_path(namespace, name))
+        obj = await self._client.find(UPGRADE.path(namespace, name))
         return None if obj is None else decode_upgrade(obj)
 
     async def get_device(self, upgrade: Upgrade) -> Device | None:
@@ -47,12 +47,12 @@ class UpgradeStore:
     async def list_siblings(self, upgrade: Upgrade) -> tuple[Upgrade, ...]:
         """Return all upgrades of the same rollout, including this one."""
         selector = f"{names.CAMPAIGN_UID}={upgrade.binding.campaign_uid}"
-        page = await self._client.list_all(upgrade_path(upgrade.namespace), label_selector=selector)
+        page = await self._client.list_all(UPGRADE.path(upgrade.namespace), label_selector=selector)
         return tuple(map(decode_upgrade, page.items))
 
     async def list_upgrades(self, namespace: str) -> tuple[Upgrade, ...]:
         """Return all upgrades of a namespace."""
-        return tuple(map(decode_upgrade, (await self._client.list_all(upgrade_path(namespace))).items))
+        return tuple(map(decode_upgrade, (await self._client.list_all(UPGRADE.path(namespace))).items))
 
     async def list_pods(self, node_name: str) -> tuple[JsonObject, ...]:
         """Return the Pods of a Node, from all namespaces."""
@@ -96,5 +96,5 @@ class UpgradeStore:
         return await retry_on_conflict(self._client, attempt, _RETRY)
 
     async def _patch(self, upgrade: Upgrade, version: str | None, patch: JsonObject) -> JsonObject:
-        path, read = upgrade_path(upgrade.namespace, upgrade.name), Precondition(upgrade.uid, version)
+        path, read = UPGRADE.path(upgrade.namespace, upgrade.name), Precondition(upgrade.uid, version)
         return await patch_status(self._client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)

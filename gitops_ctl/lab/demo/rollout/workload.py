@@ -8,7 +8,7 @@ from typing import Final
 import yaml
 
 from gitops_ctl.core.conditions import is_true
-from gitops_ctl.core.ids import GroupVersionKind
+from gitops_ctl.core.ids import GroupVersionKind, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import TAINT_KEY
@@ -117,7 +117,7 @@ class ProbeWorkload:
         return sorted(
             get_str(pod, "spec", "nodeName")
             for _, pod in self._pods.cache.items()
-            if is_true(get_object(pod, "status"), "Ready") and not get_str(pod, "metadata", "deletionTimestamp")
+            if is_true(get_object(pod, "status"), "Ready") and not is_terminating(pod)
         )
 
     def start_counting(self) -> None:

@@ -11,8 +11,8 @@ from pathlib import Path
 from gitops_ctl.cli.prepare_change import EXIT_CHANGED
 from gitops_ctl.core.json_value import get_objects, get_str
 from gitops_ctl.devices.model.device import decode_device
-from gitops_ctl.devices.upgrades.ledger.lock import device_path
 from gitops_ctl.devices.upgrades.proposals.desired import APPROVAL
+from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.lab.demo.environment import DemoEnvironment
 from gitops_ctl.lab.demo.repository import APPROVER, NETWORK
 from gitops_ctl.lab.demo.rollout.environment import (
@@ -132,12 +132,12 @@ class Site:
         await self.until(f"{seconds} s have passed", lambda: self.stage.clock.boot_s() > end_s)
 
     async def journal_state(self, name: str) -> str:
-        device = await self.harness.client.get(device_path(NAMESPACE, name))
+        device = await self.harness.client.get(DEVICE.path(NAMESPACE, name))
         return get_str(device, "status", "workerReport", "journal", "state")
 
     async def until_free(self, name: str) -> None:
         async def is_free() -> bool:
-            device = decode_device(await self.harness.client.get(device_path(NAMESPACE, name)))
+            device = decode_device(await self.harness.client.get(DEVICE.path(NAMESPACE, name)))
             return device.lock is None and get_str(device.status, "workerReport", "journal", "state") == "Ready"
 
         await self.harness.wait_until(f"{name} has no lock, and a new history", is_free)

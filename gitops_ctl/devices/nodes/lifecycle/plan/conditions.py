@@ -5,6 +5,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import Condition
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
@@ -96,7 +97,7 @@ def _ready_condition(topology: TopologyState, *, is_conflict: bool) -> Condition
 
 def compute_phase(device: JsonObject, topology: TopologyState, conditions: tuple[Condition, ...]) -> str:
     """Return Deleting, Error (a user must act), Pending (no Node yet), Provisioning (tainted) or Ready."""
-    if get_str(device, "metadata", "deletionTimestamp"):
+    if is_terminating(device):
         return "Deleting"
     if topology.identity is not None or topology.problem is not None:
         return "Error"

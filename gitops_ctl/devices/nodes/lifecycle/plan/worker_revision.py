@@ -12,6 +12,7 @@ from functools import cached_property
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.conditions import Condition, get_condition, is_true
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -70,11 +71,7 @@ class WorkerDeployment:
     def sole_pod(self) -> JsonObject | None:
         """The plane's only ready Pod, or None if there is none or another Pod is still running."""
         alive = [pod for pod in self.pods if get_str(pod, "status", "phase") not in ("Succeeded", "Failed")]
-        ready = [
-            pod
-            for pod in alive
-            if is_true(get_object(pod, "status"), "Ready") and not get_str(pod, "metadata", "deletionTimestamp")
-        ]
+        ready = [pod for pod in alive if is_true(get_object(pod, "status"), "Ready") and not is_terminating(pod)]
         return ready[0] if len(ready) == 1 == len(alive) and self._is_own(ready[0]) else None
 
     def _is_own(self, pod: JsonObject) -> bool:
