@@ -102,6 +102,7 @@ managedTopology:
   #  app-hosting-access: readOnly
   #  image-source-allow: [10.0.0.0/8]
   #  image-source-ca: image-server-ca  # a ConfigMap with ca.crt, in each namespace above
+  #  network-workers: [campus=3]  # split the devices of a namespace among several workers, each with a volume
   #  worker-storage-class: gp3
 
 # Network controllers such as Catalyst Center: one worker for each NetworkController.

@@ -5,11 +5,13 @@ import secrets
 import uuid
 from collections.abc import Callable
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
+from functools import partial
 from pathlib import Path
 
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
 from gitops_ctl.app.lifecycle import cancel_tasks
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.devices.access.gnoi.client import GnoiClient
 from gitops_ctl.devices.access.images.sources import ImageSources
@@ -18,7 +20,7 @@ from gitops_ctl.devices.access.journal.store import ClaimJournal, JournalLocked
 from gitops_ctl.devices.access.lab_clients import LabGnoiClient, LabNetconfClient
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
-from gitops_ctl.devices.config.worker.mask_key import MaskKeyCopy, MaskKeyFile
+from gitops_ctl.devices.config.worker.mask_key import MaskKeyCopy, MaskKeyFile, fetch_shared_key
 from gitops_ctl.devices.config.worker.worker import ConfigWorker
 from gitops_ctl.devices.upgrades.worker.executor import UpgradeExecutor
 from gitops_ctl.devices.worker.device_context import (
@@ -119,6 +121,7 @@ def build_plane_worker(
             AddressRules.from_cidrs(settings.image_source_allow), ca_file=settings.image_source_ca_file
         ),
         new_id=new_uuid,
+        share=settings.share,
         read_only=settings.read_only,
         block_on_unsaved=settings.unsaved_configuration == "block",
         freshness_s=settings.evidence_freshness,
@@ -137,13 +140,15 @@ class NetworkPlane:
     def __init__(self, worker: NetworkWorker, metrics: DeviceMetrics, *, netconf: NetconfClient, volume: Path) -> None:
         deps, key = worker.deps, MaskKeyFile(volume)
         self.worker = worker
+        self._key_copy = MaskKeyCopy(key, deps.client, deps.namespace)
+        fetch_key = partial(fetch_shared_key, key, deps.client, deps.namespace)
         self.configs = ConfigWorker(
             ConfigWorkerDependencies(
                 devices=worker,
                 netconf=netconf,
                 events=EventRecorder(deps.client, instance=deps.identity.pod_name, controller=_CONTROLLER),
                 load_mask_key=key.load,
-                copy_mask_key=MaskKeyCopy(key, deps.client, deps.namespace).update,
+                copy_mask_key=self._key_copy.update if deps.share.number == 1 else fetch_key,
                 observe_write=metrics.observe_config_write,
             )
         )
@@ -154,10 +159,22 @@ class NetworkPlane:
     async def run(self) -> None:
         """Run both until `stop`. If one fails, cancel the other."""
         tasks = [asyncio.create_task(part.run()) for part in (self.worker, self.configs)]
+        sharing = asyncio.create_task(self._share_key(), name="share the key")
         try:
             await asyncio.gather(*tasks)
         finally:
-            await cancel_tasks(*tasks)
+            await cancel_tasks(*tasks, sharing)
+
+    async def _share_key(self) -> None:
+        """The other workers wait for the key of the first, which may have no device that needs it."""
+        deps = self.worker.deps
+
+        async def update() -> float:
+            await self._key_copy.update()
+            return deps.intervals.worker_poll_s
+
+        if deps.share.number == 1 and deps.share.total > 1:
+            await PeriodicTask("key", update, clock=deps.clock, retry_s=deps.intervals.worker_poll_s).run()
 
     def stop(self) -> None:
         """Stop accepting work and shut down."""

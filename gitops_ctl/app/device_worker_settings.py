@@ -1,10 +1,11 @@
 """Settings of `gitops-ctl worker device`."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, Literal
 
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
+from gitops_ctl.devices.model.identity import WorkerShare
 
 SPOOL_LIMIT: Final = 16 * 2**30
 
@@ -18,6 +19,7 @@ class DeviceWorkerSettings:
     kubeconfig: Path | None = None
     context: str | None = None
     lease_namespace: str = ""
+    share: WorkerShare = field(default_factory=WorkerShare)
     read_only: bool = False
     template_digest: str
     journal_dir: Path

@@ -5,12 +5,13 @@ It is off unless `--managed-topology` is given, because it changes who may write
 
 import functools
 import ipaddress
+import re
 from collections.abc import Callable
 from typing import Any, Final, TypeVar
 
 import click
 
-from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS, ManagedTopologyOptions, WorkerAccess
 
 R = TypeVar("R")
 _DEFAULTS: Final = ManagedTopologyOptions()
@@ -37,6 +38,18 @@ def limit_networks(allowed: tuple[str, ...]) -> tuple[str, ...]:
     return allowed
 
 
+def _parse_worker_counts(_context: click.Context, _option: click.Parameter, texts: tuple[str, ...]) -> dict[str, int]:
+    counts: dict[str, int] = {}
+    for text in texts:
+        match = re.fullmatch(r"([a-z0-9-]+)=([0-9]{1,2})", text)
+        if match is None or not 1 <= int(match[2]) <= MAX_NETWORK_WORKERS:
+            raise click.BadParameter(f"{text!r} is not NAMESPACE=COUNT with a count from 1 to {MAX_NETWORK_WORKERS}")
+        if match[1] in counts:
+            raise click.BadParameter(f"namespace {match[1]} is given twice")
+        counts[match[1]] = int(match[2])
+    return counts
+
+
 def _access_option(plane: str, what: str) -> Callable[[Any], Any]:
     choices = [access.value for access in WorkerAccess]
     return click.option(
@@ -57,6 +70,13 @@ _FLAGS: Final = (
     ),
     _access_option("app-hosting", "Node status"),
     _access_option("network", "device sessions"),
+    click.option(
+        "--network-workers",
+        metavar="NAMESPACE=COUNT",
+        multiple=True,
+        callback=_parse_worker_counts,
+        help=f"Split the devices of a namespace among up to {MAX_NETWORK_WORKERS} network workers. Repeatable.",
+    ),
     click.option("--worker-image", default="", help="Image of the workers. Without it, no workers are created."),
     click.option(
         "--worker-pull-secret",
@@ -128,6 +148,7 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
             policy=given.pop("fleet_policy"),
             app_hosting=WorkerAccess(given.pop("app_hosting_access")),
             network=WorkerAccess(given.pop("network_access")),
+            network_workers=given.pop("network_workers"),
             worker_image=given.pop("worker_image"),
             worker_pull_secrets=tuple(given.pop("worker_pull_secret")),
             worker_storage_class=given.pop("worker_storage_class"),

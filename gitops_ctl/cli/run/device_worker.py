@@ -1,6 +1,6 @@
-"""`gitops-ctl worker device`: the only processes that connect to switches, one per plane and namespace.
+"""`gitops-ctl worker device`: the only processes that connect to switches.
 
-They need no leader election: a plane is a single Pod, and its writes count only for the Pod that its token is bound to.
+They need no leader election: a device has one Pod in each plane, and its writes count only for the Pod that its token is bound to.
 """
 
 import asyncio
@@ -20,6 +20,8 @@ from gitops_ctl.cli.run.options import context_option, kubeconfig_option, proces
 from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
+from gitops_ctl.devices.model.identity import WorkerShare
+from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.telemetry.device_worker_metrics import DeviceMetrics
@@ -45,6 +47,13 @@ def _seconds_option(name: str, default: float, help_text: str, *, minimum: float
     )
 
 
+def _parse_share(_context: click.Context, _option: click.Parameter, text: str) -> WorkerShare:
+    match = re.fullmatch(r"([0-9]{1,2})/([0-9]{1,2})", text)
+    if match is None or not 1 <= int(match[1]) <= int(match[2]) <= MAX_NETWORK_WORKERS:
+        raise click.BadParameter(f"{text!r} is not NUMBER/TOTAL, such as 2/3, of at most {MAX_NETWORK_WORKERS}")
+    return WorkerShare(int(match[1]), int(match[2]))
+
+
 @click.command()
 @click.option(
     "--plane",
@@ -56,6 +65,14 @@ def _seconds_option(name: str, default: float, help_text: str, *, minimum: float
 @kubeconfig_option
 @context_option
 @click.option("--lease-namespace", default="", help="Namespace of the mutation Leases. Default: --namespace.")
+@click.option(
+    "--share",
+    metavar="NUMBER/TOTAL",
+    default="1/1",
+    show_default=True,
+    callback=_parse_share,
+    help="Which of the namespace's network workers this is; set by the Deployment.",
+)
 @click.option("--read-only", is_flag=True, help="Observe and report only; never claim or change a device.")
 @click.option(
     "--template-digest",
@@ -129,6 +146,8 @@ def device(**given: Any) -> int:
         raise click.UsageError("--template-digest must be sha256: followed by 64 hex digits")
     if settings.plane == "node" and settings.read_only:
         raise click.UsageError("--read-only cannot be used with --plane node, which must write Nodes")
+    if settings.plane == "node" and settings.share.total > 1:
+        raise click.UsageError("--share cannot be used with --plane node: a namespace has one node worker")
     return asyncio.run(run_worker(settings))
 
 

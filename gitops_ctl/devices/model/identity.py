@@ -1,7 +1,7 @@
 """Physical identities of devices, and identifiers derived from names and UIDs."""
 
 import re
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -77,3 +77,22 @@ def activation_child_name(prepared: str) -> str:
 
 def _fit_name(base: str, suffix: str) -> str:
     return base[: MAX_NAME_LENGTH - len(suffix)].rstrip("-.") + suffix
+
+
+class WorkerShare(NamedTuple):
+    """The devices of one network worker, which is the `number`th of the `total` in its namespace, counted from 1."""
+
+    number: int = 1
+    total: int = 1
+
+    def has(self, device_name: str) -> bool:
+        """Return True if this worker serves the device."""
+        return self.total == 1 or choose_worker(device_name, total=self.total) == self.number
+
+
+def choose_worker(device_name: str, *, total: int) -> int:
+    """Return the number of a device's network worker. Workers of different releases run together: never change this.
+
+    The highest hash wins, so a further worker takes devices from the others, and none moves between those.
+    """
+    return max(range(1, total + 1), key=lambda number: sha256_text(f"{number}/{device_name}"))

@@ -1,9 +1,13 @@
 """Options of the managed topology controller."""
 
 import enum
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Final
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
+
+MAX_NETWORK_WORKERS: Final = 16
 
 
 class WorkerAccess(enum.StrEnum):
@@ -22,6 +26,7 @@ class ManagedTopologyOptions:
         namespace: holds the policy and its ledger.
         policy: name of the policy ConfigMap.
         app_hosting, network: access levels of the two planes, in all namespaces.
+        network_workers: the number of network workers, for each namespace that is to have more than one.
         worker_image: without it, no workers are created.
         worker_pull_secrets: image pull Secrets, in each worker's namespace.
         worker_storage_class: for new journal volumes; empty uses the cluster default.
@@ -39,6 +44,7 @@ class ManagedTopologyOptions:
     policy: str = "gitops-ctl-topology-policy"
     app_hosting: WorkerAccess = WorkerAccess.READ_WRITE
     network: WorkerAccess = WorkerAccess.READ_WRITE
+    network_workers: Mapping[str, int] = field(default_factory=dict, hash=False)
     worker_image: str = ""
     worker_pull_secrets: tuple[str, ...] = ()
     worker_storage_class: str = ""

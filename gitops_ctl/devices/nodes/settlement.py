@@ -27,6 +27,12 @@ def find_upgrade_blocker(upgrade: JsonObject) -> str:
     return f"{format_object(names.UPGRADE_KIND, upgrade)} is not settled" if is_active else ""
 
 
+def find_rollout_blocker(rollout: JsonObject) -> str:
+    """Return a message if the rollout may still start an upgrade."""
+    has_ended = get_str(rollout, "status", "phase") in ("Succeeded", "Failed", "Cancelled")
+    return "" if has_ended else f"{format_object('IOSXESoftwareRollout', rollout)} has not ended"
+
+
 def find_device_blocker(device: JsonObject) -> str:
     """Return a message if a rollout or a session holds the device. A lock outlasts its ledger reservation."""
     name = format_object(names.DEVICE_KIND, device)

@@ -25,6 +25,7 @@ from gitops_ctl.devices.access.journal.store import ClaimJournal
 from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
+from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.devices.model.jump_host import list_secret_names
 from gitops_ctl.devices.model.worker_revision import DeviceSecrets, worker_revision
 from gitops_ctl.devices.worker.credentials import DeviceCredentials, build_credentials
@@ -109,6 +110,7 @@ class NetworkWorkerDependencies(DeviceWorkerDependencies):
     """The dependencies of the network worker.
 
     Attributes:
+        share: the devices that it serves.
         read_only: never claim anything.
         block_on_unsaved: unsaved configuration blocks an upgrade instead of causing a warning.
         freshness_s: the fleet policy's maximum age of a sample, in seconds.
@@ -122,6 +124,7 @@ class NetworkWorkerDependencies(DeviceWorkerDependencies):
     spool: ImageSpool
     sources: ImageSources
     new_id: Callable[[], str]
+    share: WorkerShare = field(default_factory=WorkerShare)
     read_only: bool = False
     block_on_unsaved: bool = True
     freshness_s: int = DEFAULT_OBSERVATION_AGE_S

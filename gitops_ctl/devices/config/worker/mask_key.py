@@ -2,6 +2,9 @@
 
 Fingerprints are stored in status, where a plain hash would expose a weak password to guessing. If the key is lost, a new
 one is created and every secret is sent once more. A Secret has a copy, for backups and for a new volume.
+
+The network workers of a namespace need the same key, because a device can pass from one to another. So only the first
+creates a key and writes the Secret, and the others wait for it.
 """
 
 import asyncio
@@ -16,6 +19,7 @@ from typing import Final
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER, WORKER_KEY_SECRET
 from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import SECRET
 
@@ -85,6 +89,22 @@ class MaskKeyCopy:
         if (key := await asyncio.to_thread(self._file.adopt, stored)) != stored:
             patch = {"data": {KEY_FILE: b64encode(key).decode()}}
             await self._client.patch_merge(self._path, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
+
+
+async def fetch_shared_key(file: MaskKeyFile, client: KubeClient, namespace: str) -> None:
+    """Give a new volume the first worker's key. The other workers call this in place of `MaskKeyCopy.update`.
+
+    Raises:
+        ConfigBlocked: the Secret has no key yet.
+        OSError, GitopsError: the key cannot be stored, or the Secret cannot be read.
+    """
+    if file.exists():
+        return
+    secret = await client.find(SECRET.path(namespace, WORKER_KEY_SECRET))
+    if len(key := b64decode(get_str(secret or {}, "data", KEY_FILE))) != _KEY_BYTES:
+        message = f"the first network worker has not stored its key in Secret {WORKER_KEY_SECRET} yet"
+        raise ConfigBlocked("VolumeUnusable", f"{message}; check that it runs", retry_s=CLUSTER_RETRY_S)
+    await asyncio.to_thread(file.adopt, key)
 
 
 def _read_or_create(path: Path, offered: bytes) -> bytes:

@@ -15,6 +15,7 @@ from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.worker import status as statuses
 from gitops_ctl.devices.config.worker.blockers import INVALID_REASON, SECRET_REASONS
@@ -115,7 +116,7 @@ class ConfigReconciler:
         client = self._deps.worker.client
         # Never from the cache: ownership and the record of a write must be the ones that were stored last.
         obj = await client.find(IOSXE_CONFIG.path(key.namespace, key.name))
-        if obj is None:
+        if obj is None or not self._deps.worker.share.has(get_str(obj, "spec", "deviceRef", "name")):
             self._schedules.pop(key, None)
             return None
         store = ConfigStore(self._deps, obj)

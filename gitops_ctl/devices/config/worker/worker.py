@@ -57,7 +57,8 @@ class ConfigWorker:
 
     def count_phases(self) -> Counter[str]:
         """Return the number of objects in each phase."""
-        return Counter(config.phase or "Pending" for _, config in self._informer.cache.items())
+        has = self._deps.worker.share.has
+        return Counter(config.phase or "Pending" for _, config in self._informer.cache.items() if has(config.device))
 
     async def run(self) -> None:
         """Reconcile until stopped. A write that outlasts the drain deadline is recovered by the next worker."""
@@ -95,6 +96,8 @@ class ConfigWorker:
 
     def _handle_change(self, change: CacheChange[ConfigSummary]) -> None:
         old, new = change.values
+        if new is not None and not self._deps.worker.share.has(new.device):
+            return
         if old is None and new is not None and new.is_current:
             # After a restart, unfinished work comes first and routine checks are spread out.
             worker = self._deps.worker

@@ -181,7 +181,7 @@ class _DeviceContext:
         self._key = key = NamespacedName.from_object(device)
         self.phase = ""
         self._now: datetime = deps.clock.wall()
-        self._planes = deps.workers.get(policy, key.namespace)
+        self._planes = deps.workers.get(policy, key)
 
     async def run(self) -> float | None:
         client, device = self._deps.client, self._device

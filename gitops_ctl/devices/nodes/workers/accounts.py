@@ -1,7 +1,11 @@
-"""Replaces a worker's ServiceAccount when it is from another epoch or was exposed.
+"""Replaces a worker's ServiceAccount when it is from another epoch, was exposed, or is for another number of workers.
 
 The order is: revoke its bindings, delete it, which invalidates its tokens, and wait until none of its Pods is left. Only
 then may the new account exist. Each step follows from the objects that are left, so any manager can continue.
+
+Another number of network workers gives devices to other workers. The mutation Lease would not keep the old and the new
+one apart, because it names the operation and not the Pod. So the number is fixed for the life of an account: every old
+worker has lost its token and its Pod before the first new one can start.
 """
 
 import enum
@@ -30,11 +34,13 @@ from gitops_ctl.devices.nodes.workers.audit import (
 from gitops_ctl.devices.nodes.workers.fence import MutationFence
 from gitops_ctl.devices.nodes.workers.plan import (
     ACCOUNT_EPOCH,
+    ACCOUNT_WORKERS,
     Plane,
     WorkerNamespace,
     desired_objects,
     get_access,
     is_worker_object,
+    parse_worker_count,
 )
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, DEPLOYMENT, POD, ROLE_BINDING, SERVICE_ACCOUNT, Resource
@@ -59,10 +65,16 @@ class AccountState(enum.Enum):
 
 @dataclass(frozen=True, slots=True)
 class AccountVerdict:
-    """The state of a plane's account, and the cause if it is in quarantine."""
+    """The state of a plane's account.
+
+    Attributes:
+        quarantine: the cause, if it is in quarantine.
+        workers: the number of workers that may run under it, if there is to be an account.
+    """
 
     state: AccountState
     quarantine: str = ""
+    workers: int | None = None
 
 
 class AccountRotator:
@@ -102,28 +114,37 @@ class AccountRotator:
             return AccountVerdict(AccountState.WITHHELD, cause)
         for resource, binding in audit.retired:
             await self._delete(resource, binding)
+        desired = self._options.network_workers.get(tenant.namespace, 1) if plane is Plane.NETWORK else 1
         if account is not None and not is_terminating(account):
-            is_current = _get_annotation(account, ACCOUNT_EPOCH) == tenant.epoch
-            state = AccountState.CURRENT if is_current else await self._rotate(tenant, plane, account)
+            workers = parse_worker_count(_get_annotation(account, ACCOUNT_WORKERS))
+            state = AccountState.CURRENT
+            if workers != desired or _get_annotation(account, ACCOUNT_EPOCH) != tenant.epoch:
+                state = await self._rotate(tenant, plane, account, moves_devices=workers != desired)
             if state is not AccountState.WITHHELD and _get_annotation(account, GRANTS) != audit.grants:
                 await self._annotate(account, GRANTS, audit.grants)  # before any of them is applied
-            return AccountVerdict(state)
+            return AccountVerdict(state, workers=workers)
         left = await self._stop_workloads(tenant, plane) or (
             account and format_object(SERVICE_ACCOUNT.gvk.kind, account)
         )
         if left:
             note = f"the new account is created once {left} is gone"
             self._emit(_build_ref(tenant, plane), "Normal", "WorkerStopping", note)
-        return AccountVerdict(AccountState.WITHHELD if left else AccountState.CURRENT)
+        return AccountVerdict(AccountState.WITHHELD if left else AccountState.CURRENT, workers=desired)
 
-    async def _rotate(self, tenant: WorkerNamespace, plane: Plane, account: JsonObject) -> AccountState:
-        is_network = plane is Plane.NETWORK
-        if blocker := await (self.fence.acquire(tenant) if is_network else self.fence.find_app_step(tenant)):
+    async def _rotate(
+        self, tenant: WorkerNamespace, plane: Plane, account: JsonObject, *, moves_devices: bool
+    ) -> AccountState:
+        cause = "for another number of workers" if moves_devices else "from another epoch"
+        if plane is Plane.NETWORK:
+            blocker = await self.fence.acquire(tenant, moves_devices=moves_devices)
+        else:
+            blocker = await self.fence.find_app_step(tenant)
+        if blocker:
             code = ErrorCode.ROTATION_PENDING
-            self._emit(account, "Normal", code.reason, f"the account is from another epoch, and stays while {blocker}")
+            self._emit(account, "Normal", code.reason, f"the account is {cause}, and stays while {blocker}")
             return AccountState.OUTDATED
         await self._revoke(tenant, plane, account)
-        self._emit(account, "Normal", "WorkerAccountRevoked", "the account was from another epoch, and is replaced")
+        self._emit(account, "Normal", "WorkerAccountRevoked", f"the account was {cause}, and is replaced")
         await self._stop_workloads(tenant, plane)
         return AccountState.WITHHELD
 
@@ -166,17 +187,19 @@ class AccountRotator:
             await self._delete(SERVICE_ACCOUNT, account)
 
     async def _stop_workloads(self, tenant: WorkerNamespace, plane: Plane) -> str:
-        """Delete the plane's Deployment, and return an object that still uses the account, or ""."""
+        """Delete the plane's Deployments, and return an object that still uses the account, or ""."""
         account = tenant.accounts[plane]
-        deployment = await self._client.find(DEPLOYMENT.path(tenant.namespace, account))
-        if deployment is not None and is_worker_object(deployment):
+        deployments = [
+            obj
+            for obj in (await self._client.list_all(DEPLOYMENT.path(tenant.namespace))).items
+            if is_worker_object(obj) and get_str(obj, "spec", "template", "spec", "serviceAccountName") == account
+        ]
+        for deployment in deployments:
             await self._delete(DEPLOYMENT, deployment)
-        else:
-            deployment = None
         pods = await self._client.collect(
             POD.path(tenant.namespace), keep=lambda pod: format_object("Pod", pod) if uses_account(pod, account) else ""
         )
-        return next(filter(None, pods.items), format_object("Deployment", deployment) if deployment else "")
+        return next(filter(None, pods.items), format_object("Deployment", deployments[0]) if deployments else "")
 
     async def _delete(self, resource: Resource, obj: JsonObject) -> None:
         """Delete exactly this object, with its usual grace period."""

@@ -1,4 +1,4 @@
-"""Keeps a namespace's network worker from starting a mutation while its account is replaced.
+"""Keeps a namespace's network workers from starting a mutation while their account is replaced.
 
 A check alone would race with the worker. Every mutation starts by taking the device's Lease, so the manager takes them
 all, each on condition that it is unchanged since the check.
@@ -12,10 +12,16 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.lease import get_holder, is_mutation_lease
 from gitops_ctl.devices.model.names import HOLDER_APP, HOLDER_ROTATION
-from gitops_ctl.devices.nodes.settlement import find_device_blocker, find_lease_blocker, find_upgrade_blocker
+from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
+from gitops_ctl.devices.nodes.settlement import (
+    find_device_blocker,
+    find_lease_blocker,
+    find_rollout_blocker,
+    find_upgrade_blocker,
+)
 from gitops_ctl.devices.nodes.workers.plan import WorkerNamespace
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import DEVICE, LEASE, UPGRADE
+from gitops_ctl.kube.resources import DEVICE, LEASE, ROLLOUT, UPGRADE
 from gitops_ctl.kube.retry import with_preconditions
 
 _DEVICE_PAGE_SIZE = 100
@@ -28,7 +34,7 @@ class MutationFence:
     def __init__(self, client: KubeClient, *, require_leader: Callable[[], None]) -> None:
         self._client, self._require_leader = client, require_leader
 
-    async def acquire(self, tenant: WorkerNamespace) -> str:
+    async def acquire(self, tenant: WorkerNamespace, *, moves_devices: bool) -> str:
         """Hold every Lease and return "", or return what is not settled.
 
         Raises:
@@ -39,6 +45,8 @@ class MutationFence:
         has_begun = any(get_holder(lease) == HOLDER_ROTATION for lease in await self._list_leases(tenant))
         upgrades = await self._client.collect(UPGRADE.path(tenant.namespace), keep=find_upgrade_blocker)
         if not has_begun and (blocker := _get_first(upgrades.items)):
+            return blocker
+        if not has_begun and moves_devices and (blocker := await self._find_journal_user(tenant.namespace)):
             return blocker
         devices = await self._client.collect(
             DEVICE.path(tenant.namespace), keep=_summarize_device, page_size=_DEVICE_PAGE_SIZE
@@ -70,6 +78,15 @@ class MutationFence:
             lease = await self._client.find(LEASE.path(key.namespace, key.name))
             if lease is not None and get_holder(lease) == HOLDER_ROTATION:
                 await self._set_holder(lease, None)
+
+    async def _find_journal_user(self, namespace: str) -> str:
+        """Return a message if a device may yet be activated. A worker with another journal would stop that (ADR 17)."""
+        rollouts = await self._client.collect(ROLLOUT.path(namespace), keep=find_rollout_blocker)
+        upgrades = await self._client.collect(UPGRADE.path(namespace), keep=decode_upgrade)
+        prepared = (
+            f"{names.UPGRADE_KIND} {namespace}/{item.name} is prepared" for item in find_retained(upgrades.items)
+        )
+        return _get_first((*rollouts.items, *prepared))
 
     def _find_held(self, leases: Iterable[JsonObject]) -> str:
         now = self._client.clock.wall()

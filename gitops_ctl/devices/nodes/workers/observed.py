@@ -3,15 +3,18 @@
 from collections.abc import Collection
 
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.model.identity import WorkerShare, choose_worker
 from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.caches import TopologyCaches
 from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import WorkerDeployment
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
-from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, desired_digest, pod_labels
+from gitops_ctl.devices.nodes.workers.plan import Plane, WorkerNamespace, count_workers, desired_digest, pod_labels
 
 
-def build_worker_namespace(policy: FleetPolicy, namespace: str, *, secrets: Collection[str] = ()) -> WorkerNamespace:
+def build_worker_namespace(
+    caches: TopologyCaches, policy: FleetPolicy, namespace: str, *, secrets: Collection[str] = ()
+) -> WorkerNamespace:
     """Build the inputs for a namespace's workers. `secrets` are those that they need to read."""
     return WorkerNamespace(
         namespace=namespace,
@@ -19,6 +22,9 @@ def build_worker_namespace(policy: FleetPolicy, namespace: str, *, secrets: Coll
         secrets=frozenset(secrets),
         lease_namespace=policy.config_lease_namespace or namespace,
         freshness_s=policy.health_freshness_s,
+        network_workers=count_workers(
+            obj for key, obj in caches.deployments.cache.items() if key.namespace == namespace
+        ),
     )
 
 
@@ -27,18 +33,18 @@ class WorkerDeployments:
 
     def __init__(self, caches: TopologyCaches, options: ManagedTopologyOptions) -> None:
         self._caches, self._options = caches, options
-        self._known: dict[str, tuple[FleetPolicy, tuple[WorkerDeployment, WorkerDeployment]]] = {}
+        self._known: dict[str, tuple[FleetPolicy, WorkerDeployment, list[WorkerDeployment]]] = {}
         self._quarantines: dict[str, str] = {}
 
-    def get(self, policy: FleetPolicy, namespace: str) -> tuple[WorkerDeployment, WorkerDeployment]:
-        """Return the node plane and the network plane. Secrets do not affect their templates."""
-        known = self._known.get(namespace)
-        if known is not None and known[0] is policy:
-            return known[1]
-        tenant = build_worker_namespace(policy, namespace)
-        planes = (self._observe(tenant, Plane.NODE), self._observe(tenant, Plane.NETWORK))
-        self._known[namespace] = (policy, planes)
-        return planes
+    def get(self, policy: FleetPolicy, device: NamespacedName) -> tuple[WorkerDeployment, WorkerDeployment]:
+        """Return the node worker and the network worker of a device. Secrets do not affect their templates."""
+        known = self._known.get(device.namespace)
+        if known is None or known[0] is not policy:
+            tenant = build_worker_namespace(self._caches, policy, device.namespace)
+            shares = [self._observe(tenant, Plane.NETWORK, share) for share in tenant.list_shares(Plane.NETWORK)]
+            known = self._known[device.namespace] = (policy, self._observe(tenant, Plane.NODE, WorkerShare()), shares)
+        _, node, network = known
+        return node, network[choose_worker(device.name, total=len(network)) - 1]
 
     def get_quarantine(self, namespace: str) -> str:
         """Return why one of the namespace's accounts is in quarantine, or ""."""
@@ -52,13 +58,16 @@ class WorkerDeployments:
         """Invalidate a namespace after one of its Deployments or Pods changed."""
         self._known.pop(namespace, None)
 
-    def _observe(self, tenant: WorkerNamespace, plane: Plane) -> WorkerDeployment:
+    def _observe(self, tenant: WorkerNamespace, plane: Plane, share: WorkerShare) -> WorkerDeployment:
         namespace, account = tenant.namespace, tenant.accounts[plane]
         return WorkerDeployment(
             plane=plane,
             account=account,
             username=service_account_username(namespace, account),
-            digest=desired_digest(tenant, plane, self._options),
-            deployment=self._caches.deployments.cache.get(NamespacedName(namespace, account)),
-            pods=self._caches.find_pods(namespace, pod_labels(account, plane)),
+            digest=desired_digest(tenant, plane, self._options, share),
+            deployment=self._caches.deployments.cache.get(
+                NamespacedName(namespace, tenant.format_worker(plane, share))
+            ),
+            pods=self._caches.find_pods(namespace, pod_labels(account, plane, share)),
+            name=tenant.format_worker(plane, share),
         )

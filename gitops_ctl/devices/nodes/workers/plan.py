@@ -1,4 +1,4 @@
-"""Plans a namespace's workers: a Deployment, a ServiceAccount and RBAC objects for each plane.
+"""Plans a namespace's workers: a ServiceAccount and RBAC objects for each plane, and a Deployment for each worker.
 
 Workers read Secrets through the API, so adding a device or rotating a Secret restarts nothing and changes at most a
 Role.
@@ -14,7 +14,8 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_obje
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.encoding import sha256_json
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
-from gitops_ctl.devices.nodes.options import ManagedTopologyOptions, WorkerAccess
+from gitops_ctl.devices.model.identity import WorkerShare
+from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS, ManagedTopologyOptions, WorkerAccess
 from gitops_ctl.devices.nodes.workers.rbac import PODS_ROLE
 from gitops_ctl.kube.resources import (
     CLUSTER_ROLE_BINDING,
@@ -32,6 +33,14 @@ OWNED: Final = {"app.kubernetes.io/managed-by": "gitops-ctl", "app.kubernetes.io
 PLANE_LABEL: Final = "app.kubernetes.io/component"
 ACCOUNT_EPOCH: Final = "topology.cisco.vk/worker-account-epoch"
 """Annotation of a worker's ServiceAccount: the epoch in which it was created."""
+ACCOUNT_WORKERS: Final = "topology.cisco.vk/network-workers"
+"""Annotation of a network account: the number of workers that it was created for. Absent for one."""
+SHARE_LABEL: Final = "topology.cisco.vk/worker-share"
+"""Label of the Pods of one among several network workers, such as `2-of-3`.
+
+It is in the Deployment's selector, which is immutable. So no manager can give a running Deployment other devices, not
+even an earlier release, which would give it all of them.
+"""
 JOURNAL_DIR: Final = "/var/lib/gitops-ctl/journal"
 SPOOL_DIR: Final = "/var/cache/gitops-ctl/spool"
 _IMAGE_CA_DIR: Final = "/etc/gitops-ctl/image-source-ca"
@@ -43,6 +52,7 @@ NODE_LEASES: Final = "kube-node-lease"
 
 _DEFAULTS: Final = ManagedTopologyOptions()
 """Also the worker's own defaults."""
+_ALL: Final = WorkerShare()
 
 
 class Plane(enum.StrEnum):
@@ -57,12 +67,13 @@ class WorkerNamespace:
     """A namespace with devices.
 
     Attributes:
-        accounts: each plane's ServiceAccount name, which is also its Deployment name.
+        accounts: each plane's ServiceAccount name, which is also the name of its first Deployment.
         secrets: the Secrets used by its devices, image sources and IOSXEConfigs.
         lease_namespace: holds the Leases of its devices.
         freshness_s: maximum evidence age under the fleet policy.
         app_nodes: the Nodes of its devices that host applications.
         epoch: identifies the admission policies that protect the accounts.
+        network_workers: the number of network workers that run now, which may not be the configured one yet.
     """
 
     namespace: str
@@ -72,6 +83,16 @@ class WorkerNamespace:
     freshness_s: int = DEFAULT_OBSERVATION_AGE_S
     app_nodes: Collection[str] = ()
     epoch: str = ""
+    network_workers: int = 1
+
+    def list_shares(self, plane: Plane) -> list[WorkerShare]:
+        """Return the share of each worker of a plane."""
+        total = self.network_workers if plane is Plane.NETWORK else 1
+        return [WorkerShare(number, total) for number in range(1, total + 1)]
+
+    def format_worker(self, plane: Plane, share: WorkerShare) -> str:
+        """Return the name of a worker's Deployment. That of the first never changes, so it keeps its journal."""
+        return self.accounts[plane] + (f"-share-{share.number}" if share.number > 1 else "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,7 +154,9 @@ def _plane_objects(
     ) -> DesiredObject:
         return _build_object(resource, at, name, plane, body if keep else None)
 
-    stamp: JsonObject = {"annotations": {ACCOUNT_EPOCH: tenant.epoch}}
+    shares = tenant.list_shares(plane)
+    workers = {ACCOUNT_WORKERS: str(len(shares))} if len(shares) > 1 else {}
+    stamp: JsonObject = {"annotations": {ACCOUNT_EPOCH: tenant.epoch, **workers}}
     yield build(SERVICE_ACCOUNT, account, {"metadata": stamp, "automountServiceAccountToken": True})
     has_secrets = exists and bool(tenant.secrets)
     rule = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"], "resourceNames": sorted(tenant.secrets)}
@@ -146,10 +169,12 @@ def _plane_objects(
             resource, name, _build_binding("ClusterRole", f"{ROLE_PREFIX}{role}", tenant, account), at=at or namespace
         )
     has_worker = exists and has_pod(plane, options) and bool(options.worker_image)
-    if plane is Plane.NETWORK and exists:
-        # The journal outlives its worker, its plane and its last device. Only an administrator deletes it.
-        yield build(PERSISTENT_VOLUME_CLAIM, f"{account}-journal", {"spec": _build_claim_spec(options)})
-    yield build(DEPLOYMENT, account, {"spec": _build_deployment_spec(tenant, plane, options)}, keep=has_worker)
+    for share in shares:
+        name = tenant.format_worker(plane, share)
+        if plane is Plane.NETWORK and exists:
+            # The journal outlives its worker, its plane and its last device. Only an administrator deletes it.
+            yield build(PERSISTENT_VOLUME_CLAIM, f"{name}-journal", {"spec": _build_claim_spec(options)})
+        yield build(DEPLOYMENT, name, {"spec": _build_deployment_spec(tenant, plane, options, share)}, keep=has_worker)
 
 
 def _app_hosting_objects(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> Iterable[DesiredObject]:
@@ -222,33 +247,55 @@ def _build_binding(kind: str, name: str, tenant: WorkerNamespace, account: str) 
     return {"roleRef": {"apiGroup": RBAC_GROUP, "kind": kind, "name": name}, "subjects": [subject]}
 
 
-def _build_deployment_spec(tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions) -> JsonObject:
+def _build_deployment_spec(
+    tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions, share: WorkerShare
+) -> JsonObject:
     return {
         "replicas": 1,
         "strategy": {"type": "Recreate"},
-        "selector": {"matchLabels": pod_labels(tenant.accounts[plane], plane)},
-        "template": pod_template(tenant, plane, options, digest=desired_digest(tenant, plane, options)),
+        "selector": {"matchLabels": pod_labels(tenant.accounts[plane], plane, share)},
+        "template": pod_template(tenant, plane, options, share, digest=desired_digest(tenant, plane, options, share)),
     }
 
 
-def pod_labels(account: str, plane: Plane) -> dict[str, JsonValue]:
-    """Return the labels of a plane's Pods."""
-    return {**OWNED, PLANE_LABEL: plane.value, "app.kubernetes.io/instance": account}
+def pod_labels(account: str, plane: Plane, share: WorkerShare = _ALL) -> dict[str, JsonValue]:
+    """Return the labels of a worker's Pods. Every Pod of the plane has those of the default share."""
+    own = {} if share == _ALL else {SHARE_LABEL: f"{share.number}-of-{share.total}"}
+    return {**OWNED, PLANE_LABEL: plane.value, "app.kubernetes.io/instance": account, **own}
 
 
-def desired_digest(tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions) -> str:
-    """Return the digest of a plane's desired Pod template."""
-    return template_digest(pod_template(tenant, plane, options))
+def count_workers(deployments: Iterable[JsonObject]) -> int:
+    """Return the number of network workers that a namespace's Deployments were created for."""
+    labels = (get_str(obj, "spec", "selector", "matchLabels", SHARE_LABEL) for obj in deployments)
+    return max((parse_worker_count(label.rpartition("-")[2]) for label in labels), default=1)
+
+
+def parse_worker_count(text: str) -> int:
+    """Return the number of workers in a label or an annotation, or 1 if there is none."""
+    return min(max(int(text), 1), MAX_NETWORK_WORKERS) if text.isdecimal() else 1
+
+
+def desired_digest(
+    tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions, share: WorkerShare = _ALL
+) -> str:
+    """Return the digest of a worker's desired Pod template."""
+    return template_digest(pod_template(tenant, plane, options, share))
 
 
 def pod_template(
-    tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions, *, digest: str = ""
+    tenant: WorkerNamespace,
+    plane: Plane,
+    options: ManagedTopologyOptions,
+    share: WorkerShare = _ALL,
+    *,
+    digest: str = "",
 ) -> JsonObject:
-    """Build a plane's Pod template. If `digest` is given, add it as an annotation and a variable."""
-    mounts, volumes, arguments = _build_storage(tenant, plane, options)
+    """Build a worker's Pod template. If `digest` is given, add it as an annotation and a variable."""
+    mounts, volumes, arguments = _build_storage(tenant.format_worker(plane, share), plane, options)
     if get_access(plane, options) is WorkerAccess.READ_ONLY:
         arguments.append("--read-only")
     arguments += _build_option_args(tenant, plane, options)
+    arguments += [] if share == _ALL else [f"--share={share.number}/{share.total}"]
     container: JsonObject = {
         "name": "worker",
         "image": options.worker_image,
@@ -272,7 +319,7 @@ def pod_template(
     group = {"fsGroup": options.worker_fs_group} if options.worker_fs_group else {}
     annotations = {"annotations": {names.WORKER_TEMPLATE_DIGEST: digest}} if digest else {}
     return {
-        "metadata": {"labels": pod_labels(tenant.accounts[plane], plane), **annotations},
+        "metadata": {"labels": pod_labels(tenant.accounts[plane], plane, share), **annotations},
         "spec": {
             "serviceAccountName": tenant.accounts[plane],
             "terminationGracePeriodSeconds": GRACE_PERIOD_S,
@@ -300,14 +347,14 @@ def _build_option_args(tenant: WorkerNamespace, plane: Plane, options: ManagedTo
 
 
 def _build_storage(
-    tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions
+    worker: str, plane: Plane, options: ManagedTopologyOptions
 ) -> tuple[list[JsonValue], list[JsonValue], list[str]]:
     """Return mounts, volumes and arguments. Only the network plane's journal is persistent."""
     mounts: list[JsonValue] = [{"name": "tmp", "mountPath": "/tmp"}]  # noqa: S108  the container's own
     volumes: list[JsonValue] = [{"name": "tmp", "emptyDir": {}}]
     if plane is Plane.NODE:
         return mounts, volumes, []
-    claim = {"claimName": f"{tenant.accounts[plane]}-journal"}
+    claim = {"claimName": f"{worker}-journal"}
     mounts += [{"name": "journal", "mountPath": JOURNAL_DIR}, {"name": "spool", "mountPath": SPOOL_DIR}]
     volumes += [{"name": "journal", "persistentVolumeClaim": claim}, {"name": "spool", "emptyDir": {}}]
     arguments = [f"--journal-dir={JOURNAL_DIR}", f"--spool-dir={SPOOL_DIR}"]

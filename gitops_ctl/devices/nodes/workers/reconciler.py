@@ -55,7 +55,7 @@ class WorkersReconciler:
         devices = [device for at, device in cached if at.namespace == key.namespace and not device.is_released]
         secrets = deps.caches.source_secrets(key.namespace)
         named = {name for device in devices for name in device.secrets}
-        tenant = build_worker_namespace(policy, key.namespace, secrets={*secrets, *named, *config_secrets})
+        tenant = build_worker_namespace(deps.caches, policy, key.namespace, secrets={*secrets, *named, *config_secrets})
         app_nodes = {device.app_node for device in devices if device.app_node}
         tenant = replace(tenant, app_nodes=app_nodes, epoch=deps.epoch())
         if devices:
@@ -71,6 +71,8 @@ class WorkersReconciler:
         deps.workers.set_quarantine(
             key.namespace, verdicts[Plane.NETWORK].quarantine or verdicts[Plane.NODE].quarantine
         )
+        # The cache may be behind, and a Deployment for another number of workers would share devices with these.
+        tenant = replace(tenant, network_workers=verdicts[Plane.NETWORK].workers or tenant.network_workers)
         is_done = all(verdict.state is AccountState.CURRENT for verdict in verdicts.values())
         for item in desired_objects(tenant, deps.options):
             state = verdicts[item.plane].state

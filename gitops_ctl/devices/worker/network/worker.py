@@ -1,4 +1,4 @@
-"""The network worker of one namespace. It runs tasks for each CiscoDevice and for each upgrade.
+"""A network worker of one namespace. It runs tasks for each CiscoDevice of its share and for each of their upgrades.
 
 It draws no conclusion from a missing object until all informers have synced. In read-only mode it observes, samples and
 reports, but claims nothing.
@@ -11,7 +11,7 @@ from typing import Final, Protocol
 
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.devices.model.handoff import get_handoff_phase
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
@@ -48,7 +48,7 @@ class NetworkWorker:
         self._executor = executor
         self._informers = {
             resource: Informer(
-                deps.client, resource, trim=strip_managed_fields, namespace=deps.namespace, timing=timing
+                deps.client, resource, trim=partial(self._trim, resource), namespace=deps.namespace, timing=timing
             )
             for resource in (DEVICE, ROLLOUT, UPGRADE)
         }
@@ -106,6 +106,11 @@ class NetworkWorker:
         self._is_stopping = True
         self._changed.set()
 
+    def _trim(self, resource: Resource, obj: JsonObject) -> JsonObject:
+        """Keep nothing of another worker's devices and upgrades. No selector can express a share."""
+        path = ("spec", "deviceRef", "name") if resource is UPGRADE else ("metadata", "name")
+        return strip_managed_fields(obj) if resource is ROLLOUT or self._deps.share.has(get_str(obj, *path)) else EMPTY
+
     async def _sync_tasks(self) -> None:
         """Start tasks for new objects, and cancel those of deleted ones."""
         devices = {key for key, obj in self._informers[DEVICE].cache.items() if _is_served(obj)}
@@ -115,7 +120,7 @@ class NetworkWorker:
             self._contexts.pop(key, None)
         for key in sorted(devices - set(self._device_tasks.keys)):
             self._start_device(key)
-        upgrades = dict(self._informers[UPGRADE].cache.items()) if self._executor is not None else {}
+        upgrades = {key: obj for key, obj in self._informers[UPGRADE].cache.items() if obj and self._executor}
         for key in set(self._upgrade_tasks.keys) - set(upgrades):
             await self._upgrade_tasks.cancel(key)
             device, _ = self._upgrades.pop(key)
@@ -158,7 +163,7 @@ class NetworkWorker:
         return self._contexts[key]
 
     def _list_cached(self, resource: Resource) -> tuple[JsonObject, ...]:
-        return tuple(obj for _, obj in self._informers[resource].cache.items())
+        return tuple(obj for _, obj in self._informers[resource].cache.items() if obj)
 
     def _get_uid(self, key: NamespacedName) -> str:
         return get_str(self._informers[DEVICE].cache.get(key) or {}, "metadata", "uid")
@@ -192,7 +197,7 @@ class NetworkWorker:
 
 
 def _is_served(device: JsonObject | None) -> bool:
-    return device is not None and not get_handoff_phase(device).is_released
+    return bool(device) and not get_handoff_phase(device or EMPTY).is_released
 
 
 def _get_phase(entry: CacheEntry[JsonObject] | None) -> str:

@@ -9,8 +9,9 @@ from typing import Any
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.identity import device_identity_hash
+from gitops_ctl.devices.model.identity import WorkerShare, device_identity_hash
 from gitops_ctl.devices.model.worker_revision import get_device_secrets, worker_revision
+from gitops_ctl.devices.nodes.workers.plan import SHARE_LABEL
 from gitops_ctl.kube.client import KubeClient
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT
 
@@ -24,6 +25,7 @@ class FakeDeviceWorkers:
         beats: whether the node plane writes heartbeats.
         loads: whether a Secret that changed is loaded.
         chassis: what the devices answer instead of their own identity, by device.
+        most_shares: the largest number of network workers that is looked for.
     """
 
     def __init__(self, client: KubeClient, *, namespace: str, has_controllers: bool = False) -> None:
@@ -35,6 +37,7 @@ class FakeDeviceWorkers:
         core = f"/api/v1/namespaces/{namespace}"
         self._pods, self._secrets = f"{core}/pods", f"{core}/secrets"
         self.beats = self.loads = True
+        self.most_shares = 1
         self.chassis: dict[str, str] = {}
         self._loaded: dict[str, str] = {}
 
@@ -47,14 +50,17 @@ class FakeDeviceWorkers:
 
     async def step(self) -> None:
         """Whatever is due."""
-        pods = {account: await self._pod(account) for account in (APP_ACCOUNT, NETWORK_ACCOUNT)}
+        further = (f"{NETWORK_ACCOUNT}-share-{number}" for number in range(2, self.most_shares + 1))
+        app, *shares = [await self._pod(name) for name in (APP_ACCOUNT, NETWORK_ACCOUNT, *further)]
         for obj in (await self._client.list_all(self._devices)).items:
             device: Any = obj
             versions = await self._versions(device)
-            if (app := pods[APP_ACCOUNT]) is not None and self.beats:
+            if app is not None and self.beats:
                 await self._beat(device, app, versions)
-            if (network := pods[NETWORK_ACCOUNT]) is not None:
-                await self._report(device, network, versions)
+            for network in filter(None, shares):
+                share = network["metadata"]["labels"].get(SHARE_LABEL, "1-of-1")
+                if WorkerShare(*map(int, share.split("-of-"))).has(device["metadata"]["name"]):
+                    await self._report(device, network, versions)
 
     async def _versions(self, device: Any) -> dict[str, str]:
         result = {}

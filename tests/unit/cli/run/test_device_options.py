@@ -45,6 +45,7 @@ def test_every_flag_becomes_an_option() -> None:
         "--fleet-policy=campus-policy",
         "--app-hosting-access=readOnly",
         "--network-access=disabled",
+        "--network-workers=campus=3",
         "--worker-image=gitops-ctl:1",
         "--image-source-allow=127.0.0.0/8",
         "--image-source-allow=::1",
@@ -59,6 +60,7 @@ def test_every_flag_becomes_an_option() -> None:
         policy="campus-policy",
         app_hosting=WorkerAccess.READ_ONLY,
         network=WorkerAccess.DISABLED,
+        network_workers={"campus": 3},
         worker_image="gitops-ctl:1",
         image_source_allow=("127.0.0.0/8", "::1/128"),
         image_source_ca="image-ca",
@@ -84,3 +86,9 @@ def test_a_bad_value_is_rejected(arguments: tuple[str, ...]) -> None:
     result, output = given("--managed-topology", *arguments)
     assert result is None
     assert "Error" in output
+
+
+@pytest.mark.parametrize("values", [["3"], ["campus=0"], ["campus=17"], ["campus=2", "campus=3"]])
+def test_an_unusable_number_of_workers_is_refused(values: list[str]) -> None:
+    options, output = given("--managed-topology", *(f"--network-workers={value}" for value in values))
+    assert (options, "--network-workers" in output) == (None, True)

@@ -231,6 +231,7 @@ def workplace(plane: Plane = Plane.NETWORK, **changes: Any) -> WorkerDeployment:
     account = TENANT.accounts[plane]
     digest = desired_digest(TENANT, plane, OPTIONS)
     made = WorkerDeployment(
+        name=account,
         plane=plane,
         account=account,
         username=service_account_username(NAMESPACE, account),

@@ -37,10 +37,23 @@ LEAST = ["--namespace=campus", f"--template-digest={DIGEST}"]
         (["--plane=network", "--namespace=campus", "--template-digest=latest"], "--template-digest must be sha256:"),
         (["--plane=node", "--read-only", *LEAST], "--read-only cannot be used with --plane node"),
         (["--plane=network", "--image-source-allow=nowhere", *LEAST], "--image-source-allow"),
+        (["--plane=network", "--share=3/2", *LEAST], "--share"),
+        (["--plane=node", "--share=1/2", *LEAST], "--share cannot be used with --plane node"),
         (["--plane=network", "--spool-limit=0", *LEAST], "--spool-limit"),
         (["--plane=network", *LEAST, *(f"--image-source-allow=10.{n}.0.0/16" for n in range(17))], "17 times"),
     ],
-    ids=["digest", "namespace", "plane", "no-digest", "read-only", "network", "limit", "networks"],
+    ids=[
+        "digest",
+        "namespace",
+        "plane",
+        "no-digest",
+        "read-only",
+        "network",
+        "share",
+        "node-share",
+        "limit",
+        "networks",
+    ],
 )
 def test_wrong_options_are_refused(arguments: list[str], message: str, monkeypatch: pytest.MonkeyPatch):
     monkeypatch.delenv("CISCO_VK_WORKER_NAMESPACE", raising=False)

@@ -12,7 +12,7 @@ from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
-from gitops_ctl.devices.model.identity import mutation_lease_name
+from gitops_ctl.devices.model.identity import WorkerShare, mutation_lease_name
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.worker.device_context import DeviceContext
 from gitops_ctl.devices.worker.network import maintenance
@@ -408,5 +408,21 @@ def test_a_node_of_a_device_that_does_not_answer_is_not_ready_and_its_worker_liv
             return (await planes.sample())["complete"] and "unknownReason" not in await planes.sample()
 
         await planes.harness.until(is_complete, what="the next sample is complete")
+
+    in_planes(tmp_path, scenario)
+
+
+@pytest.mark.parametrize(("number", "served"), [(1, ["access-1"]), (2, [])])
+def test_a_worker_serves_only_the_devices_of_its_share_and_their_upgrades(
+    tmp_path: Path, number: int, served: list[str]
+) -> None:
+    async def scenario(planes: WorkerHarness) -> None:
+        await planes.switch()
+        await an_open_leaf(planes)
+        worker = await planes.network(share=WorkerShare(number, 2))
+        await planes.harness.clock.sleep(20)
+        assert [context.key.name for context in worker.contexts] == served
+        assert set(planes.executor.steps) == {f"{name}: leaf-1" for name in served}
+        assert bool(planes.writes) == bool(served)
 
     in_planes(tmp_path, scenario)

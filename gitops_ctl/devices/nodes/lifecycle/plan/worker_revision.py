@@ -29,15 +29,17 @@ _TIMES: Final = ("readyHeartbeatTime", "podReadyTime", "observedAt")
 
 @dataclass(frozen=True)
 class WorkerDeployment:
-    """Observed state of one worker plane in a namespace.
+    """Observed state of one worker in a namespace.
 
     Attributes:
+        name: of its Deployment.
         digest: digest of the desired Pod template.
         deployment: None if it does not exist.
-        pods: the Pods with the plane's labels.
+        pods: the Pods with the worker's labels.
     """
 
     plane: Plane
+    name: str
     account: str
     username: str
     digest: str
@@ -57,19 +59,19 @@ class WorkerDeployment:
         """A message if the Deployment is missing, outdated or incomplete, else ""."""
         deployment = self.deployment
         if deployment is None:
-            return f"Deployment {self.account} does not exist yet"
+            return f"Deployment {self.name} does not exist yet"
         if get_template_digest(deployment) != self.digest:
-            return f"Deployment {self.account} still has an outdated template"
+            return f"Deployment {self.name} still has an outdated template"
         status = get_object(deployment, "status")
         is_observed = get_int(status, "observedGeneration") >= get_int(deployment, "metadata", "generation")
         counts = [get_int(status, f"{prefix}eplicas") for prefix in ("r", "updatedR", "readyR", "availableR")]
         if not is_observed or counts != [1, 1, 1, 1] or get_int(deployment, "spec", "replicas", default=1) != 1:
-            return f"Deployment {self.account} is not complete"
+            return f"Deployment {self.name} is not complete"
         return ""
 
     @cached_property
     def sole_pod(self) -> JsonObject | None:
-        """The plane's only ready Pod, or None if there is none or another Pod is still running."""
+        """The worker's only ready Pod, or None if there is none or another Pod is still running."""
         alive = [pod for pod in self.pods if get_str(pod, "status", "phase") not in ("Succeeded", "Failed")]
         ready = [pod for pod in alive if is_true(get_object(pod, "status"), "Ready") and not is_terminating(pod)]
         return ready[0] if len(ready) == 1 == len(alive) and self._is_own(ready[0]) else None

@@ -5,7 +5,8 @@ from base64 import b64decode, b64encode
 import pytest
 
 from gitops_ctl.core.errors import Forbidden, NotFound, Unavailable
-from gitops_ctl.devices.config.worker.mask_key import KEY_FILE, MaskKeyCopy, MaskKeyFile
+from gitops_ctl.devices.config.worker.mask_key import KEY_FILE, MaskKeyCopy, MaskKeyFile, fetch_shared_key
+from gitops_ctl.devices.config.worker.model import ConfigBlocked
 
 ON_VOLUME, IN_SECRET = b"v" * 32, b"s" * 32
 
@@ -24,6 +25,8 @@ class SecretClient:
         if self.error is not None:
             raise self.error
         return {"data": {KEY_FILE: b64encode(self.key).decode()}}
+
+    find = get
 
     async def patch_merge(self, _path, body, *, manager):
         self.key = b64decode(body["data"][KEY_FILE])
@@ -58,3 +61,13 @@ async def test_a_worker_of_an_earlier_chart_goes_on_without_a_copy(tmp_path, err
     file = MaskKeyFile(tmp_path)
     await MaskKeyCopy(file, SecretClient(error=error), "campus").update()
     assert len(file.load()) == 32
+
+
+async def test_a_further_worker_waits_for_the_key_of_the_first_and_creates_none(tmp_path):
+    file, client = MaskKeyFile(tmp_path), SecretClient()
+    with pytest.raises(ConfigBlocked):
+        await fetch_shared_key(file, client, "campus")
+    assert (file.exists(), client.key) == (False, b"")
+    client.key = IN_SECRET
+    await fetch_shared_key(file, client, "campus")
+    assert (tmp_path / KEY_FILE).read_bytes() == IN_SECRET
