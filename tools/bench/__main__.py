@@ -31,6 +31,7 @@ from tools.bench.devices import FRESHNESS_S
 from tools.bench.documents import applications, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Report, table
+from tools.bench.fleet_change import VARIANTS, measure_fleet_change
 from tools.bench.image_size import measure_image_size
 from tools.bench.many_syncs import measure_empty_manager, measure_many_syncs
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
@@ -150,6 +151,10 @@ async def config_worker(report: Report, sizes: Sizes, directory: Path) -> None:
         await measure_config_worker(report, made, devices=sizes.of(200))
 
 
+async def fleet_change(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_fleet_change, directory, report, devices=sizes.of(200), variants=list(VARIANTS))
+
+
 async def controller_report(report: Report, sizes: Sizes, directory: Path) -> None:
     from tools.bench.controller_report import measure_controller_report  # noqa: PLC0415 - needs an adapter
 
@@ -198,6 +203,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "onboard": onboarding,
     "server": idle_server,
     "config-worker": config_worker,
+    "fleet-change": fleet_change,
     "controller-report": controller_report,
     "many-syncs": many_syncs,
     "image-size": image_size,

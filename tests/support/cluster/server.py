@@ -10,7 +10,7 @@ import shlex
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager, suppress
 from http.client import HTTPException, HTTPSConnection
 from pathlib import Path
@@ -66,12 +66,21 @@ class Server:
 
     def list_objects(self, path: str) -> list[Any]:
         """Return no objects while the API server is down."""
-        host = self.wait_for_state().url.removeprefix("https://")
-        context = build_client_context(self.directory, self.directory.admin_kubeconfig)
-        with suppress(OSError, HTTPException), closing(HTTPSConnection(host, context=context)) as connection:
+        connection = self._build_connection()
+        with suppress(OSError, HTTPException), closing(connection):
             connection.request("GET", path)
             return json.load(connection.getresponse()).get("items", [])
         return []
+
+    def patch_object(self, path: str, patch: Mapping[str, Any]) -> None:
+        with closing(self._build_connection()) as connection:
+            connection.request("PATCH", path, json.dumps(patch), {"Content-Type": "application/merge-patch+json"})
+            response = connection.getresponse()
+            assert response.status == 200, response.read()
+
+    def _build_connection(self) -> HTTPSConnection:
+        host = self.wait_for_state().url.removeprefix("https://")
+        return HTTPSConnection(host, context=build_client_context(self.directory, self.directory.admin_kubeconfig))
 
     def grant(self, name: str, role: str) -> Path:
         file = self.home / f"{name}-{role}.kubeconfig"
@@ -101,14 +110,15 @@ class Server:
 
 
 @contextmanager
-def run_server(home: Path, *, disk_mib: int = 0) -> Iterator[Server]:
+def run_server(home: Path, *, disk_mib: int = 0, options: Sequence[str] = ()) -> Iterator[Server]:
     """Run a server until the end of the block. With `disk_mib`, its directory is a tmpfs of that size."""
     path = home / "server"
     path.mkdir(parents=True)
     up = shlex.join(("up", "--foreground", "--directory", str(path)))
     # The loop ends with this process, and the supervisor with the loop. Only the first start has options.
     start = shlex.join(build_child_argv(_PROGRAM)).replace(f" {os.getpid()} ", " $$ ")
-    script = f"{start} {up} --devices {NAMESPACE} --controllers {NAMESPACE}; while sleep 1; do {start} {up}; done"
+    first = shlex.join(("--devices", NAMESPACE, "--controllers", NAMESPACE, *options))
+    script = f"{start} {up} {first}; while sleep 1; do {start} {up}; done"
     mount = f"mount -t tmpfs -o size={disk_mib}m tmpfs {shlex.quote(str(path))} || exit; " if disk_mib else ""
     unshare = ("unshare", "--map-root-user", "--mount") if disk_mib else ()
     argv = (*unshare, *build_child_argv(("/bin/sh", "-c", mount + script)))

@@ -73,6 +73,7 @@ class Datastores:
 
     Attributes:
         rewrites_at_once: running shows the form of IOS right after each change.
+        commit_s: how long a commit takes that has changes. One that only confirms takes no time.
         work_s: the time that the changes since the last reply have taken.
     """
 
@@ -84,7 +85,7 @@ class Datastores:
         self._clock = clock
         self.ios = IosState()
         self.rewrites_at_once = False
-        self.work_s = 0.0
+        self.commit_s = self.work_s = 0.0
         self._is_stale = False
         self._pending_sync_s = 0.0
         self._syncs_until_s = 0.0
@@ -176,6 +177,8 @@ class Datastores:
         self.check_unlocked("candidate", session_id)
         backup, ios = (self.pending.backup, self.pending.ios) if self.pending else (self.running, self.ios)
         self._send_commands(self.get("candidate"))
+        if self._uncommitted is not None:
+            self.work_s += self.commit_s
         self._uncommitted, self.pending = None, None
         if timeout_s is not None:
             self.pending = _PendingCommit(backup, ios, self._clock.boot_s() + timeout_s, session_id, persist)

@@ -1,0 +1,266 @@
+"""One signed commit that changes every switch of a fleet, from its push to the last save.
+
+Usage, for one variant and without references: `python -m tools.bench.fleet_change --help`
+
+The product is the server of docs/howto/server.md with an audit log. It has onboarded the switches and enforces their
+configuration, and its fleet policy allows as many writes at once as a policy can. After the push, the GitSource is asked
+to fetch, as a webhook would do. Requests and CPU are counted until the product is idle again, which is after the last
+save.
+"""
+
+import argparse
+import json
+import re
+import sys
+import tempfile
+import time
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, SYSTEM_NAMESPACE
+from gitops_ctl.devices.model.names import POLICY_KEY
+from gitops_ctl.kube.resources import CONFIG_MAP, GIT_SOURCE, IOSXE_CONFIG
+from tests.support.cluster.server import NAMESPACE, Server, run_server
+from tests.support.runner.processes import is_running
+from tools.bench.figures import Figure, Report, Target, table
+from tools.bench.fleet_change_switches import Change, SwitchFleet, serve_switches
+from tools.bench.process import cpu_s, rss_mib, verb_and_resource
+
+VARIANTS = {"vlan": (False, 0.0), "vlan-slow": (False, 2.0), "ports": (True, 0.0), "ports-slow": (True, 2.0)}
+_POLICY = CONFIG_MAP.path(SYSTEM_NAMESPACE, "gitops-ctl-topology-policy")
+_MAX_UNAVAILABLE = 100
+_IDLE_S = 3.0
+_LIMIT_S = 3600.0
+
+
+@dataclass
+class Outcome:
+    """What one side took for one change. Times are from its start, and requests are by user, verb and resource."""
+
+    total_s: float
+    first_write_s: float
+    cpu_s: dict[str, float]
+    rpcs: dict[str, int]
+    requests: Counter[str] = field(default_factory=Counter)
+    heartbeats: Counter[str] = field(default_factory=Counter)
+    applied_s: float = 0.0
+    worker_mib: float = 0.0
+
+
+def build_outcome(fleet: SwitchFleet, change: Change, *, began: float, used_s: dict[str, float]) -> Outcome:
+    """Read the times from the switches, and require that each has saved the change."""
+    if lacking := fleet.list_lacking(change):
+        raise RuntimeError(f"{len(lacking)} switches have not saved the change, such as {lacking[0]}")
+    times = fleet.collect_times()
+    rpcs = {name: len(arrivals) for name, arrivals in times.items()}
+    return Outcome(max(times["save-config"]) - began, min(times["commit"]) - began, used_s, rpcs)
+
+
+class AuditTail:
+    """The requests of the manager, its Sync and the workers. It follows the log when the API server rotates it."""
+
+    def __init__(self, path: Path) -> None:
+        self._path, self._stream, self._rest = path, path.open("rb"), b""
+        self._stream.seek(0, 2)
+        self._stream.readline()
+
+    def close(self) -> None:
+        self._stream.close()
+
+    def read(self) -> list[dict[str, Any]]:
+        """Return the entries since the last call. A watch counts when it starts."""
+        is_rotated = self._path.exists() and not self._path.samefile(f"/proc/self/fd/{self._stream.fileno()}")
+        *lines, self._rest = (self._rest + self._stream.read()).split(b"\n")
+        if is_rotated:
+            self._stream.close()
+            self._stream = self._path.open("rb")
+        entries = [json.loads(line) for line in lines if b'"userAgent":"gitops-ctl/' in line]
+        return [
+            entry
+            for entry in entries
+            if entry["user"]["username"].startswith("system:serviceaccount:")
+            and (entry["verb"] != "watch" or entry["stage"] == "ResponseStarted")
+        ]
+
+
+def is_heartbeat(entry: Mapping[str, Any]) -> bool:
+    """Return True for the Leases that processes renew on a timer. Those of devices are in the devices' namespace."""
+    reference = entry.get("objectRef", {})
+    return reference.get("resource") == "leases" and reference.get("namespace") == SYSTEM_NAMESPACE
+
+
+def describe_request(entry: Mapping[str, Any]) -> str:
+    user = entry.get("impersonatedUser", entry["user"])["username"].rpartition(":")[2]
+    code = entry.get("responseStatus", {}).get("code", 0)
+    return f"{user} {verb_and_resource(dict(entry))}" + {409: " (conflict)"}.get(code, f" ({code})" * (code >= 400))
+
+
+class Product:
+    """The server, and an administrator who commits changes."""
+
+    def __init__(self, server: Server, fleet: SwitchFleet) -> None:
+        self.server, self._fleet, self._ports = server, fleet, fleet.get_ports()
+        self.audit = AuditTail(server.directory.logs / "audit.log")
+        self.entries: list[dict[str, Any]] = []
+
+    def enforce(self) -> None:
+        """Open the budgets, onboard the switches and enforce their configuration."""
+        (policy,) = [item for item in self.server.list_objects(CONFIG_MAP.path(SYSTEM_NAMESPACE)) if _is_policy(item)]
+        limits = json.loads(policy["data"][POLICY_KEY])
+        limits["globalMaxUnavailable"] = _MAX_UNAVAILABLE
+        limits["domainMaxUnavailable"] = dict.fromkeys(limits["domainMaxUnavailable"], _MAX_UNAVAILABLE)
+        self.server.patch_object(_POLICY, {"data": {POLICY_KEY: json.dumps(limits)}})
+        username, password = self._fleet.get_login()
+        listed = [f"{name}=127.0.0.1:{port}" for name, port in self._ports.items()]
+        self.server.onboard(listed, username=username, password=password)
+        self.server.run("commit", "--yes", "--enforce")
+        self._push()
+        self._wait_until_in_sync()
+
+    def apply(self, change: Change) -> Outcome:
+        """Commit the change, and measure from its push."""
+        self._edit_data(change)
+        self.server.run("commit", "--yes", "--message", f"Make change {change.number}")
+        self._fleet.expect(change)
+        self.audit.read()
+        self.entries.clear()
+        pids = {name: status["pid"] for name, status in self.server.wait_for_state().processes.items()}
+        pids["switches"] = self._fleet.get_pid()
+        before, began = _read_cpu(pids), time.time()
+        self._push()
+        while self._fleet.count_saved() < len(self._ports):
+            self._follow_audit(began)
+        self._wait_until_idle(began)
+        used_s = {name: round(used - before[name], 2) for name, used in _read_cpu(pids).items()}
+        outcome = build_outcome(self._fleet, change, began=began, used_s=used_s)
+        self._wait_until_in_sync()
+        for entry in self.entries:
+            (outcome.heartbeats if is_heartbeat(entry) else outcome.requests)[describe_request(entry)] += 1
+        applies = [entry for entry in self.entries if verb_and_resource(entry) == "patch iosxeconfigs"]
+        ends = [entry["stageTimestamp"] for entry in applies if "impersonatedUser" in entry]
+        outcome.applied_s = datetime.fromisoformat(max(ends)).timestamp() - began
+        outcome.worker_mib = max(rss_mib(pid, peak=True) for name, pid in pids.items() if name.startswith("worker"))
+        return outcome
+
+    def _edit_data(self, change: Change) -> None:
+        data = self.server.checkout / "data"
+        if change.has_ports:
+            for file in data.rglob("*.yaml"):
+                file.write_text(re.sub(r"(sw\d+ port \d+)( r\d+)?", rf"\1 r{change.number}", file.read_text()))
+        else:
+            vlans = {"vlan": {"vlans": [{"id": change.vlan, "name": f"v{change.vlan}"}]}}
+            text = json.dumps({"iosxe": {"global": {"configuration": vlans}}})
+            (data / f"vlan-{change.vlan}.nac.yaml").write_text(text)
+
+    def _push(self) -> None:
+        self.server.run_git("push", "--quiet", str(self.server.remote), "HEAD:main")
+        request = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: str(time.time())}}}
+        self.server.patch_object(GIT_SOURCE.path(NAMESPACE, "main"), request)
+
+    def _follow_audit(self, began: float) -> bool:
+        """Wait a moment, and return True if the product made a request other than a heartbeat."""
+        if time.time() - began > _LIMIT_S:
+            raise TimeoutError(f"the change has not ended; {self._fleet.count_saved()} switches have saved it")
+        time.sleep(0.25)
+        entries = self.audit.read()
+        self.entries += entries
+        return not all(map(is_heartbeat, entries))
+
+    def _wait_until_idle(self, began: float) -> None:
+        busy_at = time.monotonic()
+        while time.monotonic() - busy_at < _IDLE_S:
+            if self._follow_audit(began):
+                busy_at = time.monotonic()
+
+    def _wait_until_in_sync(self) -> None:
+        began = time.time()
+        while sum(map(_is_enforced, self.server.list_objects(IOSXE_CONFIG.path()))) < len(self._ports):
+            self._wait_until_idle(began)
+
+
+def _read_cpu(pids: Mapping[str, int]) -> dict[str, float]:
+    """The scheduler ends by itself once the worker's Pod runs."""
+    return {name: cpu_s(pid) for name, pid in pids.items() if is_running(pid)}
+
+
+def _is_policy(config_map: Any) -> bool:
+    return _POLICY.endswith(f"/{config_map['metadata']['name']}")
+
+
+def _is_enforced(config: Any) -> bool:
+    status = config.get("status", {})
+    is_current = status.get("observedGeneration") == config["metadata"]["generation"]
+    return is_current and status.get("phase") == "InSync" and config["spec"].get("driftPolicy") == "revert"
+
+
+@contextmanager
+def start_product(directory: Path, fleet: SwitchFleet) -> Iterator[Product]:
+    """Yield the product once it is idle and every switch is in sync."""
+    with run_server(directory, options=("--audit",)) as server:
+        product = Product(server, fleet)
+        try:
+            product.enforce()
+            yield product
+        finally:
+            product.audit.close()
+
+
+def describe_change(change: Change, devices: int) -> str:
+    what = "48 ports" if change.has_ports else "one VLAN"
+    return (
+        f"{what} on {devices} switches, {f'commit of {change.commit_s:g} s' if change.commit_s else 'instant replies'}"
+    )
+
+
+def report_outcome(report: Report, what: str, ours: Outcome, *, devices: int) -> None:
+    """Add the figures that need no reference, and print the requests."""
+    share = ours.first_write_s / ours.total_s * 100
+    report.add(
+        Figure("the same, until the IOSXEConfigs are applied", "s", (ours.applied_s,)),
+        Figure("the same, until the first write", "s", (ours.first_write_s,)),
+        Figure("the same, as a share of the total", "%", (share,), target=Target(10)),
+        Figure("the same, API requests per device", "", (ours.requests.total() / devices,), target=Target(8)),
+        Figure("the same, heartbeats in all", "", (ours.heartbeats.total(),)),
+        *(Figure(f"the same, CPU of {name}", "s", (used,)) for name, used in ours.cpu_s.items() if used >= 0.1),
+        Figure("the same, peak memory of the worker", "MiB", (ours.worker_mib,)),
+    )
+    report.counts[what] = {"requests": ours.requests, "heartbeats": ours.heartbeats, "rpcs": ours.rpcs}
+    print(f"{what}: requests in all, and per device", file=sys.stderr)
+    for name, count in (*ours.requests.most_common(), *((f"NETCONF {name}", n) for name, n in ours.rpcs.items())):
+        print(f"{count:7} {count / devices:6.2f}  {name}", file=sys.stderr)
+
+
+def measure_product(directory: Path, fleet: SwitchFleet, changes: Sequence[Change]) -> list[Outcome]:
+    with start_product(directory, fleet) as product:
+        return [product.apply(change) for change in changes]
+
+
+def measure_fleet_change(directory: Path, report: Report, *, devices: int, variants: Sequence[str]) -> None:
+    changes = [Change(number, *VARIANTS[name]) for number, name in enumerate(variants)]
+    with serve_switches(devices) as fleet:
+        outcomes = measure_product(directory, fleet, changes)
+    for change, ours in zip(changes, outcomes, strict=True):
+        what = describe_change(change, devices)
+        report.add(Figure(what, "s", (ours.total_s,)))
+        report_outcome(report, what, ours, devices=devices)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="python -m tools.bench.fleet_change", description="The product alone.")
+    parser.add_argument("variants", nargs="+", choices=VARIANTS, help="one commit for each; may be repeated")
+    parser.add_argument("--devices", type=int, default=20)
+    parser.add_argument("--directory", type=Path, help="a new directory that is kept, with the logs in server/logs")
+    options, report = parser.parse_args(), Report()
+    with tempfile.TemporaryDirectory(prefix="gitops-ctl-bench-") as temporary:
+        directory = (options.directory or Path(temporary)).absolute()
+        measure_fleet_change(directory, report, devices=options.devices, variants=options.variants)
+    print(table(report.figures))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,122 @@
+"""The switches of the fleet benchmark, served over SSH by a process of their own, and the changes that they get."""
+
+import os
+import resource
+import time
+from collections import deque
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from itertools import cycle
+from multiprocessing import get_context
+from multiprocessing.managers import BaseManager
+
+from lxml import etree
+
+from gitops_ctl.devices.drivers.iosxe.config.profile import RELEASES
+from gitops_ctl.lab.simulators.iosxe.datastore import NETCONF, apply_edit, render_xml
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from gitops_ctl.lab.simulators.iosxe.switch import NATIVE
+from tools.bench.onboarding import build_switch
+
+PORTS = range(1, 49)
+
+
+@dataclass(frozen=True)
+class Change:
+    """One new VLAN, or a new description on every port. Each `number` gives other values, so that all is written."""
+
+    number: int
+    has_ports: bool
+    commit_s: float
+
+    @property
+    def vlan(self) -> int:
+        return 100 + self.number
+
+    def build_config(self, switch: str) -> str:
+        """Return the `config` element that makes this change on a switch."""
+        if self.has_ports:
+            port = "<GigabitEthernet><name>1/0/{0}</name><description>{1} port {0} r{2}</description></GigabitEthernet>"
+            content = f"<interface>{''.join(port.format(n, switch, self.number) for n in PORTS)}</interface>"
+        else:
+            entry = f"<id>{self.vlan}</id><name>v{self.vlan}</name>"
+            content = f'<vlan><vlan-list xmlns="{NATIVE.removesuffix("native")}vlan">{entry}</vlan-list></vlan>'
+        return f'<config xmlns="{NETCONF}"><native xmlns="{NATIVE}">{content}</native></config>'
+
+
+class _TimedRequests(deque[str]):
+    """Takes the place of a switch's list of requests, and keeps the wall time of each."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.times: dict[str, list[float]] = {}
+
+    def append(self, name: str) -> None:
+        self.times.setdefault(name, []).append(time.time())
+
+
+class SwitchFleet:
+    """Access switches of 48 ports and 50 VLANs, in equal shares of every supported release."""
+
+    def __init__(self, count: int) -> None:
+        _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
+        resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+        self._server = SwitchServer().__enter__()
+        self._switches = [build_switch(number, release) for number, release in zip(range(count), cycle(RELEASES))]
+        self._ports = {switch.name: self._server.add(switch).port for switch in self._switches}
+        self._requests: list[_TimedRequests] = []
+
+    def get_pid(self) -> int:
+        return os.getpid()
+
+    def get_ports(self) -> dict[str, int]:
+        return self._ports
+
+    def get_login(self) -> tuple[str, str]:
+        return self._server.username, self._server.password
+
+    def expect(self, change: Change) -> None:
+        """Forget the requests so far, and take as long for a commit as the change says."""
+        self._requests = [_TimedRequests() for _ in self._switches]
+        for switch, requests in zip(self._switches, self._requests, strict=True):
+            switch.requests = requests
+            with switch.access() as datastores:
+                datastores.commit_s = change.commit_s
+
+    def count_saved(self) -> int:
+        return sum("save-config" in requests.times for requests in self._requests)
+
+    def collect_times(self) -> dict[str, list[float]]:
+        """Return when each kind of request arrived at any switch."""
+        times: dict[str, list[float]] = {}
+        for requests in self._requests:
+            for name, arrivals in list(requests.times.items()):
+                times.setdefault(name, []).extend(arrivals)
+        return times
+
+    def list_lacking(self, change: Change) -> list[str]:
+        """Return the switches whose startup configuration does not have the change."""
+        lacking = []
+        for switch in self._switches:
+            with switch.access() as datastores:
+                saved = datastores.startup
+            if render_xml(apply_edit(saved, list(etree.fromstring(change.build_config(switch.name))))) != render_xml(
+                saved
+            ):
+                lacking.append(switch.name)
+        return lacking
+
+
+class _FleetProcess(BaseManager):
+    pass
+
+
+_FleetProcess.register("SwitchFleet", SwitchFleet)
+
+
+@contextmanager
+def serve_switches(count: int) -> Iterator[SwitchFleet]:
+    """Yield a proxy of the fleet."""
+    with _FleetProcess(ctx=get_context("spawn")) as process:
+        yield process.SwitchFleet(count)
