@@ -7,6 +7,8 @@ from concurrent.futures import Executor
 from dataclasses import dataclass, field
 from typing import TypeVar
 
+import msgspec
+
 from gitops_ctl.api.cisco.iosxe_config_status import (
     MAX_BLOCKERS,
     MAX_OWNERSHIP_LENGTH,
@@ -16,7 +18,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     PublishedPlan,
     ResendCause,
 )
-from gitops_ctl.core.canonical import canonical_json, digest
+from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.devices.config.driver import build_profile, load_driver
@@ -29,6 +31,7 @@ from gitops_ctl.devices.config.worker.blockers import (
 from gitops_ctl.devices.config.worker.change_steps import PlanSteps
 from gitops_ctl.devices.config.worker.cli_blocks import list_unsent_blocks
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
+from gitops_ctl.devices.config.worker.plan_memo import PlanMemo, PlanSummary
 from gitops_ctl.devices.config.worker.secret_refs import SecretValues
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import CliBlock, PreparedChange, RunningConfig
@@ -61,7 +64,7 @@ class Comparison:
     """
 
     observation: RunningConfig
-    plan: Plan = field(repr=False)
+    plan: PlanSummary = field(repr=False)
     changes: tuple[Change, ...]
     cli: tuple[CliBlock, ...]
     digest: str
@@ -89,7 +92,10 @@ class PreparedWrite:
 
 
 class ConfigPlanner:
-    """Plans one generation with one set of secret values. Call `render` first."""
+    """Plans one generation with one set of secret values. Call `render` first.
+
+    With the `memo` of an earlier planner, trees are built only once they are needed, and `mask` learns their secrets then.
+    """
 
     def __init__(
         self,
@@ -98,18 +104,23 @@ class ConfigPlanner:
         *,
         mask_key: bytes,
         executor: Executor,
+        memo: PlanMemo | None = None,
     ) -> None:
         self._store = store
         self._secrets = secrets.values
         self.unread_secrets = secrets.unread
         self._executor = executor
-        self._desired: DesiredConfig
+        self._memo = memo or PlanMemo()
+        self._desired: DesiredConfig | None = None
+        self._last_plan: tuple[str, Plan] | None = None
         self._driver = load_driver()
         self._profile = build_profile()
         self.mask_key = mask_key
         self.mask = SecretMask(mask_key)
         self.secrets_version = self.mask.fingerprint(canonical_json(secrets.values).decode())
         self.secrets_state = (self.secrets_version, secrets.unread)
+        spec = (store.uid, store.generation, store.inline, self.secrets_version, sorted(secrets.unread))
+        self._spec_digest = digest_bytes(msgspec.json.encode(spec))
         for value in secrets.values.values():
             self.mask.remember(value)
 
@@ -119,19 +130,25 @@ class ConfigPlanner:
         Raises:
             InvalidSpec: the tables refuse the configuration, or the stored ownership is unreadable.
         """
-
-        def render() -> Payload:
-            self._desired = render_configuration(
-                self._store.inline, profile, secrets=self._secrets, secret_pointers=self.unread_secrets, mask=self.mask
-            )
-            self._profile = profile
-            return self._driver.build_filter(self._desired, self._read_ownership(), profile)
-
+        if profile != self._profile:
+            self._profile, self._desired = profile, None
+        inputs = self._digest_inputs()
+        if self._memo.filter[0] == inputs:
+            return self._driver.decode(self._memo.filter[1])
         try:
-            return await self._run(render)
+            subtree = await self._run(
+                lambda: self._driver.build_filter(self._render(), self._read_ownership(), profile)
+            )
         except Refused as error:
             text = f"{error.subject}: {error.message}; {error.hint}".removeprefix(": ")
             raise InvalidSpec(redact_text(text, known=tuple(self._secrets.values()))) from None
+        self._memo.filter = inputs, self._driver.encode(subtree)
+        return subtree
+
+    @property
+    def root_name(self) -> str:
+        """The name of the uppermost node in the paths of the device's errors."""
+        return self._profile.schema.name
 
     async def move_ownership(self, old: DeviceProfile) -> str:
         """Return the stored ownership, which has the forms of `old`, in those of the profile that was rendered for."""
@@ -139,14 +156,15 @@ class ConfigPlanner:
             # An entry that a Secret names is found in the record only by that name.
             raise ConfigBlocked(blocker.reason, blocker.message)
         stored = self._read_ownership()
-        return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._desired)))
+        return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._render())))
 
     async def compare(self, observation: RunningConfig) -> Comparison:
         """Plan from a read of the device."""
         store = self._store
-        # A key that another object has taken over is forgotten, not removed from the device.
-        moved = store.sibling_keys - store.inline.keys()
-        plan = await self._run(lambda: self._plan(observation.payload, release_keys(self._read_ownership(), moved)))
+        inputs = self._digest_read(observation.payload)
+        if (plan := self._memo.find_summary(inputs)) is None:
+            plan = await self._run(lambda: self._summarize(self._plan_read(observation.payload)))
+            self._memo.keep_summary(inputs, plan)
         changes = tuple(change for change in plan.changes if not change.is_unchanged_type)
         cli = list_unsent_blocks(store.spec.cli, store.status.cli)
         blocks = [[block.id, block.content] for block in cli]
@@ -166,7 +184,7 @@ class ConfigPlanner:
         """
         plan = comparison.plan
         if plan.changes and self._store.spec.drift_policy == "revert":
-            await self._run(lambda: _encode_within_limit(plan.pending_ownership))
+            _require_within_limit(plan.pending_length)
         consents: list[ConsentType] = ["MassRemoval"] if plan.is_mass_removal else []
         if management is not None and await self._run(lambda: _risks_access(comparison, management)):
             consents.append("ManagementChange")
@@ -187,24 +205,22 @@ class ConfigPlanner:
 
     async def list_resends(self, comparison: Comparison) -> list[tuple[ResendCause, Change]]:
         """Return what a write sends besides the changes."""
-        return await self._run(lambda: self._driver.list_resends(comparison.plan)) if comparison.changes else []
+        return comparison.plan.resends
 
     def _list_blockers(self, comparison: Comparison) -> tuple[PlanBlocker, ...]:
-        grant, plan, profile = self._store.status.grant, comparison.plan, self._profile
-        blockers = [
-            *self.unread_secrets.values(),
-            *list_secret_blockers(plan, profile.dialect, self._store.spec.secret_refs),
-            *(build_blocker(INVALID_REASON, message) for message in self._driver.list_unwritable(plan.edit, profile)),
-        ]
+        grant = self._store.status.grant
+        blockers = [*self.unread_secrets.values(), *(build_blocker(*found) for found in comparison.plan.blockers)]
         if comparison.lacks_rollback:
             is_allowed = grant is not None and grant.allow_unconfirmed_writes
             blockers += filter(None, [find_write_blocker(comparison.mode, allows_unconfirmed=is_allowed)])
         return tuple({blocker.message: blocker for blocker in blockers}.values())
 
     async def prepare(self, comparison: Comparison, *, is_repair: bool) -> PreparedWrite:
-        plan, accepted = comparison.plan, self._store.spec.accept_unverified
+        accepted = self._store.spec.accept_unverified
 
         def prepare() -> PreparedWrite:
+            plan = self._plan_read(comparison.observation.payload)
+            assert plan.digest == comparison.plan.digest, "the memo lacks an input of the plan"
             steps = PlanSteps(self._driver, plan, self._profile, accepted=accepted, is_repair=is_repair)
             return PreparedWrite(
                 comparison, steps, steps.prepare(comparison.cli), _encode_within_limit(steps.pending_ownership)
@@ -216,24 +232,80 @@ class ConfigPlanner:
         """Return the ownership after a write."""
         return await self._run(lambda: _encode_within_limit(steps.settle(payload)))
 
-    async def adopt(self, plan: Plan) -> str:
+    async def adopt(self, plan: PlanSummary) -> str:
         """Return the ownership of a device that already has the plan's configuration."""
-        return await self._run(lambda: _encode_within_limit(settle_ownership(plan, plan.observed)))
+        ownership = (self._store.status.ownership or "") if plan.adopted is None else plan.adopted
+        _require_within_limit(len(ownership))
+        return ownership
 
     async def hash_spec(self) -> str:
         """Return the digest of what the spec puts on the device."""
-        blocks = [block.to_dict() for block in self._store.spec.cli]
-        return await self._run(lambda: digest([self._store.inline, blocks]))
+        if self._memo.spec_hash[0] != self._spec_digest:
+            blocks = [block.to_dict() for block in self._store.spec.cli]
+            self._memo.spec_hash = self._spec_digest, await self._run(lambda: digest([self._store.inline, blocks]))
+        return self._memo.spec_hash[1]
 
     def has_desired_state(self, payload: Payload | None) -> bool:
         """Return True if the device has the configuration, secrets aside. A recovery has no plan to check against."""
         return all(map(_is_incomparable, self._plan(payload, self._read_ownership()).changes))
 
+    def _digest_inputs(self, *more: object) -> str:
+        """Return the digest of all that the filter is made from, and of `more`."""
+        inputs = (self._spec_digest, self._profile.release, self._profile.platform, self._store.status.ownership, more)
+        return digest_bytes(msgspec.json.encode(inputs))
+
+    def _digest_read(self, payload: Payload | None) -> str:
+        """Return the digest of all that `_plan_read` and `_summarize` use."""
+        reply = None if payload is None else digest_bytes(self._driver.encode(payload))
+        return self._digest_inputs(sorted(self._store.sibling_keys), reply)
+
+    def _render(self) -> DesiredConfig:
+        self._desired = self._desired or render_configuration(
+            self._store.inline,
+            self._profile,
+            secrets=self._secrets,
+            secret_pointers=self.unread_secrets,
+            mask=self.mask,
+        )
+        return self._desired
+
+    def _plan_read(self, payload: Payload | None) -> Plan:
+        inputs = self._digest_read(payload)
+        if self._last_plan is None or self._last_plan[0] != inputs:
+            # A key that another object has taken over is forgotten, not removed from the device.
+            moved = self._store.sibling_keys - self._store.inline.keys()
+            self._last_plan = inputs, self._plan(payload, release_keys(self._read_ownership(), moved))
+        return self._last_plan[1]
+
+    def _summarize(self, plan: Plan) -> PlanSummary:
+        store, profile = self._store, self._profile
+        secrets = list_secret_blockers(plan, profile.dialect, store.spec.secret_refs)
+        unwritable = self._driver.list_unwritable(plan.edit, profile)
+        is_written = not all(change.is_unchanged_type for change in plan.changes)
+        adopted = None if is_written else encode_ownership(settle_ownership(plan, plan.observed))
+        return PlanSummary(
+            changes=plan.changes,
+            digest=plan.digest,
+            owned_entries=plan.owned_entries,
+            removed_entries=plan.removed_entries,
+            is_mass_removal=plan.is_mass_removal,
+            retained=plan.retained,
+            rewritten=plan.rewritten,
+            unverified=plan.unverified,
+            blockers=(
+                *((item.reason, item.message) for item in secrets),
+                *((INVALID_REASON, text) for text in unwritable),
+            ),
+            resends=self._driver.list_resends(plan) if is_written else [],
+            pending_length=len(encode_ownership(plan.pending_ownership)) if plan.changes else 0,
+            adopted=None if adopted == store.status.ownership else adopted,
+        )
+
     def _read_ownership(self) -> Ownership:
         return self._profile.dialect.read_ownership(self._store.status.ownership or "")
 
     def _plan(self, payload: Payload | None, ownership: Ownership) -> Plan:
-        return compute_plan(self._desired, self._driver.parse(payload, self.mask, self._profile), ownership)
+        return compute_plan(self._render(), self._driver.parse(payload, self.mask, self._profile), ownership)
 
     async def _run(self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._executor, work)
@@ -241,12 +313,16 @@ class ConfigPlanner:
 
 def _encode_within_limit(ownership: Ownership) -> str:
     text = encode_ownership(ownership)
-    if len(text) > MAX_OWNERSHIP_LENGTH:
+    _require_within_limit(len(text))
+    return text
+
+
+def _require_within_limit(length: int) -> None:
+    if length > MAX_OWNERSHIP_LENGTH:
         raise InvalidSpec(
-            f"the record of what this object owns takes {len(text)} bytes, and status holds {MAX_OWNERSHIP_LENGTH}; "
+            f"the record of what this object owns takes {length} bytes, and status holds {MAX_OWNERSHIP_LENGTH}; "
             "move some top-level keys to a second IOSXEConfig"
         )
-    return text
 
 
 def _is_incomparable(change: Change) -> bool:

@@ -43,6 +43,7 @@ from gitops_ctl.devices.config.worker.model import (
     WriteRecord,
     decode_record,
 )
+from gitops_ctl.devices.config.worker.plan_memo import PlanMemo
 from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
 from gitops_ctl.devices.config.worker.store import ConfigStore
@@ -84,6 +85,7 @@ class _Schedule:
     opt_in: bool | None = None
     unusable_secrets: tuple[object, float] = (None, 0.0)
     chassis: ChassisCheck = field(default_factory=ChassisCheck)
+    memo: PlanMemo = field(default_factory=PlanMemo)
 
 
 @dataclass(frozen=True, slots=True)
@@ -176,7 +178,7 @@ class _Reconcile:
             if store.spec.drift_policy == "pause":
                 await store.report(store.status.model_copy(update={"plan": None}), PAUSED)
                 return None
-            return await self._check_if_due(await self._create_planner())
+            return await self._check_if_due(await self._create_planner(self._schedule.memo))
         except PlanOutdated:
             return self._back_off(*DEVICE_RETRY_S)
         except ConfigBlocked as blocked:
@@ -302,13 +304,14 @@ class _Reconcile:
         failure = find_failure(status, store.generation)
         await store.report(status, describe_failure(failure) if failure else readiness)
 
-    async def _create_planner(self) -> ConfigPlanner:
+    async def _create_planner(self, memo: PlanMemo | None = None) -> ConfigPlanner:
         secrets = await read_secret_values(self._worker.secrets, self._store.spec.secret_refs)
         return ConfigPlanner(
             self._store,
             secrets,
             mask_key=await self._load_key(),
             executor=self._executor,
+            memo=memo,
         )
 
     async def _load_key(self) -> bytes:

@@ -112,9 +112,7 @@ class DeviceWriter:
             with suppress(InvalidSpec):  # the outcome must be recorded; the next check reports the limit
                 ownership = await planner.settle(self._locked.steps, after)
         if outcome.result is TransactionResult.REJECTED:
-            pointer = locate_refusal(
-                planned.changes, outcome.error_paths, outcome.message, planned.plan.desired.schema.name
-            )
+            pointer = locate_refusal(planned.changes, outcome.error_paths, outcome.message, planner.root_name)
         elif self._locked is not None and self._locked.steps.failed_value is not None:
             pointer = self._locked.steps.failed_value.pointer
         return await self._finish(

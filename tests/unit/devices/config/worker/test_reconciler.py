@@ -1,7 +1,10 @@
 """Policies, grants, drift and ownership, against a simulated switch."""
 
+from unittest.mock import Mock
+
 import pytest
 
+from gitops_ctl.devices.config.worker import planner
 from gitops_ctl.devices.config.worker.status import FREE_REPAIRS
 from gitops_ctl.lab.simulators.iosxe.state import new_device, new_member
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
@@ -43,6 +46,23 @@ def test_an_unchanged_device_costs_one_read_per_interval_and_no_write(tmp_path):
         await rig.clock.sleep(3600)
         assert rig.points.count("after iosxeconfigs") == 1
         assert (await rig.read_status())["lastDeviceCheck"] > before["lastDeviceCheck"]
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_periodic_check_plans_only_when_the_device_has_changed(tmp_path, monkeypatch):
+    async def scenario(rig):
+        rig.set_vlan(10, "users-10")
+        await rig.declare(build_vlans(10, 20), driftDetectInterval="100s", driftPolicy="report")
+        before = await rig.wait_for_reason("DriftDetected")
+        await rig.clock.sleep(100)
+        render = Mock(wraps=planner.render_configuration)
+        monkeypatch.setattr(planner, "render_configuration", render)
+        await rig.clock.sleep(200)
+        assert (render.call_count, await rig.read_status()) == (0, before)
+        rig.set_vlan(10, "renamed")
+        await rig.clock.sleep(200)
+        assert (render.call_count, (await rig.read_status())["drift"]["total"]) == (1, 2)
 
     run_with_worker(tmp_path, scenario)
 
