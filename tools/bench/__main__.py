@@ -31,7 +31,7 @@ from tools.bench.devices import FRESHNESS_S
 from tools.bench.documents import applications, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Report, table
-from tools.bench.fleet_change import VARIANTS, measure_fleet_change
+from tools.bench.fleet_change import measure_fleet_change, measure_fleet_growth
 from tools.bench.image_size import measure_image_size
 from tools.bench.many_syncs import measure_empty_manager, measure_many_syncs
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
@@ -152,7 +152,11 @@ async def config_worker(report: Report, sizes: Sizes, directory: Path) -> None:
 
 
 async def fleet_change(report: Report, sizes: Sizes, directory: Path) -> None:
-    await asyncio.to_thread(measure_fleet_change, directory, report, devices=sizes.of(200), variants=list(VARIANTS))
+    await asyncio.to_thread(measure_fleet_change, directory, report, devices=sizes.of(200))
+
+
+async def fleet_growth(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_fleet_growth, directory, report, devices=sizes.of(200))
 
 
 async def controller_report(report: Report, sizes: Sizes, directory: Path) -> None:
@@ -187,6 +191,7 @@ async def scaling(what: str, report: Report, sizes: Sizes, directory: Path) -> N
 
 
 SCALING = {f"scaling-{what.lower()}": partial(scaling, what) for what in USUAL_SIZES}
+SCALING["scaling-fleet-change"] = fleet_growth
 BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "cold-configmaps": cold_maps,
     "cold-applications": cold_apps,

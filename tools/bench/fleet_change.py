@@ -10,15 +10,17 @@ save.
 
 import argparse
 import json
+import os
 import re
 import sys
 import tempfile
 import time
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -28,10 +30,14 @@ from gitops_ctl.kube.resources import CONFIG_MAP, GIT_SOURCE, IOSXE_CONFIG
 from tests.support.cluster.server import NAMESPACE, Server, run_server
 from tests.support.runner.processes import is_running
 from tools.bench.figures import Figure, Report, Target, table
+from tools.bench.fleet_change_references import FORKS, apply_with_ansible, apply_with_nornir, install_nornir
 from tools.bench.fleet_change_switches import Change, SwitchFleet, serve_switches
 from tools.bench.process import cpu_s, rss_mib, verb_and_resource
+from tools.peers.environments import ANSIBLE, install_environment
 
 VARIANTS = {"vlan": (False, 0.0), "vlan-slow": (False, 2.0), "ports": (True, 0.0), "ports-slow": (True, 2.0)}
+_WITH_ANSIBLE = ("vlan",)
+"""Ansible takes minutes, nearly all of them CPU for its processes, whatever the change is."""
 _POLICY = CONFIG_MAP.path(SYSTEM_NAMESPACE, "gitops-ctl-topology-policy")
 _MAX_UNAVAILABLE = 100
 _IDLE_S = 3.0
@@ -210,6 +216,10 @@ def start_product(directory: Path, fleet: SwitchFleet) -> Iterator[Product]:
             product.audit.close()
 
 
+def build_changes(variants: Iterable[str]) -> list[Change]:
+    return [Change(number, *VARIANTS[name]) for number, name in enumerate(variants)]
+
+
 def describe_change(change: Change, devices: int) -> str:
     what = "48 ports" if change.has_ports else "one VLAN"
     return (
@@ -217,16 +227,24 @@ def describe_change(change: Change, devices: int) -> str:
     )
 
 
-def report_outcome(report: Report, what: str, ours: Outcome, *, devices: int) -> None:
-    """Add the figures that need no reference, and print the requests."""
+def report_outcome(report: Report, what: str, ours: Outcome, *, devices: int, nornir: Outcome | None = None) -> None:
+    """Add all figures but the total time, and print the requests."""
     share = ours.first_write_s / ours.total_s * 100
+    used_s = dict(ours.cpu_s)
+    switches_s = used_s.pop("switches")
+
+    def compare(name: str, value: float, read: Callable[[Outcome], float]) -> Figure:
+        return Figure(f"the same, {name}", "s", (value,), (read(nornir),) if nornir else (), "Nornir" if nornir else "")
+
     report.add(
         Figure("the same, until the IOSXEConfigs are applied", "s", (ours.applied_s,)),
-        Figure("the same, until the first write", "s", (ours.first_write_s,)),
+        compare("until the first write", ours.first_write_s, lambda other: other.first_write_s),
         Figure("the same, as a share of the total", "%", (share,), target=Target(10)),
         Figure("the same, API requests per device", "", (ours.requests.total() / devices,), target=Target(8)),
         Figure("the same, heartbeats in all", "", (ours.heartbeats.total(),)),
-        *(Figure(f"the same, CPU of {name}", "s", (used,)) for name, used in ours.cpu_s.items() if used >= 0.1),
+        compare("CPU of all processes", sum(used_s.values()), lambda other: other.cpu_s["own"]),
+        *(Figure(f"the same, CPU of {name}", "s", (used,)) for name, used in used_s.items() if used >= 0.1),
+        compare("CPU of the simulated switches", switches_s, lambda other: other.cpu_s["switches"]),
         Figure("the same, peak memory of the worker", "MiB", (ours.worker_mib,)),
     )
     report.counts[what] = {"requests": ours.requests, "heartbeats": ours.heartbeats, "rpcs": ours.rpcs}
@@ -240,14 +258,48 @@ def measure_product(directory: Path, fleet: SwitchFleet, changes: Sequence[Chang
         return [product.apply(change) for change in changes]
 
 
-def measure_fleet_change(directory: Path, report: Report, *, devices: int, variants: Sequence[str]) -> None:
-    changes = [Change(number, *VARIANTS[name]) for number, name in enumerate(variants)]
+def measure_reference(fleet: SwitchFleet, change: Change, apply: Callable[[SwitchFleet, Change], None]) -> Outcome:
+    """Measure from the start of the program. Its CPU is that of the processes that it waited for."""
+    fleet.expect(change)
+    pid = fleet.get_pid()
+    began, before, switches_s = time.time(), os.times(), cpu_s(pid)
+    apply(fleet, change)
+    after = os.times()
+    own_s = after.children_user + after.children_system - before.children_user - before.children_system
+    return build_outcome(fleet, change, began=began, used_s={"own": own_s, "switches": cpu_s(pid) - switches_s})
+
+
+def measure_fleet_change(directory: Path, report: Report, *, devices: int) -> None:
+    """The references run after the product has stopped, which would take their changes for drift and undo them."""
+    with_nornir = partial(apply_with_nornir, directory, install_nornir())
+    with_ansible = partial(apply_with_ansible, directory, install_environment(ANSIBLE))
+    changes = build_changes(VARIANTS)
     with serve_switches(devices) as fleet:
-        outcomes = measure_product(directory, fleet, changes)
-    for change, ours in zip(changes, outcomes, strict=True):
-        what = describe_change(change, devices)
-        report.add(Figure(what, "s", (ours.total_s,)))
-        report_outcome(report, what, ours, devices=devices)
+        for name, change, ours in zip(VARIANTS, changes, measure_product(directory, fleet, changes), strict=True):
+            what = describe_change(change, devices)
+            nornir = measure_reference(fleet, replace(change, number=change.number + 10), with_nornir)
+            target = Target(1 if change.commit_s else 2, of_ratio=True)
+            report.add(Figure(what, "s", (ours.total_s,), (nornir.total_s,), "Nornir", target=target))
+            if name in _WITH_ANSIBLE:
+                ansible = measure_reference(fleet, replace(change, number=change.number + 20), with_ansible)
+                against, target = f"Ansible with {FORKS} forks", Target(1, of_ratio=True)
+                report.add(Figure("the same", "s", (ours.total_s,), (ansible.total_s,), against, target=target))
+            report_outcome(report, what, ours, devices=devices, nornir=nornir)
+
+
+def measure_fleet_growth(directory: Path, report: Report, *, devices: int) -> None:
+    """Add one VLAN to a fleet, and to one of ten times the size."""
+    outcomes, changes = [], build_changes(["vlan"])
+    for count in (devices, devices * 10):
+        with serve_switches(count) as fleet:
+            outcomes += measure_product(directory / str(count), fleet, changes)
+    small, large = outcomes
+    what, against = describe_change(changes[0], devices * 10), f"{devices} switches"
+    report.add(
+        Figure(what, "s", (large.total_s,), (small.total_s,), against, target=Target(12, of_ratio=True)),
+        Figure("the same, peak memory of the worker", "MiB", (large.worker_mib,), (small.worker_mib,), against),
+    )
+    report_outcome(report, what, large, devices=devices * 10)
 
 
 def main() -> None:
@@ -256,9 +308,12 @@ def main() -> None:
     parser.add_argument("--devices", type=int, default=20)
     parser.add_argument("--directory", type=Path, help="a new directory that is kept, with the logs in server/logs")
     options, report = parser.parse_args(), Report()
-    with tempfile.TemporaryDirectory(prefix="gitops-ctl-bench-") as temporary:
-        directory = (options.directory or Path(temporary)).absolute()
-        measure_fleet_change(directory, report, devices=options.devices, variants=options.variants)
+    changes, devices = build_changes(options.variants), options.devices
+    with tempfile.TemporaryDirectory(prefix="gitops-ctl-bench-") as temporary, serve_switches(devices) as fleet:
+        outcomes = measure_product((options.directory or Path(temporary)).absolute(), fleet, changes)
+    for change, ours in zip(changes, outcomes, strict=True):
+        report.add(Figure(what := describe_change(change, devices), "s", (ours.total_s,)))
+        report_outcome(report, what, ours, devices=devices)
     print(table(report.figures))
 
 

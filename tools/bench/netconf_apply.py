@@ -158,23 +158,32 @@ def apply_with_ncclient(endpoint: SshEndpoint, xml: str, directory: Path) -> Non
 
 
 def apply_with_ansible(endpoint: SshEndpoint, xml: str, directory: Path, environment: Path) -> None:
-    """One run of ansible-playbook, as a user starts it."""
     login = endpoint.login
     variables = {
-        "ansible_connection": "ansible.netcommon.netconf",
-        "ansible_network_os": "default",
         "ansible_host": endpoint.address,
         "ansible_port": endpoint.port,
         "ansible_user": login.username,
-        "ansible_command_timeout": int(LIMITS.rpc_s),
-        "ansible_python_interpreter": str(environment / "bin" / "python"),
         **(
             {"ansible_password": login.password} if login.password else {"ansible_private_key_file": f"{directory}/key"}
         ),
     }
     task = {"ansible.netcommon.netconf_config": {"content": xml, "target": "candidate", "commit": True}}
-    playbook = directory / "playbook.json"
-    playbook.write_text(json.dumps([{"hosts": "all", "gather_facts": False, "vars": variables, "tasks": [task]}]))
+    run_playbook(directory, environment, {"tasks": [task]}, {"device": variables})
+
+
+def run_playbook(
+    directory: Path, environment: Path, play: dict[str, Any], hosts: dict[str, Any], *, forks: int = 5
+) -> None:
+    """One run of ansible-playbook over NETCONF, as a user starts it. `hosts` has the variables of each."""
+    variables = {
+        "ansible_connection": "ansible.netcommon.netconf",
+        "ansible_network_os": "default",
+        "ansible_command_timeout": int(LIMITS.rpc_s),
+        "ansible_python_interpreter": str(environment / "bin" / "python"),
+    }
+    playbook, inventory = directory / "playbook.json", directory / "inventory.json"
+    playbook.write_text(json.dumps([{"hosts": "all", "gather_facts": False, **play}]))
+    inventory.write_text(json.dumps({"all": {"hosts": hosts, "vars": variables}}))
     settings = {
         "PATH": f"{environment}/bin:{os.defpath}",
         "HOME": str(directory),
@@ -182,7 +191,7 @@ def apply_with_ansible(endpoint: SshEndpoint, xml: str, directory: Path, environ
         "ANSIBLE_HOST_KEY_CHECKING": "false",
         "ANSIBLE_PARAMIKO_LOOK_FOR_KEYS": "false",
     }
-    command = [environment / "bin" / "ansible-playbook", "--inventory", f"{endpoint.address},", playbook]
+    command = [environment / "bin" / "ansible-playbook", f"--forks={forks}", "--inventory", inventory, playbook]
     run = subprocess.run(command, env=settings, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     if run.returncode:
         raise RuntimeError(f"ansible-playbook failed: {(run.stdout + run.stderr)[-2000:]}")
