@@ -7,18 +7,17 @@ of this, and reduces every failure to what the caller must know: either the requ
 taken effect.
 """
 
+import asyncio
 import io
 import re
 import ssl
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
-from functools import partial
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, cast
 from urllib.parse import quote, urlsplit
 
 import aiohttp
-from aiohttp.client_proto import ResponseHandler
 from aiohttp.connector import Connection
 from yarl import URL
 
@@ -95,30 +94,37 @@ async def prevent_replay(request: aiohttp.ClientRequest, handler: aiohttp.Client
         raise ConnectionBroken(type(error).__name__) from None
 
 
-class _LenientResponseHandler(ResponseHandler):
+class _NoContentSplitter:
     """Accepts a 204 with a body. aiohttp loses the status if both arrive together, and a delivery would be repeated."""
+
+    def __init__(self, protocol: asyncio.Protocol) -> None:
+        self._protocol = protocol
+
+    def __getattr__(self, name: str) -> object:
+        return getattr(self._protocol, name)
 
     def data_received(self, data: bytes) -> None:
         if data.startswith((b"HTTP/1.1 204", b"HTTP/1.0 204")):
             head, end, data = data.partition(b"\r\n\r\n")
-            super().data_received(head + end)
-        super().data_received(data)
+            self._protocol.data_received(head + end)
+        self._protocol.data_received(data)
 
 
 class _Connector(aiohttp.TCPConnector):
     def __init__(self) -> None:
         # The limit is per server, so that one that hangs cannot use up the connections of the others.
         super().__init__(limit=0, limit_per_host=100, keepalive_timeout=_KEEPALIVE_S, use_dns_cache=False)
-        handler: type[ResponseHandler] = _LenientResponseHandler
-        self._factory = partial(handler, loop=self._loop)
 
     async def connect(self, *arguments: Any, **options: Any) -> Connection:
         try:
-            return await super().connect(*arguments, **options)
+            connection = await super().connect(*arguments, **options)
         except aiohttp.ClientHttpProxyError as error:
             raise NotSent(proxy_status=str(error.status)) from None
         except aiohttp.ClientError as error:  # also a proxy that breaks off before the tunnel is open
             raise NotSent(is_untrusted=isinstance(error, aiohttp.ClientConnectorCertificateError)) from None
+        if connection.transport is not None and connection.protocol is not None:
+            connection.transport.set_protocol(cast("asyncio.Protocol", _NoContentSplitter(connection.protocol)))
+        return connection
 
 
 class HttpSession:
