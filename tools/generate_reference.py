@@ -190,7 +190,7 @@ def render_errors() -> str:
     lines = [
         "# Errors",
         "",
-        "`gitops-ctl explain GC1003` prints the reason and the fix for a code. Each code links to its page.",
+        "`gitops-ctl explain GC1003` prints the meaning, the reason and the fix for a code. Each code links to its page.",
         "",
     ]
     for family, title in _FAMILIES.items():

@@ -3,6 +3,8 @@
 A table is extracted if the comment `<!-- explain: WHERE -->` or `<!-- explain: WHERE | ACTION -->` precedes it. WHERE
 says where its words appear, and ACTION serves the rows that have no action of their own. The words are the names in
 backticks of the column whose title starts with "Reason", or else of the first column that has any.
+
+The meaning of an error code is the first paragraph of its page.
 """
 
 import json
@@ -22,10 +24,18 @@ _FIELDS = {
 
 
 def render_catalog(docs: Path) -> str:
-    """Return the rows of all marked tables as JSON lines, first those of docs/reference/reasons.md."""
+    """Return the rows of all marked tables as JSON lines, first those of docs/reference/reasons.md, then the codes."""
     pages = sorted(docs.rglob("*.md"), key=lambda page: (page.name != "reasons.md", page))
     rows = (row for page in pages for row in extract_rows(page.read_text("utf-8"), page.relative_to(docs.parent)))
-    return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in rows)
+    codes = (_extract_code(page, page.relative_to(docs.parent)) for page in sorted(docs.glob("errors/GC*.md")))
+    return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in (*rows, *codes))
+
+
+def _extract_code(file: Path, page: Path) -> dict[str, object]:
+    _, *paragraphs = file.read_text("utf-8").split("\n\n")
+    meaning = " ".join(paragraphs[:2] if paragraphs[0].endswith(":") else paragraphs[:1])
+    meaning = _LINK.sub(r"\1", " ".join(meaning.split()))
+    return {"words": [page.stem], "where": "", "meaning": meaning, "action": "", "see": [page.as_posix()]}
 
 
 def extract_rows(text: str, page: Path) -> Iterator[dict[str, object]]:

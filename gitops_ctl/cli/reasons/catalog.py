@@ -1,6 +1,7 @@
 """The meanings of reasons and phases, which `python -m tools.generate_reference` extracts from the manual."""
 
 from collections import defaultdict
+from functools import cache
 from importlib.resources import files
 
 import msgspec
@@ -12,7 +13,7 @@ class ReasonMeaning(msgspec.Struct, frozen=True):
     """One row of the manual.
 
     Attributes:
-        words: the reasons or phases that the row explains.
+        words: the reasons or phases that the row explains, or an error code, which has no `where` and no `action`.
         where: the kind and the field in which they appear.
         see: the pages that say more.
     """
@@ -24,6 +25,7 @@ class ReasonMeaning(msgspec.Struct, frozen=True):
     see: tuple[str, ...]
 
 
+@cache
 def load_meanings() -> dict[str, list[ReasonMeaning]]:
     """Return the meanings of each reason and phase, those of devices first."""
     meanings = defaultdict(list)

@@ -28,7 +28,7 @@ def explain_word(what: str, *, form: OutputFormat) -> None:
     """
     codes = [code for code in ErrorCode if what.upper() == code.label or what == code.slug]
     if codes and what != codes[0].reason.lower():
-        write_result(_build_code_result(codes[0]), form=form)
+        _write_reason(what, codes, (), form=form)
         return
     if what.upper().startswith("GC") and what[2:].isdigit():
         raise Refused(f"{what} is not an error code", code=ErrorCode.USAGE, hint="see docs/reference/errors.md")
@@ -67,6 +67,8 @@ def _write_reason(
     is_text = form.is_table
     if codes or not is_text:
         write_result(result, form=form)
+    if len(codes) == 1 and is_text:
+        echo(*_format_meaning(load_meanings()[codes[0].label][0]))
     if meanings and is_text:
         echo(*(("", f"{name} also appears here:") if codes else (name,)))
         echo(*(line for item in meanings for line in _format_meaning(item)))
@@ -96,10 +98,10 @@ def _format_meaning(item: ReasonMeaning) -> Iterator[str]:
 
 
 def _build_code_result(code: ErrorCode) -> CommandResult:
-    data: JsonObject = {"code": code.label, "slug": code.slug, "reason": code.reason, "fix": code.fix}
-    return CommandResult(
-        "Code", data, Table(("FACT", "VALUE"), tuple((k, str(v)) for k, v in data.items())), (code.label,)
-    )
+    facts = {"code": code.label, "slug": code.slug, "reason": code.reason, "fix": code.fix}
+    (page,) = load_meanings()[code.label]
+    data: JsonObject = {**facts, "meaning": page.meaning, "see": list(page.see)}
+    return CommandResult("Code", data, Table(("FACT", "VALUE"), tuple(facts.items())), (code.label,))
 
 
 def _build_codes_result(codes: Sequence[ErrorCode]) -> CommandResult:

@@ -38,8 +38,16 @@ def test_a_word_of_several_kinds_has_each_meaning_and_the_configuration_first(ca
     assert kinds == ["IOSXEConfig", "IOSXESoftwareUpgrade"]
 
 
+def test_a_code_has_the_meaning_and_the_path_of_its_page(capsys):
+    result = explain_as_json("GC1043", capsys)
+    assert result["see"] == ["docs/errors/GC1043.md"]
+    assert run(["explain", "GC1043"]) == 0
+    assert f"meaning {result['meaning']} see {result['see'][0]}" in " ".join(capsys.readouterr().out.split())
+
+
 def test_the_reason_of_a_code_keeps_its_keys_and_gains_its_other_meanings(capsys):
-    assert list(explain_as_json("Unsigned", capsys)) == ["apiVersion", "kind", "code", "slug", "reason", "fix"]
+    keys = ["apiVersion", "kind", "code", "slug", "reason", "fix", "meaning", "see"]
+    assert list(explain_as_json("Unsigned", capsys)) == keys
     result = explain_as_json("Conflict", capsys)
     assert explain_as_json("conflict", capsys) == result
     assert result.pop("meanings")[0]["where"].startswith("IOSXEConfig")

@@ -152,9 +152,10 @@ def test_wrong_arguments_are_a_mistake(arguments, capsys):
 
 def test_a_code_is_still_explained_without_a_word_before_it(capsys):
     assert run(["explain", "GC1017"]) == 0
+    assert "GC1017" in capsys.readouterr().out
     assert run(["explain", "-o", "name", "GC1017"]) == 0
     assert run(["explain", "object", "GC1017", "-o", "name"]) == 0
-    assert capsys.readouterr().out.count("GC1017") == 3
+    assert capsys.readouterr().out.split() == ["GC1017"] * 2
     assert run(["explain", "no such thing"]) == 1
     assert "GC1003" in capsys.readouterr().err
 
