@@ -15,7 +15,14 @@ from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP, NETWORK_CONTROLLER_CONFIG
-from gitops_ctl.trust.attribution.declared import Declaration, DeclarationReader, OwnedObject, SyncOwner, parse_owner
+from gitops_ctl.trust.attribution.declared import (
+    Declaration,
+    DeclarationReader,
+    OwnedObject,
+    SyncOwner,
+    check_spec,
+    parse_owner,
+)
 
 _MESSAGE_LIMIT: Final = 1000
 _ONLY_GIT: Final = "only a signed commit can change the controller"
@@ -87,8 +94,9 @@ class ConfigGranter:
             return _withhold(last, f"{declared.message}; {_ONLY_GIT}", state="Denied")
         if config.is_deleting:
             return _withhold(last, f"{document.file} still declares it; {_ONLY_GIT}", state="Denied")
-        if config.spec_digest != await asyncio.to_thread(digest_spec, NetworkControllerConfigSpec, document.tree):
-            return _withhold(last, f"the spec differs from {document.file}; {_ONLY_GIT}")
+        declared_digest = await asyncio.to_thread(digest_spec, NetworkControllerConfigSpec, document.tree)
+        if refusal := check_spec(declared, live_digest=config.spec_digest, declared_digest=declared_digest):
+            return _withhold(last, refusal.message)
         grant = ConfigGrant(name=config.name, state="Granted", spec_digest=config.spec_digest)
         return await self._add_source(grant, name.namespace, document, declared, last)
 

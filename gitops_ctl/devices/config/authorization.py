@@ -17,12 +17,12 @@ from gitops_ctl.devices.config.model import HALTED_CHANGE, Declaration
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.trust.attribution import declared as attribution
-from gitops_ctl.trust.attribution.declared import DeclarationReader, OwnedObject, get_hold_message
+from gitops_ctl.trust.attribution.declared import DeclarationReader, OwnedObject, check_spec
 from gitops_ctl.trust.attribution.restored import predates_restore
 from gitops_ctl.trust.authority.needs import digest_device_access
+from gitops_ctl.trust.changes.model import SPEC
 from gitops_ctl.trust.provenance import Provenance
 
-_SPEC: Final = "/spec"
 _HALT_CONSENT: Final = ("metadata", "annotations", ANNOTATION_ALLOW_HALTED_CHANGE)
 
 
@@ -92,20 +92,14 @@ class ConfigAuthorizer:
                 if declared.message
                 else None
             )
-        declaration = _describe_document(document, revision.provenance)
         declared_digest = await self._digest_declared_spec(config, document)
-        if not declared_digest:
-            problem = f"the spec in {document.file} is invalid; run `gitops-ctl check`"
-            return Declaration(problem=problem, is_outdated=True, file=document.file)
-        if config.spec_digest != declared_digest:
-            held = get_hold_message(declared.sync, document.tree)
-            fix = (
-                f"the Sync holds it back: {held}" if held else "only what a Sync applies from Git can reach the device"
-            )
-            return replace(declaration, problem=f"the spec differs from {document.file}; {fix}", is_outdated=True)
-        if (document.place, _SPEC) in revision.provenance.lost:
-            detail = revision.provenance.get_void_reason(document.place, _SPEC)
-            return replace(declaration, problem=f"{detail}; review the spec and commit a change to it", secrets=())
+        # An invalid spec names no device and no Secret.
+        declaration = (
+            _describe_document(document, revision.provenance) if declared_digest else Declaration(file=document.file)
+        )
+        if refusal := check_spec(declared, live_digest=config.spec_digest, declared_digest=declared_digest):
+            secrets = declaration.secrets if refusal.is_outdated else ()
+            return replace(declaration, problem=refusal.message, is_outdated=refusal.is_outdated, secrets=secrets)
         return replace(declaration, predates_restore=await predates_restore(revision, declaration.commit))
 
     async def _digest_declared_spec(self, config: CachedConfig, document: Document) -> str:
@@ -128,7 +122,7 @@ def _list_device_access(config: Document, provenance: Provenance) -> frozenset[s
 
 
 def _describe_document(document: Document, provenance: Provenance) -> Declaration:
-    introduced = provenance.get(document.place, _SPEC)
+    introduced = provenance.get(document.place, SPEC)
     consents: list[GrantedConsent] = []
     void: dict[str, str] = {}
     for consent, annotation in CONSENT_ANNOTATION_BY_TYPE.items():

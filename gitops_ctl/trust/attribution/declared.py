@@ -7,7 +7,7 @@ values are always read from Git, and the live object is compared with them.
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, GROUP, OWN_GROUPS, VERSION
 from gitops_ctl.core.errors import GitopsError
@@ -16,6 +16,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_object
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.trust.changes.model import SPEC
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 _API: Final = f"/apis/{GROUP}/{VERSION}"
@@ -213,6 +214,30 @@ def _describe_unreadable(revision: AcceptedRevision, error: GitopsError) -> Decl
     return Declaration(
         revision=revision, message=f"the accepted revision cannot be read: {error.message}", is_in_doubt=True
     )
+
+
+class SpecRefusal(NamedTuple):
+    """Why a live spec may not be written. `is_outdated`: it is not the spec in Git."""
+
+    message: str
+    is_outdated: bool = True
+
+
+def check_spec(declared: Declaration, *, live_digest: str, declared_digest: str) -> SpecRefusal | None:
+    """Decide whether a declared config may write to its device or controller. The digests are from `digest_spec`."""
+    document, revision = declared.document, declared.revision
+    assert document is not None
+    assert revision is not None
+    if not declared_digest:
+        return SpecRefusal(f"the spec in {document.file} is invalid; run `gitops-ctl check`")
+    if live_digest != declared_digest:
+        held = get_hold_message(declared.sync, document.tree)
+        fix = f"the Sync holds it back: {held}" if held else "only what a Sync applies from Git can be written"
+        return SpecRefusal(f"the spec differs from {document.file}; {fix}")
+    if (document.place, SPEC) in revision.provenance.lost:
+        detail = revision.provenance.get_void_reason(document.place, SPEC)
+        return SpecRefusal(f"{detail}; review the spec and commit a change to it", is_outdated=False)
+    return None
 
 
 def parse_owner(obj: JsonObject) -> SyncOwner | None:

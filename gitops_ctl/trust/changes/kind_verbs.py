@@ -20,7 +20,7 @@ from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.single_upgrade import ROLLOUT, UPGRADE
 from gitops_ctl.trust.changes.config_verbs import CONFIG_VERBS, IOSXE_CONFIG
 from gitops_ctl.trust.changes.controller_verbs import NETWORK_CONTROLLER_CONFIG, find_controller_config_verbs
-from gitops_ctl.trust.changes.model import WHOLE, KindVerbs, VerbFields, get_value, is_same_json
+from gitops_ctl.trust.changes.model import SPEC, WHOLE, KindVerbs, VerbFields, get_value, is_same_json
 
 TALOS_CLUSTER: Final = GroupKind("ichor.maesh.dev", "TalosCluster")
 DEVICE: Final = GroupKind("cisco.vk", "CiscoDevice")
@@ -227,7 +227,7 @@ KIND_VERBS: Final = {
     DEVICE: KindVerbs(find_device_verbs),
     IOSXE_CONFIG: CONFIG_VERBS,
     NETWORK_CONTROLLER: KindVerbs(CONTROLLER_VERBS, fields=CONTROLLER_VERBS.fields),
-    NETWORK_CONTROLLER_CONFIG: KindVerbs(find_controller_config_verbs),
+    NETWORK_CONTROLLER_CONFIG: KindVerbs(find_controller_config_verbs, fields=(("edit", SPEC),)),
     TOPOLOGY_SOURCE: KindVerbs(SOURCE_VERBS, fields=SOURCE_VERBS.fields),
     CLUSTER_QUEUE: KindVerbs(QUEUE_VERBS, fields=QUEUE_VERBS.fields),
     CONFIG_MAP: KindVerbs(find_policy_verbs, markers=(_POLICY_ANNOTATION, _POLICY_KEY)),

@@ -1,19 +1,23 @@
 """A config in apply mode writes only what signed Git declares: the manager's grants, as the worker reads them."""
 
 import json
+from datetime import timedelta
 
 import pytest
 
 from gitops_ctl.api.base import digest_spec
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.app.adapters import ADAPTERS
 from gitops_ctl.controllers.authorization import ConfigGranter
 from gitops_ctl.controllers.cached import trim_config
 from gitops_ctl.controllers.worker import cached
 from gitops_ctl.controllers.worker.grants import find_missing_grant, list_declared_configs
 from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.timestamps import to_rfc3339
 from tests.support.api.network_controllers import a_controller, a_controller_config
-from tests.support.trust.sites import NAMESPACE, SOURCE, Sites, an_object
+from tests.support.trust.scenario import NOW, person, ssh_line, usual_team
+from tests.support.trust.sites import NAMESPACE, ROLES, RULES, SOURCE, Sites, an_object
 
 pytestmark = pytest.mark.slow
 
@@ -103,6 +107,27 @@ async def test_unpausing_without_authority_does_not_count_in_git_or_in_the_clust
     assert sites.commit("ann", {"app/a/controller.yaml": build_controller()}) == {"campus": "AuthorityMissing"}
     sites.put(build_controller(), is_marked=True)
     assert await decide(sites) == PENDING
+
+
+async def test_a_spec_whose_signature_no_longer_counts_writes_nothing_until_it_is_changed(sites):
+    team = usual_team()
+
+    def commit_policy(**limits):
+        people = [
+            person("bob", {"ssh": ssh_line(team["bob"]), **limits}),
+            *(person(name, team[name]) for name in ("ann", "adm")),
+        ]
+        assert sites.commit("adm", {POLICY_PATH: team.policy(ROLES, rules=RULES, people=people)}) == {}
+
+    commit_policy(validUntil=to_rfc3339(NOW + timedelta(days=1)))
+    sites.commit("bob", {"app/b/config.yaml": build_config(prunePolicy="Delete")})
+    assert await decide(sites) == WRITES
+    sites.scenario.now += timedelta(days=2)  # nothing records that the commit was seen before the key expired
+    sites.restart()
+    commit_policy()
+    assert await decide(sites) == PENDING
+    sites.commit("bob", {"app/b/config.yaml": build_config()})
+    assert await decide(sites) == WRITES
 
 
 async def test_only_a_removal_from_git_cleans_up(sites):
