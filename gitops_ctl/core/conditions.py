@@ -64,7 +64,10 @@ def _to_json(desired: Condition, previous: JsonObject | None, generation: int, n
 
 def get_condition(status: JsonObject, kind: str) -> JsonObject | None:
     """Return the condition of the given type, or None."""
-    return next((item for item in get_objects(status, "conditions") if get_str(item, "type") == kind), None)
+    for item in get_objects(status, "conditions"):
+        if item.get("type") == kind:
+            return item
+    return None
 
 
 def is_true(status: JsonObject, kind: str) -> bool:

@@ -82,8 +82,7 @@ _READERS: Final[Mapping[object, _Reader]] = {
 
 def decode_record(record: type[_R], obj: JsonObject) -> _R:
     """Decode a JSON object."""
-    decoded: _R = _build_decoder(record)(obj)
-    return decoded
+    return _build_decoder(record)(obj)
 
 
 def decode_optional(record: type[_R], parent: JsonObject, name: str) -> _R | None:
@@ -98,17 +97,22 @@ def decode_list(record: type[_R], parent: JsonObject, name: str) -> tuple[_R, ..
 
 
 @cache
-def _build_decoder(record: type[Record]) -> Any:
-    """Compile one expression for the record, as `dataclasses` does. A loop over the fields takes a third longer."""
-    kinds, arguments = inspect.get_annotations(record).values(), []
-    scope: dict[str, Any] = {"record": record}
-    for index, (name, kind) in enumerate(zip(record.__struct_encode_fields__, kinds, strict=True)):
-        scope[f"read_{index}"] = _READERS.get(kind) or _build_reader(kind)
-        argument = f"read_{index}(obj, {name!r})"
-        if kind in (str, int, bool):  # most values already have the field's type, and then need no call
-            argument = f"value if type(value := obj.get({name!r})) is {kind.__name__} else {argument}"
-        arguments.append(argument)
-    return eval(f"lambda obj: record({', '.join(arguments)})", scope)  # noqa: S307  made of the class alone
+def _build_decoder(record: type[_R]) -> Callable[[JsonObject], _R]:
+    kinds = inspect.get_annotations(record).values()
+    fields = [
+        (name, kind, _READERS.get(kind) or _build_reader(kind))
+        for name, kind in zip(record.__struct_encode_fields__, kinds, strict=True)
+    ]
+
+    def decode(obj: JsonObject) -> _R:
+        values = []
+        for name, kind, read in fields:
+            value = obj.get(name)
+            # Most values already have the field's type, and then need no call.
+            values.append(value if type(value) is kind else read(obj, name))
+        return record(*values)
+
+    return decode
 
 
 def _build_reader(kind: Any) -> _Reader:

@@ -19,7 +19,7 @@ def get_object(obj: JsonObject, *path: str) -> JsonObject:
     value: JsonValue = obj
     for key in path:
         # Decoders produce dicts, and the exact type check is much faster than the ABC check.
-        if type(value) is not dict and not isinstance(value, Mapping):
+        if type(value) is not dict and (value is None or not isinstance(value, Mapping)):
             return EMPTY
         value = value.get(key)
     if value is None:
@@ -40,17 +40,21 @@ def get_objects(obj: JsonObject, *path: str) -> Sequence[JsonObject]:
 
 def get_str(obj: JsonObject, *path: str, default: str = "") -> str:
     """Return the string at `path`, or `default`."""
-    value = (get_object(obj, *path[:-1]) if len(path) > 1 else obj).get(path[-1])
+    value: JsonValue = obj
+    for key in path:  # repeats `get_object`, because a second call would double the cost of the most frequent accessor
+        if type(value) is not dict and (value is None or not isinstance(value, Mapping)):
+            return default
+        value = value.get(key)
     return value if isinstance(value, str) else default
 
 
 def get_int(obj: JsonObject, *path: str, default: int = 0) -> int:
     """Return the integer at `path`, or `default`. A boolean does not count as an integer."""
-    value = get_object(obj, *path[:-1]).get(path[-1])
+    value = (get_object(obj, *path[:-1]) if len(path) > 1 else obj).get(path[-1])
     return value if isinstance(value, int) and not isinstance(value, bool) else default
 
 
 def get_bool(obj: JsonObject, *path: str, default: bool = False) -> bool:
     """Return the boolean at `path`, or `default`."""
-    value = get_object(obj, *path[:-1]).get(path[-1])
+    value = (get_object(obj, *path[:-1]) if len(path) > 1 else obj).get(path[-1])
     return value if isinstance(value, bool) else default

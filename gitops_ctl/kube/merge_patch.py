@@ -14,11 +14,12 @@ def build_merge_patch(old: JsonObject, new: JsonObject, *, keep: Collection[str]
     patch: dict[str, JsonValue] = {name: None for name in old if name not in new and name not in keep}
     for name, value in new.items():
         before = old.get(name)
-        if isinstance(value, Mapping) and isinstance(before, Mapping):
-            if inner := build_merge_patch(before, value):
-                patch[name] = inner
-        elif name not in old or before != value:
+        if before == value and name in old:
+            continue
+        if not isinstance(value, Mapping) or not isinstance(before, Mapping):
             patch[name] = value
+        elif inner := build_merge_patch(before, value):
+            patch[name] = inner
     return patch
 
 

@@ -25,6 +25,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE, LEASE, NODE, POD, UPGRADE
 from gitops_ctl.kube.retry import with_preconditions
 from gitops_ctl.kube.runtime.events import Emit
+from gitops_ctl.kube.runtime.status import patch_status
 
 
 class HandoffStep(NamedTuple):
@@ -83,11 +84,14 @@ class DeviceHandoff:
         finalizers = get_list(device, "metadata", "finalizers")
         if names.DEVICE_FINALIZER in finalizers:
             rest = [name for name in finalizers if name != names.DEVICE_FINALIZER]
-            return await self._write(device, {"metadata": {"finalizers": rest}})
+            change = with_preconditions(device, {"metadata": {"finalizers": rest}})
+            path = DEVICE.path(*NamespacedName.from_object(device))
+            self._require_leader()
+            return HandoffStep(await self._client.patch_merge(path, change, manager=FIELD_MANAGER_TOPOLOGY))
         if get_object(device, "status", RECORD):
             return HandoffStep()
         patch = plan.plan_not_enrolled(device, now=self._client.clock.wall())
-        return HandoffStep() if patch is None else await self._write(device, patch, subresource="status")
+        return HandoffStep() if patch is None else await self._write_status(device, patch)
 
     async def _find_rollout_blocker(self, device: JsonObject) -> str:
         upgrades = await self._client.list_all(UPGRADE.path(get_str(device, "metadata", "namespace")))
@@ -130,17 +134,9 @@ class DeviceHandoff:
             )
 
     async def _record(self, device: JsonObject, phase: HandoffPhase) -> HandoffStep:
-        patch = plan.plan_record(device, phase, now=self._client.clock.wall())
-        return await self._write(device, patch, subresource="status")
+        return await self._write_status(device, plan.plan_record(device, phase, now=self._client.clock.wall()))
 
-    async def _write(self, device: JsonObject, patch: JsonObject, *, subresource: str = "") -> HandoffStep:
-        key = NamespacedName.from_object(device)
+    async def _write_status(self, device: JsonObject, patch: JsonObject) -> HandoffStep:
         self._require_leader()
-        return HandoffStep(
-            await self._client.patch_merge(
-                DEVICE.path(key.namespace, key.name),
-                with_preconditions(device, patch),
-                manager=FIELD_MANAGER_TOPOLOGY,
-                subresource=subresource,
-            )
-        )
+        path = DEVICE.path(*NamespacedName.from_object(device))
+        return HandoffStep(await patch_status(self._client, path, device, patch, manager=FIELD_MANAGER_TOPOLOGY))

@@ -70,6 +70,7 @@ from gitops_ctl.kube.retry import with_preconditions
 from gitops_ctl.kube.runtime.cache import CacheEntry
 from gitops_ctl.kube.runtime.expectations import Expectations
 from gitops_ctl.kube.runtime.expectations import ExpectedWrite as WrittenVersion
+from gitops_ctl.kube.runtime.status import patch_status
 
 
 class DeviceReconciler:
@@ -324,13 +325,14 @@ class _DeviceContext:
 
     async def _write_status(self, status: JsonObject) -> None:
         patch = build_status_patch(self._device, status)
-        if patch is None:
+        if not patch:
             return
         self._deps.require_leader()
-        written = await self._deps.client.patch_merge(
-            _path(self._device), patch, manager=FIELD_MANAGER_TOPOLOGY, subresource="status"
-        )
+        path = DEVICE.path(*self._key)
+        written = await patch_status(self._deps.client, path, self._device, patch, manager=FIELD_MANAGER_TOPOLOGY)
         self._written.add(self._key, written)
+        if "conditions" not in patch:
+            return
         before = get_object(self._device, "status")
         for condition in list_changed_conditions(before, status):
             kind, word, reason, message = (get_str(condition, key) for key in ("type", "status", "reason", "message"))

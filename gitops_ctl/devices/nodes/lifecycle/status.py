@@ -24,7 +24,6 @@ from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import MaintenanceStep
 from gitops_ctl.devices.nodes.lifecycle.plan.node import is_bound, is_projected
 from gitops_ctl.devices.nodes.lifecycle.plan.worker_revision import RevisionProof
 from gitops_ctl.kube.merge_patch import build_merge_patch
-from gitops_ctl.kube.retry import with_preconditions
 
 OWNED_FIELDS: Final = (
     *("phase", "conditions", "nodeIdentity", "topologyProjection", "healthObservation"),
@@ -76,11 +75,10 @@ def build_status(result: DeviceResult) -> JsonObject:
     return {"phase": phase, "conditions": merged, **{name: value for name, value in desired.items() if value}}
 
 
-def build_status_patch(device: JsonObject, status: JsonObject) -> JsonObject | None:
-    """Return a conditional merge patch for the status subresource, or None if nothing changed."""
+def build_status_patch(device: JsonObject, status: JsonObject) -> JsonObject:
+    """Return the merge patch of the device's status. It is empty if nothing changed."""
     old = get_object(device, "status")
-    patch = build_merge_patch(old, status, keep=[name for name in old if name not in OWNED_FIELDS])
-    return with_preconditions(device, {"status": patch}) if patch else None
+    return build_merge_patch(old, status, keep=[name for name in old if name not in OWNED_FIELDS])
 
 
 def _build_conditions(result: DeviceResult) -> Iterable[Condition]:

@@ -97,8 +97,8 @@ class Story:
             )
         )
         patch: Any = build_status_patch(self.device, status)
-        self.device = merge_patched(self.device, {"status": (patch or {}).get("status", {})})
-        return patch and patch["status"]
+        self.device = merge_patched(self.device, {"status": patch})
+        return patch or None
 
     def pulse(self, *, ready: str = "True", since: datetime = NOW, chassis: str = "foc-access-1") -> None:
         """The worker writes the Node's status."""

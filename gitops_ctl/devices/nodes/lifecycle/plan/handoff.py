@@ -91,7 +91,7 @@ def plan_record(device: JsonObject, phase: HandoffPhase, *, now: datetime) -> Js
             else Condition(RELEASED, "False", DeviceReason.HANDOFF_IN_PROGRESS, "the Node is being released")
         )
         status["conditions"] = _build_conditions(device, condition, now=now)
-    return {"status": build_merge_patch(old, status)}
+    return build_merge_patch(old, status)
 
 
 def plan_not_enrolled(device: JsonObject, *, now: datetime) -> JsonObject | None:
@@ -103,7 +103,7 @@ def plan_not_enrolled(device: JsonObject, *, now: datetime) -> JsonObject | None
         return None
     message = f"the device is not managed while it has the annotation {REQUEST}"
     conditions = _build_conditions(device, Condition(RELEASED, "True", DeviceReason.NOT_ENROLLED, message), now=now)
-    return {"status": {"conditions": conditions}}
+    return {"conditions": conditions}
 
 
 def _build_conditions(device: JsonObject, condition: Condition, *, now: datetime) -> list[JsonValue]:
