@@ -57,7 +57,7 @@ class Writes:
 
     Attributes:
         evidence: renewals of evidence; every other write is in `others`, by verb and resource.
-        early: renewals that were not due: a third of the limit had not passed, and nothing else had changed.
+        early: renewals that were not due: a third of the limit had not passed, and there was no sample to accept.
         samples: new network samples that were accepted.
         requests: all of them, reads too.
     """
@@ -80,7 +80,7 @@ class Writes:
         self.samples += "acceptedNetwork" in members
         if members != {"acceptedNetwork"}:
             self.evidence += 1
-            self.early += not was_due(before, now=now)
+            self.early += "acceptedNetwork" not in members and not was_due(before, now=now)
 
 
 def evidence_only(request: Request) -> bool:

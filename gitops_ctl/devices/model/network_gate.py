@@ -4,7 +4,6 @@ The checks run in a fixed order and the first failure gives the reason. A sample
 prove a path through the network.
 """
 
-from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -132,10 +131,8 @@ def _validate_lists(obj: JsonObject, interfaces: tuple[Interface, ...], neighbor
     is_consistent = get_bool(obj, "complete") != bool(get_str(obj, "unknownReason"))
     if not (named and bounded and typed and is_consistent):
         return "EvidenceInvalid"
-    keys = Counter(
-        [("interface", item.name) for item in interfaces] + [("neighbor", item.identity) for item in neighbors]
-    )
-    return "EvidenceAmbiguous" if any(count > 1 for count in keys.values()) else ""
+    distinct = len({item.name for item in interfaces}) + len({item.identity for item in neighbors})
+    return "EvidenceAmbiguous" if distinct < len(interfaces) + len(neighbors) else ""
 
 
 def check_sample(

@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from gitops_ctl.api.predicates import strip_managed_fields
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import hosts_apps
@@ -27,6 +27,10 @@ from gitops_ctl.kube.runtime.cache import Cache
 _encode: Final = msgspec.json.Encoder(order="deterministic").encode
 _decode: Final = msgspec.json.Decoder(dict[str, object]).decode
 _LEVEL: Final = 1
+_RAW_DEFLATE: Final = -zlib.MAX_WBITS
+"""Without a header, whose checksums of the dictionary and the text take as long as decompressing."""
+_MEMORY_LEVEL: Final = 5
+"""Each object gets a new compressor. The default level would allocate and clear eight times the tables for it."""
 _TIMESTAMP_LENGTH: Final = len("2026-01-01T00:00:00Z")
 
 
@@ -38,7 +42,7 @@ class PackedObject(NamedTuple):
 
     def unpack(self) -> JsonObject:
         """Return the object."""
-        result: JsonObject = _decode(zlib.decompressobj(zdict=self.zdict).decompress(self.data))  # type: ignore[assignment]
+        result: JsonObject = _decode(zlib.decompressobj(_RAW_DEFLATE, self.zdict).decompress(self.data))  # type: ignore[assignment]
         return result
 
 
@@ -53,7 +57,7 @@ class _Packer:
         text = _encode(strip_managed_fields(obj))
         if 4 * len(text) > 5 * len(self._zdict):
             self._zdict = text
-        compressor = zlib.compressobj(_LEVEL, zdict=self._zdict)
+        compressor = zlib.compressobj(_LEVEL, wbits=_RAW_DEFLATE, memLevel=_MEMORY_LEVEL, zdict=self._zdict)
         return PackedObject(compressor.compress(text) + compressor.flush(), self._zdict)
 
 
@@ -74,6 +78,7 @@ class CachedDevice(NamedTuple):
         spec_key: fingerprint of the spec.
         claim: its claim to a chassis and Node.
         has_finalizer: it has our finalizer.
+        is_deleted: it only waits for its finalizers.
         secrets: the Secrets that it refers to.
         app_node: the Node that is bound to it, if it hosts applications.
         is_released: a handoff has taken it from the workers.
@@ -88,6 +93,7 @@ class CachedDevice(NamedTuple):
     spec_key: int
     claim: IdentityClaim
     has_finalizer: bool
+    is_deleted: bool
     secrets: tuple[str, ...]
     app_node: str
     is_released: bool
@@ -116,6 +122,7 @@ def trim_device(obj: JsonObject) -> CachedDevice:
         spec_key=_fingerprint(spec),
         claim=IdentityClaim.from_device(obj),
         has_finalizer=names.DEVICE_FINALIZER in get_list(metadata, "finalizers"),
+        is_deleted=is_terminating(obj),
         secrets=list_secret_names(spec),
         app_node=get_str(status, "nodeIdentity", "nodeName") if hosts_apps(spec) else "",
         is_released=get_handoff_phase(obj).is_released,
@@ -146,13 +153,13 @@ class CachedDeviceNode(NamedTuple):
 def trim_node(obj: JsonObject) -> CachedDeviceNode:
     """Build the informer entry for a Node."""
     metadata, status = get_object(obj, "metadata"), get_object(obj, "status")
-    fields = ("type", "status", "reason", "lastTransitionTime")
-    conditions: list[JsonValue] = [[item.get(name) for name in fields] for item in get_objects(status, "conditions")]
+    conditions = get_objects(status, "conditions")
     parts: list[JsonValue] = [
-        *(metadata.get(name) for name in ("labels", "annotations", "deletionTimestamp")),
-        *(obj.get("spec"), status.get("nodeInfo"), conditions),
+        *map(metadata.get, ("labels", "annotations", "deletionTimestamp")),
+        *(obj.get("spec"), status.get("nodeInfo")),
+        *[[*map(item.get, ("type", "status", "reason", "lastTransitionTime"))] for item in conditions],
     ]
-    beats = {get_str(item, "type"): get_str(item, "lastHeartbeatTime") for item in get_objects(status, "conditions")}
+    beats = {get_str(item, "type"): get_str(item, "lastHeartbeatTime") for item in conditions}
     heartbeat = _earliest(beats.get("Ready", ""), beats.get(names.MANAGED_WRITER, ""))
     return CachedDeviceNode(_pack_node(obj), _fingerprint(parts), heartbeat)
 
@@ -192,7 +199,8 @@ def trim_lease(obj: JsonObject) -> CachedLease:
     """Build the informer entry for a Lease."""
     metadata = get_object(obj, "metadata")
     annotations = get_object(metadata, "annotations")
-    parts: list[JsonValue] = [get_holder(obj), metadata.get("labels"), annotations]
+    holder = get_holder(obj)
+    parts: list[JsonValue] = [holder, metadata.get("labels"), annotations]
     purpose = intern(get_str(annotations, names.LEASE_PURPOSE))
     return CachedLease(
         None if purpose == names.LEASE_NODE_HEARTBEAT else _pack_lease(obj),
@@ -200,7 +208,7 @@ def trim_lease(obj: JsonObject) -> CachedLease:
         NamespacedName(intern(get_str(annotations, names.DEVICE_NAMESPACE)), get_str(annotations, names.DEVICE_NAME)),
         get_str(metadata, "labels", names.LEASE_DEVICE),
         purpose,
-        get_holder(obj) == names.HOLDER_ROTATION,
+        holder == names.HOLDER_ROTATION,
     )
 
 

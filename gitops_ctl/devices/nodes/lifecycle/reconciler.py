@@ -101,6 +101,8 @@ class DeviceReconciler:
             return resync_s if caches.is_needed else None
         if self._written.is_pending(key):
             return resync_s
+        if self._deps.policy() is None and not (device.is_deleted or device.is_released):
+            return None  # a new policy enqueues every device
         return await self._reconcile_device(device.unpack())
 
     async def _reconcile_device(self, device: JsonObject) -> float | None:
@@ -182,6 +184,7 @@ class _DeviceContext:
         self._key = key = NamespacedName.from_object(device)
         self.phase = ""
         self._now: datetime = deps.clock.wall()
+        self._claim = IdentityClaim.from_device(device)
         self._planes = deps.workers.get(policy, key)
 
     async def run(self) -> float | None:
@@ -224,7 +227,7 @@ class _DeviceContext:
         )
 
     def _check_identity(self, node: JsonObject | None) -> DeviceProblem | None:
-        device, claim = self._device, IdentityClaim.from_device(self._device)
+        device, claim = self._device, self._claim
         if claim.is_retired or not matches_fleet(self._policy, get_str_map(device, "metadata", "labels")):
             message = "the device is retired" if claim.is_retired else "the fleet selector does not match the device"
             return DeviceProblem(
@@ -237,9 +240,9 @@ class _DeviceContext:
         )
 
     def _belongs_to_other(self, node: JsonObject | None) -> bool:
-        annotations = get_str_map(node or {}, "metadata", "annotations")
-        other = NamespacedName(annotations.get(names.DEVICE_NAMESPACE, ""), annotations.get(names.DEVICE_NAME, ""))
-        return other != self._key and self._deps.caches.has_device(other, annotations.get(names.DEVICE_UID, ""))
+        annotations = get_object(node or {}, "metadata", "annotations")
+        other = NamespacedName(get_str(annotations, names.DEVICE_NAMESPACE), get_str(annotations, names.DEVICE_NAME))
+        return other != self._key and self._deps.caches.has_device(other, get_str(annotations, names.DEVICE_UID))
 
     def _get_lease(self) -> JsonObject | None:
         entries = self._deps.caches.find_leases(self._key, purpose=names.LEASE_MUTATION)
@@ -290,7 +293,7 @@ class _DeviceContext:
     @property
     def _freshness_s(self) -> int:
         needs, policy_s = self._deps.caches.list_evidence_needs(), self._policy.health_freshness_s
-        return get_freshness_limit(IdentityClaim.from_device(self._device), policy_s=policy_s, rollouts=needs)
+        return get_freshness_limit(self._claim, policy_s=policy_s, rollouts=needs)
 
     # ---- writes ----
 

@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.conditions import Condition, merge_conditions
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash
 from gitops_ctl.devices.model.network_gate import ExpectedProducer
@@ -125,6 +125,10 @@ def _build_health(result: DeviceResult, phase: str, conditions: list[JsonObject]
     old = get_object(topology.device, "status", "healthObservation")
     if topology.node is None or not get_object(topology.device, "status", "nodeIdentity"):
         return old
+    network, before = get_object(old, "network"), get_object(old, "acceptedNetwork")
+    accepted = select_accepted_sample(
+        before, network, expected=_expected_producer(result), now=result.now, freshness_s=result.freshness_s
+    )
     inputs = SnapshotInputs(
         phase=phase,
         conditions=conditions,
@@ -132,17 +136,10 @@ def _build_health(result: DeviceResult, phase: str, conditions: list[JsonObject]
         now=result.now,
         freshness_s=result.freshness_s,
         upgraded_at=result.upgraded_at,
+        has_new_sample=accepted is not before,
     )
-    new: dict[str, JsonValue] = dict(plan_snapshot(old, inputs))
-    network = get_object(old, "network")
-    accepted = select_accepted_sample(
-        get_object(old, "acceptedNetwork"),
-        network,
-        expected=_expected_producer(result),
-        now=result.now,
-        freshness_s=result.freshness_s,
-    )
-    return {**new, **{name: obj for name, obj in (("network", network), ("acceptedNetwork", accepted)) if obj}}
+    samples = {name: obj for name, obj in (("network", network), ("acceptedNetwork", accepted)) if obj}
+    return {**plan_snapshot(old, inputs), **samples}
 
 
 def _expected_producer(result: DeviceResult) -> ExpectedProducer:

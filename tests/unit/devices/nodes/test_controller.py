@@ -255,6 +255,25 @@ def test_a_sample_is_accepted_by_the_next_reconcile() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.slow
+def test_a_sampled_device_costs_one_write_per_sample_and_is_still_renewed_without_samples() -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        await harness.policy()
+        await harness.device()
+        await harness.start()
+        await harness.ready()
+        await harness.clock.sleep(50.0)
+        harness.writes.clear()
+        for sequence in (1, 2, 3):
+            await harness.workers.sample("access-1", sequence)
+            await harness.clock.sleep(99.0)
+        assert len(harness.writes) == 3
+        await harness.clock.sleep(12.0)
+        assert len(harness.writes) == 4
+
+    with_device_harness(scenario)
+
+
 def test_an_account_of_someone_else_is_never_taken_over() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         path = f"/api/v1/namespaces/{NAMESPACE}/serviceaccounts"

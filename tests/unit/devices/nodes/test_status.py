@@ -305,6 +305,17 @@ def test_a_sample_of_the_proven_worker_is_accepted_once_and_a_newer_one_replaces
     assert accepted(scenario, second) == second
 
 
+def test_a_sample_renews_the_snapshot_only_with_a_new_heartbeat() -> None:
+    scenario = Story().settle()
+    scenario.pulse()
+    accepted(scenario, sample(scenario))
+    renewed = scenario.status["healthObservation"]["observedAt"]
+    assert renewed == to_rfc3339(scenario.now)
+    second = sample(scenario, 2)
+    assert accepted(scenario, second) == second
+    assert scenario.status["healthObservation"]["observedAt"] == renewed
+
+
 @pytest.mark.parametrize(
     "members",
     [
@@ -322,6 +333,12 @@ def test_a_doubtful_sample_leaves_the_accepted_one(members: Any) -> None:
     first = sample(scenario)
     assert accepted(scenario, first) == first
     assert accepted(scenario, sample(scenario, 2, **members)) == first
+
+
+@pytest.mark.parametrize(("age_s", "left_s"), [(0, 110), (99, 11), (100, 0)])
+def test_the_timer_of_a_sampled_device_leaves_time_for_the_next_sample(age_s: int, left_s: int) -> None:
+    health: Any = {"observedAt": to_rfc3339(NOW), "acceptedNetwork": {"sampleSequence": 1}}
+    assert seconds_until_due(health, now=NOW + timedelta(seconds=age_s), freshness_s=300) == left_s
 
 
 def test_an_older_sample_of_the_same_pod_is_not_accepted_again() -> None:

@@ -2,6 +2,10 @@
 
 The snapshot is renewed after a third of the freshness limit, and earlier only for a cause. It ages with the heartbeat
 in it, so a silent Node gets no new snapshot.
+
+The worker's network samples come at the same interval, and each is accepted at once. On two schedules, an idle device
+would cost two reconciles and two writes per interval, which is most of the load of a large fleet. So the write that
+accepts a sample also renews the snapshot, and the snapshot's own timer leaves the next sample a little time to arrive.
 """
 
 from collections.abc import Collection, Iterable
@@ -20,6 +24,8 @@ from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
 
 _NO_RULES: Final = NetworkRules(require_complete=False)
 """Check only a sample's origin, age and format."""
+_SAMPLE_WAIT: Final = 1 / 30
+"""Share of the freshness limit that a due snapshot waits for a sample, which is late by the time to collect it."""
 FINISHED: Final = ("Succeeded", "Cancelled")
 """Phases in which a rollout needs no evidence. A Failed rollout still needs it to settle claimed work."""
 
@@ -78,6 +84,7 @@ class SnapshotInputs:
         phase, conditions: the values written together with the snapshot.
         freshness_s: the effective limit.
         upgraded_at: the completion time of an unsettled upgrade.
+        has_new_sample: the status is written anyway, to accept a network sample.
     """
 
     phase: str
@@ -86,6 +93,7 @@ class SnapshotInputs:
     now: datetime
     freshness_s: int
     upgraded_at: datetime | None = None
+    has_new_sample: bool = False
 
 
 def plan_snapshot(old: JsonObject, inputs: SnapshotInputs) -> JsonObject:
@@ -100,7 +108,8 @@ def plan_snapshot(old: JsonObject, inputs: SnapshotInputs) -> JsonObject:
     has_new_heartbeat = get_str(ready, "status") == "True" and heartbeat != get_str(old, "nodeReadyHeartbeatTime")
     is_same = get_str(old, "deviceConditionsHash") == digest
     needs_renewal = (
-        is_due(old, now=inputs.now, freshness_s=inputs.freshness_s)
+        inputs.has_new_sample
+        or is_due(old, now=inputs.now, freshness_s=inputs.freshness_s)
         or became_ready_again(old, inputs.node)
         or _predates_upgrade(old, inputs.upgraded_at)
     )
@@ -116,10 +125,11 @@ def plan_snapshot(old: JsonObject, inputs: SnapshotInputs) -> JsonObject:
 
 def _build_observations(inputs: SnapshotInputs) -> Iterable[JsonValue]:
     """Yield one entry per required condition. Every reconcile checks them all."""
+    now = to_rfc3339(inputs.now)
     for condition in sorted(inputs.conditions, key=lambda item: get_str(item, "type")):
         if (kind := get_str(condition, "type")) in names.REQUIRED_CONDITIONS:
             fields = {name: condition[name] for name in ("status", "observedGeneration") if name in condition}
-            yield {"type": kind, **fields, "observedAt": to_rfc3339(inputs.now)}
+            yield {"type": kind, **fields, "observedAt": now}
 
 
 def became_ready_again(old: JsonObject, node: JsonObject) -> bool:
@@ -145,7 +155,8 @@ def seconds_until_due(old: JsonObject, *, now: datetime, freshness_s: int) -> fl
     """Return the seconds until renewal. Without a snapshot, that is a third of the limit."""
     observed = get_time(old, "observedAt")
     period_s = freshness_s / 3
-    return period_s if observed is None else min(period_s, max(0.0, period_s - (now - observed).total_seconds()))
+    left_s = period_s if observed is None else min(period_s, max(0.0, period_s - (now - observed).total_seconds()))
+    return left_s + freshness_s * _SAMPLE_WAIT if left_s and "acceptedNetwork" in old else left_s
 
 
 def is_newer_sample(accepted: JsonObject, sample: JsonObject) -> bool:

@@ -4,7 +4,6 @@ When in doubt, the Node is left alone or tainted. A Node is ours if it is annota
 Node is adopted only if the device names its exact UID.
 """
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -97,7 +96,8 @@ def _check_adoption(device: JsonObject, node: JsonObject, *, belongs_to_other: b
 
 def plan_projection(device: JsonObject, policy: FleetPolicy) -> tuple[Projection | None, DeviceProblem | None]:
     """Return the desired projection, or the problem: missing or conflicting labels, or an unapproved change."""
-    projection = projected_labels(decode_device(device), policy)
+    declared = decode_device({**device, "status": None})  # decoding the status would be most of the work
+    projection = projected_labels(declared, policy)
     if isinstance(projection, ProjectionProblem):
         return None, DeviceProblem(DeviceReason(projection.reason), projection.message)
     problem = check_reclassification(device, projection)
@@ -254,9 +254,9 @@ def is_guarded(node: JsonObject) -> bool:
     return has_taint(node, GUARD)
 
 
-def _labels(obj: JsonObject) -> Mapping[str, str]:
-    return {key: str(value) for key, value in get_object(obj, "metadata", "labels").items()}
+def _labels(obj: JsonObject) -> JsonObject:
+    return get_object(obj, "metadata", "labels")
 
 
-def _annotations(obj: JsonObject) -> Mapping[str, str]:
-    return {key: str(value) for key, value in get_object(obj, "metadata", "annotations").items()}
+def _annotations(obj: JsonObject) -> JsonObject:
+    return get_object(obj, "metadata", "annotations")
