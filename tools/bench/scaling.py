@@ -89,6 +89,21 @@ async def _verify_commits(count: int, _directory: Path) -> Costs:
     return _list_costs("verification", Usage(result["cpu_s"], result["peak_mib"] - result["before_mib"]))
 
 
+async def _restart_among_live_devices(count: int, directory: Path) -> Costs:
+    """Start a manager over a fleet on the in-memory API server, until it has reconciled every device.
+
+    The workers keep writing, so a longer start also pays for more heartbeats, samples and due evidence.
+    """
+    env = MemoryEnvironment(directory, Site(namespaces=10, each=count // 10, targets=10))
+    try:
+        await env.start()
+        await env.start_manager()
+        await env.wait_until_all_observed()
+        return _list_costs("first reconcile", measure_usage(env.manager_pid) - env.baseline)
+    finally:
+        await env.stop()
+
+
 async def _observe_devices(count: int, directory: Path) -> Costs:
     """Start a manager over a fleet on the in-memory API server, then let it run for one period of evidence.
 
@@ -118,5 +133,6 @@ WORK: Mapping[str, Work] = {
     "Syncs": _run_syncs,
     "commits": _verify_commits,
     "devices": _observe_devices,
+    "live-devices": _restart_among_live_devices,
 }
-USUAL_SIZES: Mapping[str, int] = {"objects": 1000, "Syncs": 100, "commits": 1000, "devices": 1000}
+USUAL_SIZES: Mapping[str, int] = {"objects": 1000, "Syncs": 100, "commits": 1000, "devices": 1000, "live-devices": 1000}
