@@ -82,7 +82,8 @@ _READERS: Final[Mapping[object, _Reader]] = {
 
 def decode_record(record: type[_R], obj: JsonObject) -> _R:
     """Decode a JSON object."""
-    return _build_decoder(record)(obj)
+    decoded: _R = _build_decoder(record)(obj)
+    return decoded
 
 
 def decode_optional(record: type[_R], parent: JsonObject, name: str) -> _R | None:
