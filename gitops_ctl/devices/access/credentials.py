@@ -9,6 +9,7 @@ import io
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final
+from weakref import WeakKeyDictionary
 
 import paramiko
 from cryptography.exceptions import UnsupportedAlgorithm
@@ -29,7 +30,7 @@ _KEY_CLASSES: Final = (
 )
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, weakref_slot=True)
 class Login:
     """A username with either a password or a private key, as written in the Secret."""
 
@@ -120,6 +121,8 @@ def parse_login(data: Mapping[str, bytes], *, name: str, username: str = "") -> 
 
 
 _SECRET_KEYS: Final = ("username", "password", "privateKey", "passphrase", "known_hosts", "knownHosts")
+_LOADED_KEYS: Final[WeakKeyDictionary[Login, paramiko.PKey]] = WeakKeyDictionary()
+"""To decrypt and check a key costs many times as much as a login. A key is forgotten together with its Login."""
 
 
 def load_private_key(login: Login, *, name: str) -> paramiko.PKey:
@@ -129,6 +132,8 @@ def load_private_key(login: Login, *, name: str) -> paramiko.PKey:
         TerminalError: DEVICE_CREDENTIAL_INVALID: the key is unreadable or of an unsupported type, or the passphrase is
             wrong.
     """
+    if (loaded := _LOADED_KEYS.get(login)) is not None:
+        return loaded
     raw = login.private_key.encode()
     passphrase = login.passphrase.encode() or None
     private_key = None
@@ -143,7 +148,7 @@ def load_private_key(login: Login, *, name: str) -> paramiko.PKey:
             plain = private_key.private_bytes(
                 serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
             )
-            return key_class.from_private_key(io.StringIO(plain.decode()))
+            return _LOADED_KEYS.setdefault(login, key_class.from_private_key(io.StringIO(plain.decode())))
     raise _build_credential_error(
         "invalid private key: it is not an RSA, ECDSA or Ed25519 key, or its passphrase is wrong", name
     )

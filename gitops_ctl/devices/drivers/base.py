@@ -20,7 +20,7 @@ from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 if TYPE_CHECKING:
-    from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint
+    from gitops_ctl.devices.access.netconf.client import NetconfSessionFactory, SshEndpoint
 
 
 class ConfigSession(Protocol):
@@ -97,9 +97,12 @@ class ConfigDriver(Protocol):
         """A profile leads to the driver's `Dialect`, with which the YANG engine renders and plans."""
 
     def connect(
-        self, client: "NetconfClient", endpoint: "SshEndpoint", list_secrets: Callable[[], Iterable[str]] = tuple
+        self,
+        client: "NetconfSessionFactory",
+        endpoint: "SshEndpoint",
+        list_secrets: Callable[[], Iterable[str]] = tuple,
     ) -> AbstractAsyncContextManager[ConfigSession]:
-        """Open a new connection. The text of the device's errors is redacted of the listed secrets."""
+        """Get a session from the client. The text of the device's errors is redacted of the listed secrets."""
 
     def is_sync_refusal(self, refusal: NetconfRefused) -> bool:
         """Return True if a request was refused because the device is synchronizing, not for its content."""

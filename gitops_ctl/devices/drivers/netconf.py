@@ -24,7 +24,7 @@ from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 if TYPE_CHECKING:
-    from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint
+    from gitops_ctl.devices.access.netconf.client import NetconfSessionFactory, SshEndpoint
 
 _BUSY_TAGS: Final = ("in-use", "lock-denied", "resource-denied")
 
@@ -80,7 +80,10 @@ class NetconfDriver(ABC):
 
     @asynccontextmanager
     async def connect(
-        self, client: "NetconfClient", endpoint: "SshEndpoint", list_secrets: Callable[[], Iterable[str]] = tuple
+        self,
+        client: "NetconfSessionFactory",
+        endpoint: "SshEndpoint",
+        list_secrets: Callable[[], Iterable[str]] = tuple,
     ) -> AsyncIterator[NetconfConfigSession]:
         async with client.session(endpoint) as session:
             yield self.session_type(session, list_secrets)

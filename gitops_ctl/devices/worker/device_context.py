@@ -7,9 +7,8 @@ credential.
 
 import asyncio
 from collections.abc import Callable, Coroutine
-from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass, field
-from typing import Any, Protocol, TypeVar
+from typing import Any, TypeVar
 
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.clock import Clock
@@ -22,7 +21,7 @@ from gitops_ctl.devices.access.gnoi.client import SoftwareSessionFactory
 from gitops_ctl.devices.access.images.sources import ImageSources
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal
-from gitops_ctl.devices.access.netconf.client import NetconfSession
+from gitops_ctl.devices.access.netconf.client import NetconfSessionFactory
 from gitops_ctl.devices.model.device import Device, decode_device
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
 from gitops_ctl.devices.model.identity import WorkerShare
@@ -37,14 +36,6 @@ from gitops_ctl.kube.runtime.status import Precondition, patch_status
 
 T = TypeVar("T")
 _MAX_PROBLEM_LENGTH = 256
-
-
-class NetconfSessionFactory(Protocol):
-    """Opens NETCONF sessions. `NetconfClient` is the real implementation."""
-
-    def session(self, endpoint: SshEndpoint) -> AbstractAsyncContextManager[NetconfSession]:
-        """Open a session; see `NetconfClient.session`."""
-        ...
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

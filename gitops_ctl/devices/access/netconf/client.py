@@ -14,8 +14,8 @@ import queue
 import threading
 from collections.abc import AsyncIterator, Callable
 from concurrent.futures import Future
-from contextlib import asynccontextmanager
-from typing import TypeVar
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from typing import Protocol, TypeVar
 
 import structlog
 from lxml import etree
@@ -34,6 +34,7 @@ __all__ = [
     "NetconfRefused",
     "NetconfReply",
     "NetconfSession",
+    "NetconfSessionFactory",
     "RpcError",
     "SshEndpoint",
     "UnusableResponse",
@@ -65,6 +66,11 @@ class NetconfSession:
         """The session id from the hello, which identifies the holder of a lock; 0 if it is not a number."""
         text = str(self._session.id or "").strip()
         return int(text) if text.isdecimal() and len(text) <= 10 else 0
+
+    @property
+    def is_open(self) -> bool:
+        """False once the session is known to have ended."""
+        return self._session.is_open
 
     @property
     def limits(self) -> NetconfLimits:
@@ -122,6 +128,14 @@ class NetconfSession:
         if not reply.has_data:
             raise UnusableResponse("the reply to a read has no data", subject=self.name)
         return reply
+
+
+class NetconfSessionFactory(Protocol):
+    """Opens NETCONF sessions. `NetconfClient` is the real implementation."""
+
+    def session(self, endpoint: SshEndpoint) -> AbstractAsyncContextManager[NetconfSession]:
+        """Open a session; see `NetconfClient.session`."""
+        ...
 
 
 class NetconfClient:

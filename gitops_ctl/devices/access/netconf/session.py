@@ -2,12 +2,14 @@
 
 ncclient handles message ids, the hello and waiting for replies; this module replaces the parts that it gets wrong. The
 connection is an `SshConnection`, because ncclient's vendor handlers accept any host key. Every wait has a timeout, and
-after a timeout or an error the connection is aborted instead of closed gracefully. The reader thread blocks until data
-arrives and the session's thread writes requests, so nothing polls.
+after a timeout or an error the connection is aborted instead of closed gracefully. ncclient's reader thread is not
+started: the session's thread writes a request and blocks until its reply arrives, so nothing polls.
 """
 
 import logging
 import threading
+from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
@@ -15,10 +17,12 @@ import structlog
 from lxml import etree
 from ncclient.devices.default import DefaultDeviceHandler
 from ncclient.operations.errors import TimeoutExpiredError
-from ncclient.operations.rpc import RPC, RaiseMode, RPCReply
+from ncclient.operations.rpc import RPC
 from ncclient.transport.errors import SessionCloseError, TransportError
 from ncclient.transport.ssh import SSHSession
+from ncclient.xml_ import parse_root
 
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
 from gitops_ctl.devices.access.credentials import SshEndpoint
@@ -31,6 +35,7 @@ log = structlog.get_logger(__name__)
 BASE_11: Final = "urn:ietf:params:netconf:base:1.1"
 _CAPABILITIES: Final = ["urn:ietf:params:netconf:base:1.0", BASE_11]
 _READ_BYTES: Final = 64 * 1024
+_HEAD_LENGTH: Final = 512
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,17 +71,6 @@ class _Handler(DefaultDeviceHandler):
         return error
 
 
-class _RawReply(RPCReply):
-    """An unparsed reply. `parse_reply` reads it, keeping all errors and expanding no entities."""
-
-    def parse(self) -> None:
-        """Do nothing; see the class."""
-
-
-class _Call(RPC):
-    REPLY_CLS = _RawReply
-
-
 class _NotSent(TransportError):
     """The session closed before the first byte was sent."""
 
@@ -90,7 +84,11 @@ class PinnedSession(SSHSession):
         self._limits = limits
         self._framing = NetconfFramer(max_bytes=limits.max_reply_bytes)
         self._connection = SshConnection(endpoint, tcp_s=limits.tcp_s, step_s=limits.hello_s)
-        self._aborted = threading.Event()
+
+    @property
+    def is_open(self) -> bool:
+        """False once either side has ended the session."""
+        return bool(self._connected and not (self._channel.closed or self._channel.eof_received))
 
     def open(self) -> frozenset[str]:
         """Connect, verify the host key, log in, exchange hellos, and return the device's capabilities.
@@ -117,25 +115,28 @@ class PinnedSession(SSHSession):
             Unavailable: the request was not sent.
             NetconfRefused, UnusableResponse: see `parse_reply`.
         """
-        call = _Call(self, self._device_handler, timeout=timeout_s, raise_mode=RaiseMode.NONE)
+        # Asynchronous, so that ncclient leaves the reply unparsed. `parse_reply` keeps all errors and expands no entities.
+        call = RPC(self, self._device_handler, async_mode=True)
         try:
-            raw = call._request(operation)
+            call._request(operation)
+            self._dispatch_until(call.event.is_set, timeout_s)
         except TimeoutExpiredError as error:
             self.disconnect()
             raise self._build_reply_lost(f"no reply within {timeout_s:g} s") from error
         except _NotSent as error:
             raise self._build_unavailable("the session is closed") from error
         except Exception as error:
-            # Any exception that ended the reader thread is re-raised here.
             detail = self._describe_error(error)
             self.disconnect()
             raise self._build_reply_lost(detail) from error
         all_secrets = (*self.endpoint.login.secrets, *(secrets or ()))
-        return parse_reply(raw.xml, subject=self.endpoint.name, secrets=all_secrets, verbatim=secrets is not None)
+        return parse_reply(
+            call.reply.xml, subject=self.endpoint.name, secrets=all_secrets, verbatim=secrets is not None
+        )
 
     def close_gracefully(self) -> None:
         """Send `close-session` if the session is healthy, then disconnect. Never raises."""
-        if self._connected and not self._aborted.is_set():
+        if self.is_open:
             request = etree.Element(f"{BASE}close-session")
             try:
                 self.call(request, timeout_s=self._limits.close_s)
@@ -146,7 +147,6 @@ class PinnedSession(SSHSession):
 
     def abort(self) -> None:
         """Close the connection immediately, from any thread. Waiting callers get an error."""
-        self._aborted.set()
         self._closing.set()
         self._connected = False
         self._connection.abort()
@@ -154,8 +154,7 @@ class PinnedSession(SSHSession):
     def disconnect(self) -> None:
         """Abort the connection, and wait a bounded time for its threads to exit."""
         self.abort()
-        threads: tuple[threading.Thread, ...] = (*self._connection.threads, self)
-        for thread in threads:
+        for thread in self._connection.threads:
             if thread.is_alive() and thread is not threading.current_thread():
                 thread.join(self._limits.close_s)
 
@@ -163,31 +162,42 @@ class PinnedSession(SSHSession):
         """Override ncclient's `close`, which waits without a timeout."""
         self.disconnect()
 
-    def run(self) -> None:
-        """Run the reader thread: dispatch messages until the connection closes, then dispatch the cause."""
-        try:
-            while data := self._receive():
-                for message in self._framing.feed(data):
-                    self._dispatch_message(message)
-            cause: Exception = SessionCloseError(b"")
-        except Exception as error:  # noqa: BLE001  whatever it is, somebody waits for this session
-            cause = error
-        self._connected = False
-        self._dispatch_error(cause)
+    def start(self) -> None:
+        """Read the device's hello, where ncclient would start its reader thread."""
+        self._dispatch_until(lambda: self.server_capabilities is not None, self._limits.hello_s)
 
     def send(self, message: str) -> None:
-        """Write one message, from the session's thread."""
-        if not self._connected:
+        """Write one message."""
+        if not self.is_open:
             raise _NotSent
+        self._channel.settimeout(self._limits.rpc_s)
         self._channel.sendall(self._framing.frame(message))
 
-    def _receive(self) -> bytes:
-        while True:
-            try:
-                return bytes(self._channel.recv(_READ_BYTES))
-            except TimeoutError:
-                # The channel's timeout is meant for writes; a read may wait as long as the caller does.
-                continue
+    def _dispatch_until(self, is_done: Callable[[], bool], timeout_s: float) -> None:
+        clock = SystemClock()  # a socket waits in real time
+        deadline_s = clock.boot_s() + timeout_s
+        while not is_done():
+            if (left_s := deadline_s - clock.boot_s()) <= 0:
+                raise TimeoutExpiredError(f"timed out after {timeout_s:g} s")
+            self._channel.settimeout(left_s)
+            with suppress(TimeoutError):
+                if not (data := self._channel.recv(_READ_BYTES)):
+                    raise SessionCloseError(b"")
+                for message in self._framing.feed(data):
+                    self._dispatch_message(message)
+
+    def _dispatch_message(self, raw: str) -> None:
+        """Like ncclient's, which parses 32 KiB to find the first tag."""
+        try:
+            root = parse_root(raw[:_HEAD_LENGTH])
+        except etree.XMLSyntaxError:
+            super()._dispatch_message(raw)
+            return
+        for listener in list(self._listeners):
+            listener.callback(root, raw)
+
+    def _dispatch_error(self, error: Exception) -> None:
+        raise error
 
     def _start_subsystem(self) -> None:
         try:
@@ -197,7 +207,6 @@ class PinnedSession(SSHSession):
             raise self._build_unavailable(
                 f"the NETCONF subsystem was rejected: {self._describe_error(error)}"
             ) from error
-        self._channel.settimeout(self._limits.rpc_s)
         self._connected = True
         try:
             self._post_connect(self._limits.hello_s)

@@ -1,6 +1,6 @@
 """Connects the planner to a running transaction: stages, the review of each read, and the way back."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -31,12 +31,15 @@ class PlanSteps:
         *,
         accepted: Collection[str] = (),
         is_repair: bool = False,
+        parse: Callable[[Payload | None], ConfigNode] | None = None,
     ) -> None:
         self._driver = driver
         self._plan = plan
-        self._parse = partial(driver.parse, mask=plan.desired.mask, profile=profile)
+        self._parse = parse or partial(driver.parse, mask=plan.desired.mask, profile=profile)
         # The way back sends older nodes as the device showed them.
-        self._parse_as_shown = partial(self._parse, profile=replace(profile, release=profile.model_release))
+        self._parse_as_shown = partial(
+            driver.parse, mask=plan.desired.mask, profile=replace(profile, release=profile.model_release)
+        )
         self._is_repair = is_repair
         self._stages = driver.split_edit(plan.edit)
         self._review = WriteReview(plan, profile, lambda change: is_accepted(change, accepted), is_repair=is_repair)

@@ -10,7 +10,9 @@ from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.chassis import require_chassis
-from gitops_ctl.devices.access.netconf.client import NetconfRefused, SshEndpoint
+from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSessionFactory, SshEndpoint
+from gitops_ctl.devices.access.netconf.kept_session import SessionKeeper
+from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.config.model import CONFIG_KIND
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
@@ -63,12 +65,13 @@ class DeviceAccess:
     endpoint: SshEndpoint
     physical_identity: str
     driver_name: str
+    keeper: SessionKeeper
     _is_verified: bool = False
 
     async def read(self, subtree: Payload) -> RunningConfig:
         """Read a part of the running configuration; raises ConfigBlocked."""
         async with self._report_errors():
-            return await read_running(self.driver, self.deps.netconf, self.endpoint, subtree)
+            return await self.keeper.read(lambda client: read_running(self.driver, client, self.endpoint, subtree))
 
     async def read_management_path(self) -> ManagementPath:
         """Read the whole configuration, because a reference can lead anywhere; raises ConfigBlocked."""
@@ -95,13 +98,15 @@ class DeviceAccess:
             message = f"set spec.physicalIdentity of CiscoDevice {self.endpoint.name} to the chassis serial number"
             raise ConfigBlocked("PhysicalIdentityInvalid", message, retry_s=CLUSTER_RETRY_S)
         async with self._report_errors():
-            async with self.deps.netconf.session(self.endpoint) as session:
-                serial = await require_capability(self.driver_name, STATE).read_chassis_serial(
-                    session, self.physical_identity
-                )
+            serial = await self.keeper.read(self._read_serial)
             if serial.value:
                 require_chassis(serial, expected=canonical_identity(self.physical_identity), subject=self.endpoint.name)
         self._is_verified = True
+
+    async def _read_serial(self, client: NetconfSessionFactory) -> DeviceReading[str]:
+        async with client.session(self.endpoint) as session:
+            state = require_capability(self.driver_name, STATE)
+            return await state.read_chassis_serial(session, self.physical_identity)
 
     @asynccontextmanager
     async def _report_errors(self) -> AsyncIterator[None]:
@@ -129,7 +134,7 @@ async def access_device(deps: ConfigWorkerDependencies, key: NamespacedName) -> 
     )
     if context is None:
         raise missing
-    async with context.lock:
+    async with context.lock, SessionKeeper(deps.netconf) as keeper:
         device = context.device
         if device is None or device.deleting or device.retired is not None:
             raise missing
@@ -148,5 +153,5 @@ async def access_device(deps: ConfigWorkerDependencies, key: NamespacedName) -> 
             message = f"an {CONFIG_KIND} cannot configure CiscoDevice {key}, whose driver is {device.driver or 'none'}"
             raise ConfigBlocked("CredentialsUnusable", message, retry_s=CLUSTER_RETRY_S)
         yield DeviceAccess(
-            deps, driver.load(CONFIG), context, credentials.endpoint, device.physical_identity, device.driver
+            deps, driver.load(CONFIG), context, credentials.endpoint, device.physical_identity, device.driver, keeper
         )

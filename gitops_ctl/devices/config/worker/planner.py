@@ -45,7 +45,7 @@ from gitops_ctl.devices.yang.plan.release_change import move_ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import render_configuration
-from gitops_ctl.devices.yang.tree import DesiredConfig
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 T = TypeVar("T")
 
@@ -113,6 +113,7 @@ class ConfigPlanner:
         self._memo = memo or PlanMemo()
         self._desired: DesiredConfig | None = None
         self._last_plan: tuple[str, Plan] | None = None
+        self._last_tree: tuple[object, ConfigNode] | None = None
         self._driver = load_driver()
         self._profile = build_profile()
         self.mask_key = mask_key
@@ -158,11 +159,14 @@ class ConfigPlanner:
         stored = self._read_ownership()
         return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._render())))
 
-    async def compare(self, observation: RunningConfig) -> Comparison:
-        """Plan from a read of the device."""
+    async def compare(self, observation: RunningConfig, *, is_locked: bool = False) -> Comparison:
+        """Plan from a read of the device. For a read under the lock, the memo is checked against a real plan."""
         store = self._store
         inputs = self._digest_read(observation.payload)
-        if (plan := self._memo.find_summary(inputs)) is None:
+        plan = self._memo.find_summary(inputs)
+        if plan and is_locked and plan.digest != await self._run(lambda: self._plan_read(observation.payload).digest):
+            plan = None
+        if plan is None:
             plan = await self._run(lambda: self._summarize(self._plan_read(observation.payload)))
             self._memo.keep_summary(inputs, plan)
         changes = tuple(change for change in plan.changes if not change.is_unchanged_type)
@@ -220,8 +224,9 @@ class ConfigPlanner:
 
         def prepare() -> PreparedWrite:
             plan = self._plan_read(comparison.observation.payload)
-            assert plan.digest == comparison.plan.digest, "the memo lacks an input of the plan"
-            steps = PlanSteps(self._driver, plan, self._profile, accepted=accepted, is_repair=is_repair)
+            steps = PlanSteps(
+                self._driver, plan, self._profile, accepted=accepted, is_repair=is_repair, parse=self._parse
+            )
             return PreparedWrite(
                 comparison, steps, steps.prepare(comparison.cli), _encode_within_limit(steps.pending_ownership)
             )
@@ -256,8 +261,17 @@ class ConfigPlanner:
 
     def _digest_read(self, payload: Payload | None) -> str:
         """Return the digest of all that `_plan_read` and `_summarize` use."""
-        reply = None if payload is None else digest_bytes(self._driver.encode(payload))
-        return self._digest_inputs(sorted(self._store.sibling_keys), reply)
+        return self._digest_inputs(sorted(self._store.sibling_keys), self._digest_payload(payload))
+
+    def _digest_payload(self, payload: Payload | None) -> str:
+        return "" if payload is None else digest_bytes(self._driver.encode(payload))
+
+    def _parse(self, payload: Payload | None) -> ConfigNode:
+        """The edited candidate, running after the commit and the next read are usually the same bytes."""
+        inputs, last = (self._profile, self._digest_payload(payload)), self._last_tree
+        if last is None or last[0] != inputs:
+            last = self._last_tree = inputs, self._driver.parse(payload, self.mask, self._profile)
+        return last[1]
 
     def _render(self) -> DesiredConfig:
         self._desired = self._desired or render_configuration(
@@ -305,7 +319,7 @@ class ConfigPlanner:
         return self._profile.dialect.read_ownership(self._store.status.ownership or "")
 
     def _plan(self, payload: Payload | None, ownership: Ownership) -> Plan:
-        return compute_plan(self._render(), self._driver.parse(payload, self.mask, self._profile), ownership)
+        return compute_plan(self._render(), self._parse(payload), ownership)
 
     async def _run(self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._executor, work)

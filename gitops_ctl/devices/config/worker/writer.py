@@ -71,6 +71,7 @@ class DeviceWriter:
         self._context = TransactionContext(
             driver=device.driver,
             client=device.deps.netconf,
+            keeper=device.keeper,
             endpoint=device.endpoint,
             filter=device.driver.decode(zlib.decompress(base64.b64decode(record.filter))),
             record=self._record_step,
@@ -95,7 +96,7 @@ class DeviceWriter:
         """
 
         async def prepare(observation: RunningConfig) -> PreparedChange:
-            comparison = await planner.compare(observation)
+            comparison = await planner.compare(observation, is_locked=True)
             if (comparison.digest, comparison.mode) != (planned.digest, planned.mode):
                 raise PlanOutdated
             self._locked = await planner.prepare(comparison, is_repair=self._record.trigger != "Change")

@@ -14,6 +14,7 @@ from gitops_ctl.devices.access.gnoi.client import SoftwareSessionFactory
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.images.spool import DownloadOpener, ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal
+from gitops_ctl.devices.access.netconf.client import NetconfSessionFactory
 from gitops_ctl.devices.drivers.operations import (
     STATE,
     UPGRADE,
@@ -24,7 +25,6 @@ from gitops_ctl.devices.drivers.operations import (
 from gitops_ctl.devices.model.claim_gate import WorkerRuntime
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.model.worker_revision import DeviceSecrets
-from gitops_ctl.devices.worker.device_context import NetconfSessionFactory
 from gitops_ctl.kube.client import KubeClient
 
 

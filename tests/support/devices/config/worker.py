@@ -61,7 +61,7 @@ class _Connection:
 
     def __init__(self, switch, endpoint, reach):
         self.endpoint, self._reach = endpoint, reach
-        self._is_open = True
+        self.is_open = True
         self._sent = b""
         self._session = SwitchSession(switch, self, self._disconnect)
         self.id = self._session._id
@@ -78,14 +78,14 @@ class _Connection:
         return frozenset(entry.text for entry in etree.fromstring(self._sent).iter("{*}capability"))
 
     def call(self, operation, *, timeout_s, secrets=None):
-        if not self._is_open:
+        if not self.is_open:
             raise Unavailable("the session has ended")
         name = etree.QName(operation).localname
         rpc = etree.Element(f"{BASE}rpc", {"message-id": "1"})
         rpc.append(operation)
         self._reach(f"before {name}")
         self._sent = b""
-        self._is_open = self._session._respond(rpc)
+        self.is_open = self.is_open and self._session._respond(rpc)
         self._reach(f"after {name}")
         if not self._sent:
             raise ReplyLost("no reply")
@@ -97,7 +97,7 @@ class _Connection:
         return call()
 
     def _disconnect(self):
-        self._is_open = False
+        self.is_open = False
 
 
 class ConfigRig:
@@ -122,6 +122,7 @@ class ConfigRig:
         )
         self.delays: dict[str, float] = {}
         self.points: list[str] = []
+        self.connections: list[_Connection] = []
         self.written: list[bytes] = []
         self.logs: list[Any] = []
         self.on_point: Callable[[str], None] = lambda _point: None
@@ -191,6 +192,7 @@ class ConfigRig:
         if self.is_away or not self.switch.is_reachable():
             raise Unavailable("no connection")
         connection: Any = _Connection(self.switch, endpoint, self._reach)
+        self.connections.append(connection)
         try:
             session = NetconfSession(connection, connection, NetconfLimits())
             session.capabilities = connection.greet()

@@ -23,7 +23,7 @@ from functools import partial
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, SshEndpoint
+from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSessionFactory, SshEndpoint
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
@@ -70,7 +70,7 @@ _MISSING_TIMER: Final = {
 
 
 async def read_running(
-    driver: ConfigDriver, client: NetconfClient, endpoint: SshEndpoint, subtree: Payload
+    driver: ConfigDriver, client: NetconfSessionFactory, endpoint: SshEndpoint, subtree: Payload
 ) -> RunningConfig:
     """Read the filtered running configuration in one request, without a lock. Raises GitopsError."""
     async with driver.connect(client, endpoint) as session:
@@ -104,8 +104,9 @@ async def recover_transaction(
 
 
 async def _run(state: TransactionState, prepare: Prepare) -> TransactionOutcome:
+    keeper = state.context.keeper
     try:
-        async with state.connect() as session, AsyncExitStack() as probes:
+        async with state.connect(keeper.for_locks if keeper else None) as session, AsyncExitStack() as probes:
             outcome = await _Transaction(state, session, probes).run(prepare)
         if outcome is not None:
             return outcome
@@ -255,7 +256,8 @@ class _Transaction:
     async def _log_in(self) -> ConfigSession:
         """Open a second session in place of the last one, because a device has few."""
         await self._probes.aclose()
-        self._probe = await self._probes.enter_async_context(self._state.connect())
+        keeper = self._state.context.keeper
+        self._probe = await self._probes.enter_async_context(self._state.connect(keeper.for_proof if keeper else None))
         return self._probe
 
     async def _review(

@@ -5,6 +5,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
+from hashlib import sha256
 from secrets import token_hex
 from typing import Any, Final, TypeVar
 
@@ -13,8 +14,9 @@ import structlog
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, SshEndpoint
+from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfRefused, NetconfSessionFactory, SshEndpoint
 from gitops_ctl.devices.access.netconf.editor import Datastore
+from gitops_ctl.devices.access.netconf.kept_session import SessionKeeper
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
@@ -57,6 +59,8 @@ class TransactionContext:
     list_secrets: Callable[[], Iterable[str]] = tuple
     """Returns the values to redact from the device's error text."""
     new_persist_id: Callable[[], str] = token_hex
+    keeper: SessionKeeper | None = None
+    """Shares the sessions of a first run with the reads before and after it. A recovery always logs in."""
 
 
 class CallbackError(Exception):
@@ -109,6 +113,7 @@ class TransactionState:
         self.timer_s = self.options.confirm_timeout_s
         self._attempt = attempt
         self._has_waited = False
+        self._digests: dict[bytes, str] = {}
 
     @property
     def attempt(self) -> Attempt:
@@ -146,11 +151,11 @@ class TransactionState:
         return (self.context.clock.wall() - self.attempt.deadline).total_seconds()
 
     @asynccontextmanager
-    async def connect(self) -> AsyncIterator[ConfigSession]:
-        """Open a new connection and log in."""
-        is_finished = False
+    async def connect(self, client: NetconfSessionFactory | None = None) -> AsyncIterator[ConfigSession]:
+        """Open a new connection and log in, or get a session from `client`."""
+        client, is_finished = client or self.context.client, False
         try:
-            async with self.driver.connect(self.context.client, self.context.endpoint, self._list_secrets) as session:
+            async with self.driver.connect(client, self.context.endpoint, self._list_secrets) as session:
                 yield session
                 is_finished = True
         except GitopsError:
@@ -160,7 +165,11 @@ class TransactionState:
 
     async def read(self, session: ConfigSession, source: Datastore = "running") -> Snapshot:
         payload = await self.wait_while_busy(lambda: session.read(source, self.context.filter))
-        return Snapshot(payload, await asyncio.to_thread(self.driver.compute_digest, payload, self.context.digest_key))
+        # Most reads of a transaction repeat an earlier one byte for byte.
+        text = b"" if payload is None else sha256(self.driver.encode(payload)).digest()
+        if text not in self._digests:
+            self._digests[text] = await asyncio.to_thread(self.driver.compute_digest, payload, self.context.digest_key)
+        return Snapshot(payload, self._digests[text])
 
     async def read_all(self, session: ConfigSession, source: Datastore = "running") -> Payload | None:
         """Read without the filter."""

@@ -67,6 +67,34 @@ def test_a_periodic_check_plans_only_when_the_device_has_changed(tmp_path, monke
     run_with_worker(tmp_path, scenario)
 
 
+def test_a_write_shares_the_login_of_its_plan_and_is_proved_by_a_new_one(tmp_path):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10))
+        await rig.wait_for_reason("InSync")
+        sent = [point.removeprefix("before ") for point in rig.points if point.startswith("before ")]
+        steps = [name for name in sent if name in ("connect", "get", "edit-config", "commit", "save-config")]
+        assert steps[:7] == ["connect", "get", "edit-config", "commit", "connect", "commit", "save-config"]
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("point", ["after get-config", "before get", "after get"])
+def test_a_kept_session_that_has_ended_is_replaced_without_a_failure(tmp_path, point):
+    async def scenario(rig):
+        def end_once(reached):
+            if reached == point:
+                rig.on_point = lambda _point: None
+                rig.connections[-1].is_open = False
+
+        rig.on_point = end_once
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for_reason("InSync")
+        assert [entry["result"] for entry in status["history"]] == ["Applied"]
+        assert not [body for body in rig.written if b"DeviceUnreachable" in body]
+
+    run_with_worker(tmp_path, scenario)
+
+
 def test_a_plan_waits_for_its_grant_without_reading_the_device_again(tmp_path):
     async def scenario(rig):
         await rig.declare(build_vlans(10), grant=False)

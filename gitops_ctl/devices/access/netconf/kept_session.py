@@ -1,0 +1,82 @@
+"""One login for consecutive steps with a device, because a login costs both sides more than the requests after it.
+
+A session is kept only within a block in which the caller has the device to itself, so it outlives neither credentials nor
+an address. Two steps must not share freely, and have factories of their own. A login that is to prove something must be
+new. A session that takes locks must end with its step, because its end releases them.
+"""
+
+import asyncio
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager, suppress
+from dataclasses import dataclass
+from types import TracebackType
+from typing import Self, TypeVar
+
+from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
+from gitops_ctl.devices.access.netconf.client import NetconfSession, NetconfSessionFactory, SshEndpoint
+
+T = TypeVar("T")
+
+
+class SessionKeeper:
+    """Keeps at most one idle session until its block ends."""
+
+    def __init__(self, client: NetconfSessionFactory) -> None:
+        self._client = client
+        self._kept: tuple[SshEndpoint, NetconfSession] | None = None
+        self._closer = AsyncExitStack()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
+        if isinstance(error, asyncio.CancelledError):
+            await self._closer.__aexit__(kind, error, trace)
+        await self._close()
+
+    @property
+    def for_locks(self) -> NetconfSessionFactory:
+        """Gives the kept session if it is still open, and closes it afterwards."""
+        return _Sessions(self, is_new=False, is_kept=False)
+
+    @property
+    def for_proof(self) -> NetconfSessionFactory:
+        """Gives a new login, and keeps it afterwards."""
+        return _Sessions(self, is_new=True, is_kept=True)
+
+    async def read(self, send: Callable[[NetconfSessionFactory], Awaitable[T]]) -> T:
+        """Run requests that change nothing. If the kept session turns out to be dead, run them in a new one."""
+        if self._kept is not None and self._kept[1].is_open:
+            with suppress(ReplyLost, Unavailable):
+                return await send(_Sessions(self, is_new=False, is_kept=True))
+        return await send(self.for_proof)
+
+    @asynccontextmanager
+    async def _open(self, endpoint: SshEndpoint, *, is_new: bool, is_kept: bool) -> AsyncIterator[NetconfSession]:
+        async with AsyncExitStack() as closer:
+            if self._kept is not None and not is_new and self._kept[0] == endpoint and self._kept[1].is_open:
+                session, self._kept = self._kept[1], None
+                closer.push_async_exit(self._closer.pop_all())
+            else:
+                await self._close()  # first, because a device has few sessions
+                session = await closer.enter_async_context(self._client.session(endpoint))
+            yield session
+            if is_kept:
+                self._kept, self._closer = (endpoint, session), closer.pop_all()
+
+    async def _close(self) -> None:
+        self._kept = None
+        with suppress(GitopsError):
+            await self._closer.aclose()
+
+
+@dataclass(frozen=True, slots=True)
+class _Sessions:
+    keeper: SessionKeeper
+    is_new: bool
+    is_kept: bool
+
+    def session(self, endpoint: SshEndpoint) -> AbstractAsyncContextManager[NetconfSession]:
+        return self.keeper._open(endpoint, is_new=self.is_new, is_kept=self.is_kept)
