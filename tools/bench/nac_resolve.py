@@ -19,6 +19,8 @@ from gitops_ctl.documents.nac.files import DirectoryFiles
 from tools.bench.figures import Figure, Report, Target
 
 PROGRAM = (sys.executable, "-m", "gitops_ctl")
+RESOLVE_TARGET_S = 4.67
+"""For 1,000 devices: a third of the 14 s that they took in one process, when each device was rendered."""
 
 ACL_TEMPLATE = """\
 access_lists:
@@ -165,10 +167,12 @@ def measure_fleet(directory: Path, report: Report, *, devices: int, rounds: int)
         directory, {**files, "ports.tftpl": ACCESS_TEMPLATE, "data/all.yaml": FLEET + list_vlans(20, "name: v{}")}
     )
     resolve = (*PROGRAM, "nac", "resolve", ".", "--write", "resolved", "-n", "campus", "--drift-policy", "revert")
-    full, first, edits = [], 0.0, []
+    full, waited, first, edits = [], [], 0.0, []
     for number in range(rounds):
         shutil.rmtree(directory / "resolved", ignore_errors=True)
+        began = time.monotonic()
         full.append(run_command(directory, *resolve)[0])
+        waited.append(time.monotonic() - began)
         assert len(list((directory / "resolved").iterdir())) == devices
         if not number:
             start_repository(directory)
@@ -177,7 +181,9 @@ def measure_fleet(directory: Path, report: Report, *, devices: int, rounds: int)
         edits.append(measure_edit(directory, "data/sw0.yaml", vlan=100 + number))
     shown, signed = zip(*edits, strict=True)
     against, tenth = "nac resolve --write", Target(0.1, of_ratio=True)
-    report.add(Figure(f"nac resolve --write, {devices} devices of 48 ports, CPU", "s", tuple(full)))
+    name = f"nac resolve --write, {devices} devices of 48 ports"
+    report.add(Figure(name, "s", tuple(waited), target=Target(RESOLVE_TARGET_S), note=f"{os.cpu_count()} cores"))
+    report.add(Figure(f"{name}, CPU", "s", tuple(full)))
     report.add(
         Figure("commit of a one-device edit, until it asks, CPU", "s", shown, tuple(full), against, target=tenth)
     )

@@ -7,6 +7,7 @@ from gitops_ctl.api.base import Model, parse_or_none
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
+from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
 from gitops_ctl.controllers.adapters.intent import parse_intent
 from gitops_ctl.controllers.adapters.registry import AdapterRegistry, Registration
@@ -16,7 +17,6 @@ from gitops_ctl.controllers.worker.gate import ConfigRefused, validate_config_sp
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonValue, get_object
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION
 from gitops_ctl.documents.parsing.yaml_parser import MAX_PARSE_DIAGNOSTICS
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
@@ -69,7 +69,7 @@ def check_config(document: Document, adapters: AdapterRegistry) -> list[ObjectDi
         return []
     problems = check_intent(spec, registration, get_object(document.tree, "spec", "source", "inline"), prefix=_INLINE)
     # The warnings about a resolved file are reported at the raw data, where they can be fixed.
-    is_resolved = SOURCE_ANNOTATION in get_object(document.tree, "metadata", "annotations")
+    is_resolved = ANNOTATION_NAC_SOURCE in get_object(document.tree, "metadata", "annotations")
     return [item for item in problems if item.severity == "error" or not is_resolved][:MAX_PARSE_DIAGNOSTICS]
 
 

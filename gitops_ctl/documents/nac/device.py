@@ -80,6 +80,14 @@ class DeviceResolver:
         self._sources: dict[Node, SourceText] = {}
         self._labelled: dict[tuple[Node, str], Node] = {}
 
+    @property
+    def has_read_global(self) -> bool:
+        return self._renderer.has_read(self._inventory.product)
+
+    def read_global(self) -> None:
+        """Read `GLOBAL` as a template does."""
+        self._inventory.product.to_plain()
+
     def resolve(self, device: Section, budget: Budget) -> ResolvedDevice:
         """Resolve a device, or raise `NacError` or `LimitError`."""
         self._renderer.budget = budget
@@ -96,7 +104,7 @@ class DeviceResolver:
             object_name=build_object_name(device.name),
             origin=device.origin,
             configuration=_extract_configuration(tree, [], secrets, budget),
-            tree=tree,
+            load_tree=lambda: tree,
             secrets=tuple(sorted(secrets, key=lambda secret: secret.pointer)),
             cli=self._collect_cli(levels),
             yang_profile=_read_yang_profile(contributor.section for level in levels for contributor in level),

@@ -2,9 +2,10 @@
 
 import posixpath
 import shlex
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
-from typing import Any, Final
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import lru_cache, partial
+from typing import Any, Final, TypeAlias
 
 from gitops_ctl.api.cisco.iosxe_config import MAX_CLI_BLOCK_LENGTH
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_CLI_BLOCKS, MAX_SECRET_REFS
@@ -12,6 +13,8 @@ from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE, CONFIG_API_VERSION
 from gitops_ctl.core.canonical import canonical_json, digest_bytes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.system.forks import count_processes, map_slices
+from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import LoadLimits, load
 from gitops_ctl.documents.nac.files import ProjectFiles
@@ -24,9 +27,14 @@ DEFAULT_SECRET_NAME: Final = "nac-secrets"  # noqa: S105
 MAX_OBJECT_BYTES: Final = 1280 * 1024
 """etcd stores at most 1.5 MiB per object, and the status needs room too."""
 
+_DEVICES_PER_PROCESS: Final = 100
+_BYTES_PER_PROCESS: Final = 256 * 1024
 _HEADER: Final = "# Written by `gitops-ctl nac resolve`. Change the raw data instead of source, secretRefs or cli.\n"
 _GENERATED_FIELDS: Final = ("deviceRef", "driftPolicy", "modelSource", "yangProfile", "source", "secretRefs", "cli")
 _LEADING_KEYS: Final = {key: rank for rank, key in enumerate(("type", "id", "sequence", "seq", "name", "ip"))}
+
+_DeviceFile: TypeAlias = tuple[str, JsonObject, bytes | Diagnostic | None]
+"""The path, the object if it can be built, and the new content: a problem instead, or None if the file is up to date."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,9 +91,13 @@ def report_lost_source(files: ProjectFiles, file: str, root: str) -> Diagnostic 
 def sort_keys(value: Any) -> Any:
     """Order keys by name, after those that identify a list item, so that the order in the raw data does not matter."""
     if type(value) is dict:
-        keys = sorted(value, key=lambda key: (_LEADING_KEYS.get(key, len(_LEADING_KEYS)), key))
-        return {key: sort_keys(value[key]) for key in keys}
+        return {key: sort_keys(value[key]) for key in _order_keys(*value)}
     return [sort_keys(item) for item in value] if type(value) is list else value
+
+
+@lru_cache(maxsize=1024)
+def _order_keys(*keys: str) -> list[str]:
+    return sorted(keys, key=lambda key: (_LEADING_KEYS.get(key, len(_LEADING_KEYS)), key))
 
 
 def build_document(
@@ -173,12 +185,29 @@ def read_resolved_files(
     files: ProjectFiles, directory: str, problems: list[Diagnostic], *, kind: str = "IOSXEConfig"
 ) -> Iterator[tuple[str, JsonObject]]:
     """Yield the path and the object of each resolved file of a kind. Diagnostics are appended to `problems`."""
-    for path in sorted(files.list_directory(directory)) if files.is_directory(directory) else ():
-        if posixpath.basename(path).startswith(".") or not path.endswith((".yaml", ".yml")) or not files.is_file(path):
-            continue
-        data = files.read_file(path)
-        if SOURCE_ANNOTATION.encode() not in data:
-            continue
+    contents, unreadable = [], None
+    try:
+        for path in sorted(files.list_directory(directory)) if files.is_directory(directory) else ():
+            is_yaml = path.endswith((".yaml", ".yml")) and not posixpath.basename(path).startswith(".")
+            if is_yaml and files.is_file(path) and SOURCE_ANNOTATION.encode() in (data := files.read_file(path)):
+                contents.append((path, data))
+    except NacError as error:
+        unreadable = error
+    processes = count_processes(sum(len(data) for _, data in contents) // _BYTES_PER_PROCESS)
+    for path, errors, objects in map_slices(partial(_parse_files, kind=kind), contents, processes=processes):
+        problems += errors
+        if objects and not errors:
+            yield path, objects[0]
+    if unreadable:
+        raise unreadable
+
+
+@pause_gc()
+def _parse_files(
+    contents: Sequence[tuple[str, bytes]], *, kind: str
+) -> list[tuple[str, list[Diagnostic], list[JsonObject]]]:
+    parsed = []
+    for path, data in contents:
         loaded = load(data, file=path)
         errors = [problem for problem in loaded.problems if problem.is_error]
         objects = [
@@ -186,9 +215,8 @@ def read_resolved_files(
         ]
         if objects and len(loaded.documents) > 1:
             errors.append(build_problem("a resolved file holds one document", Origin(path), hint="move the others"))
-        problems += errors
-        if objects and not errors:
-            yield path, objects[0]
+        parsed.append((path, errors, objects))
+    return parsed
 
 
 def _find_shared_value(values: Iterable[str]) -> str:
@@ -206,6 +234,7 @@ def _strip_data(source: str) -> str:
     return posixpath.normpath(f"{path}/..") if posixpath.basename(path) == "data" else path
 
 
+@pause_gc()
 def plan_export(
     project: ResolvedProject,
     files: ProjectFiles,
@@ -251,33 +280,51 @@ def _plan_devices(plan: ExportPlan, project: ResolvedProject, target: _Target, o
     # A new device joins the namespace and the Secret of the others, so that no option has to be repeated.
     namespace = _find_shared_value(get_str(obj, "metadata", "namespace") for _, obj in target.own.values())
     secret_name = _find_shared_value(_find_secret_name(obj) for _, obj in target.own.values())
-    for device in project.devices:
-        new_path = posixpath.join(target.directory, f"{device.object_name[:240]}.yaml")
-        path, existing = target.own.get(device.object_name, (new_path, {}))
-        settings = ExportOptions(
-            options.namespace or ("" if existing else namespace),
-            options.drift_policy,
-            options.secret_name or _find_secret_name(existing) or secret_name,
-            options.enforces,
-        )
-        try:
-            document = build_document(
-                device, source=target.source, model_version=project.model_version, options=settings, existing=existing
-            )
+    shared = replace(options, namespace=namespace, secret_name=secret_name)
+
+    def build_files(devices: Sequence[ResolvedDevice]) -> list[_DeviceFile]:
+        return [_build_file(device, project.model_version, target, options, shared) for device in devices]
+
+    processes = count_processes(len(project.devices) // _DEVICES_PER_PROCESS)
+    built = map_slices(build_files, project.devices, processes=processes)
+    for device, (path, document, content) in zip(project.devices, built, strict=True):
+        is_new = device.object_name not in target.own
+        if document:
             plan.documents[device.name] = (path, document)
-            if existing and canonical_json(existing) == canonical_json(document):
-                plan.unchanged.append(path)
-            elif existing:
-                plan.changed[path] = _format_document(document, device)
-            elif path in plan.created or target.files.is_file(path) or target.files.is_directory(path):
-                message = f"device {device.name} needs this file, which was not resolved from this project"
-                plan.problems.append(
-                    build_problem(message, Origin(path), hint="move it, or write to another directory")
-                )
-            else:
-                plan.created[path] = _format_document(document, device)
-        except NacError as error:
-            plan.problems.append(error.problem)
+        if (
+            document
+            and is_new
+            and (path in plan.created or target.files.is_file(path) or target.files.is_directory(path))
+        ):
+            message = f"device {device.name} needs this file, which was not resolved from this project"
+            plan.problems.append(build_problem(message, Origin(path), hint="move it, or write to another directory"))
+        elif isinstance(content, Diagnostic):
+            plan.problems.append(content)
+        elif content is None:
+            plan.unchanged.append(path)
+        else:
+            (plan.created if is_new else plan.changed)[path] = content
+
+
+def _build_file(
+    device: ResolvedDevice, model_version: str, target: _Target, options: ExportOptions, shared: ExportOptions
+) -> _DeviceFile:
+    new_path = posixpath.join(target.directory, f"{device.object_name[:240]}.yaml")
+    path, existing = target.own.get(device.object_name, (new_path, {}))
+    settings = replace(
+        options,
+        namespace=options.namespace or ("" if existing else shared.namespace),
+        secret_name=options.secret_name or _find_secret_name(existing) or shared.secret_name,
+    )
+    document: JsonObject = {}
+    try:
+        document = build_document(
+            device, source=target.source, model_version=model_version, options=settings, existing=existing
+        )
+        is_same = existing and canonical_json(existing) == canonical_json(document)
+        return path, document, None if is_same else _format_document(document, device)
+    except NacError as error:
+        return path, document, error.problem
 
 
 def format_resolve_command(root: str, directory: str) -> str:

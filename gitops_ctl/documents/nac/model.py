@@ -135,7 +135,7 @@ class ResolvedDevice:
         object_name: the name of its IOSXEConfig and of its CiscoDevice.
         origin: its entry in `iosxe.devices`.
         configuration: plain data without nulls, with `SECRET_PLACEHOLDER` at the pointer of each secret.
-        tree: the same data with origins.
+        load_tree: returns `tree`, the same data with origins.
         cli: in the order in which the blocks are sent.
         yang_profile: the declared `release` and `platform`.
     """
@@ -144,10 +144,14 @@ class ResolvedDevice:
     object_name: str
     origin: Origin
     configuration: JsonObject
-    tree: Node = field(repr=False)
+    load_tree: Callable[[], Node] = field(repr=False)
     secrets: tuple[SecretReference, ...] = ()
     cli: tuple[CliBlock, ...] = ()
     yang_profile: Mapping[str, Node] = field(default_factory=dict, repr=False)
+
+    @property
+    def tree(self) -> Node:
+        return self.load_tree()
 
     @property
     def secret_pointers(self) -> tuple[str, ...]:

@@ -21,6 +21,7 @@ from gitops_ctl.documents.nac.model import (
     ResolvedProject,
     build_problem,
 )
+from gitops_ctl.documents.nac.parallel import ChildDevices, ParallelResolver, TracedFiles
 from gitops_ctl.documents.nac.scalars import DataModel, ScalarReader
 from gitops_ctl.documents.nac.skipped_files import report_file_names
 from gitops_ctl.documents.nac.terraform import ProjectInputs, find_inputs
@@ -75,9 +76,11 @@ def resolve_project(
             managed = [device for device in inventory.devices.values() if device.name not in skipped]
             problems.extend(_check_object_names(managed))
             inventory, sources = selection.wrap_sources(inventory, recorded)
-            resolver = DeviceResolver(inventory, inputs, sources, find_type, scalars)
+            traced = TracedFiles(sources)
+            resolver = DeviceResolver(inventory, inputs, traced, find_type, scalars)
             selected = [device for device in managed if selection.includes(device.name)]
-            devices = tuple(_resolve_devices(resolver, selected, problems))
+            with ParallelResolver(resolver, traced, problems, MAX_DEVICE_STEPS).start(selected) as children:
+                devices = tuple(_resolve_devices(resolver, selected, problems, children))
             project = ResolvedProject(root, devices, skipped=skipped, model_version=inputs.version or "1.0.0")
     except NacError as error:
         problems.append(error.problem)
@@ -160,11 +163,14 @@ def _check_object_names(devices: list[Section]) -> Iterator[Diagnostic]:
 
 
 def _resolve_devices(
-    resolver: DeviceResolver, devices: list[Section], problems: list[Diagnostic]
+    resolver: DeviceResolver, devices: list[Section], problems: list[Diagnostic], children: ChildDevices
 ) -> Iterator[ResolvedDevice]:
     failures: dict[Diagnostic, list[str]] = {}
     steps = 0
-    for device in devices:
+    for index, device in enumerate(devices):
+        if index == children.start and (rest := children.collect(MAX_PROJECT_STEPS - steps)):
+            yield from rest
+            break
         budget = Budget(MAX_DEVICE_STEPS)
         try:
             if steps > MAX_PROJECT_STEPS:

@@ -36,6 +36,7 @@ class SourceText:
         self.text = text
         self._start = start
         self._is_file = is_file
+        self._origins: dict[int, Origin] = {}
 
     @classmethod
     def from_node(cls, node: Node) -> "SourceText":
@@ -50,9 +51,11 @@ class SourceText:
     def find_origin(self, offset: int) -> Origin:
         if not self._is_file and self._start.column:  # escapes and folding hide where a character was
             return self._start
-        line = bisect.bisect_right(self._line_starts, offset) - 1
-        column = offset - self._line_starts[line] + 1 if self._is_file else 1
-        return Origin(self._start.file, max(self._start.line, 1) + line, column)
+        if (origin := self._origins.get(offset)) is None:
+            line = bisect.bisect_right(self._line_starts, offset) - 1
+            column = offset - self._line_starts[line] + 1 if self._is_file else 1
+            origin = self._origins[offset] = Origin(self._start.file, max(self._start.line, 1) + line, column)
+        return origin
 
     @contextmanager
     def locate_errors(self, variables: Variables | None = None) -> Iterator[None]:
@@ -111,6 +114,9 @@ class TemplateRenderer:
         self._plain: dict[Node, Any] = {}
         self._rendered_files: dict[tuple[object, ...], Node] = {}
 
+    def has_read(self, variable: Node) -> bool:
+        return variable in self._plain
+
     def render_values(self, node: Node, variables: Variables, path: KeyPath = ()) -> Node:
         """Render the strings in a configuration, or in its part at `path`. Parts that do not change are shared."""
         self._needs_model = False
@@ -121,8 +127,11 @@ class TemplateRenderer:
         value = node.value
         if type(value) is dict:
             self.budget.spend(len(value))
-            children = {key: self._render_tree(child, variables) for key, child in value.items()}
-            return node if children == value else node.replace_value(children)
+            for key, child in node.value.items():
+                if (rendered := self._render_tree(child, variables)) is not child:
+                    value = dict(value) if value is node.value else value
+                    value[key] = rendered
+            return node if value is node.value else node.replace_value(value)
         if type(value) is list:
             self.budget.spend(len(value))
             items = [rendered for item in value if (rendered := self._render_tree(item, variables)).value is not None]
@@ -199,23 +208,19 @@ class _RenderedText:
         self._source = source
         self._variables = variables
         self._piece_starts = [0, *itertools.accumulate(map(len, output.pieces[:-1]))]
-        self._line_starts = [0, *(match.end() for match in YAML_BREAK.finditer(self.text))]
-
-    def _find_offset(self, mark: Any) -> int:
-        offset: int = self._line_starts[min(mark.line, len(self._line_starts) - 1)] + mark.column
-        return offset
+        self._line_starts = [0, *map(re.Match.end, YAML_BREAK.finditer(self.text))]
+        self._line_starts += self._line_starts[-1:]  # the end of a text without a last break is on a further line
 
     def locate(self, start_mark: Any, end_mark: Any) -> tuple[Origin, tuple[tuple[str, Node], ...]]:
-        start = self._find_offset(start_mark)
+        start = self._line_starts[start_mark.line] + start_mark.column
         first = bisect.bisect_right(self._piece_starts, start) - 1
         part = self._parts[first]
         offset = part.offset if isinstance(part, Interpolation) else part.offset + start - self._piece_starts[first]
-        last = bisect.bisect_left(self._piece_starts, self._find_offset(end_mark), first)
-        used = {
-            name: self._variables[name]
-            for part in self._parts[first:last]
-            if isinstance(part, Interpolation)
-            for name in part.names
-            if name in self._variables
-        }
+        last = bisect.bisect_left(self._piece_starts, self._line_starts[end_mark.line] + end_mark.column, first)
+        used = {}
+        for part in self._parts[first:last]:
+            if isinstance(part, Interpolation):
+                for name in part.names:
+                    if name in self._variables:
+                        used[name] = self._variables[name]
         return self._source.find_origin(offset), tuple(used.items())

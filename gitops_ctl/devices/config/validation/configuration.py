@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterator
 from functools import cache
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
@@ -15,6 +15,9 @@ from gitops_ctl.devices.yang.tables.table import TableSet
 from gitops_ctl.documents.diagnostic import Severity
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 from gitops_ctl.documents.shape import ObjectDiagnostic
+
+if TYPE_CHECKING:
+    from gitops_ctl.devices.yang.tables.repeated import RepeatedValidator
 
 _RESOLVE_HINT: Final = "keep it in raw data and commit what `gitops-ctl nac resolve` writes"
 
@@ -30,9 +33,15 @@ _TAG: Final = re.compile(r"^!env |^!vault|\$ANSIBLE_VAULT;")
 
 
 def check_mapping(
-    configuration: JsonObject, *, secret_pointers: Collection[str], profile: DeviceProfile, mistyped: Severity = "error"
+    configuration: JsonObject,
+    *,
+    secret_pointers: Collection[str],
+    profile: DeviceProfile,
+    mistyped: Severity = "error",
+    validator: "RepeatedValidator | None" = None,
 ) -> list[ObjectDiagnostic]:
     """Return the errors and warnings of the mapping tables. `mistyped` is for a secret that cannot be of its type."""
+    validate = validator.validate if validator else validate_configuration
     return [
         ObjectDiagnostic(
             ErrorCode.CONFIGURATION_INVALID,
@@ -41,9 +50,7 @@ def check_mapping(
             diagnostic.hint,
             diagnostic.severity,
         )
-        for diagnostic in validate_configuration(
-            configuration, profile, secret_pointers=tuple(secret_pointers), mistyped=mistyped
-        )
+        for diagnostic in validate(configuration, profile, secret_pointers=tuple(secret_pointers), mistyped=mistyped)
     ]
 
 

@@ -1,10 +1,12 @@
 """Validates resolved raw data and reports each diagnostic at its position in the raw files."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.system.forks import count_processes, map_slices
+from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.driver import read_profile
 from gitops_ctl.devices.config.validation.configuration import (
     check_literal_secrets,
@@ -12,12 +14,15 @@ from gitops_ctl.devices.config.validation.configuration import (
     check_release,
     find_unresolved_values,
 )
+from gitops_ctl.devices.yang.tables.repeated import RepeatedValidator
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.nac.model import Origin, ResolvedDevice, ResolvedProject, build_problem
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _SECRET_HINT: Final = "write `!env NAME` instead, and put the value into the Secret under the key NAME"  # noqa: S105
 _NAMED_DEVICES: Final = 3
+_DEVICES_PER_PROCESS: Final = 100
+"""Each process loads the tables and the YANG facts, which takes as long as validating about that many."""
 _RELEASE: Final = "/yang_profile/release"
 
 
@@ -27,9 +32,10 @@ def validate_project(project: ResolvedProject) -> list[Diagnostic]:
     A line of a group or template is reported once, with the devices that it affects.
     """
     by_origin: dict[tuple[object, ...], tuple[Diagnostic, dict[str, None]]] = {}
-    for device in project.devices:
-        for diagnostic in _validate_device(device):
-            origin = _find_origin(device, diagnostic.pointer)
+    processes = count_processes(len(project.devices) // _DEVICES_PER_PROCESS)
+    found = map_slices(_validate_devices, project.devices, processes=processes)
+    for device, diagnostics in zip(project.devices, found, strict=True):
+        for diagnostic, origin in diagnostics:
             # Messages may quote values that differ by device; the last step distinguishes diagnostics on one line.
             key = (origin, diagnostic.code, diagnostic.severity, _find_last_key(diagnostic.pointer))
             if key not in by_origin:
@@ -47,13 +53,22 @@ def validate_project(project: ResolvedProject) -> list[Diagnostic]:
     return list(sort_diagnostics([*project.problems, *problems]))
 
 
-def _validate_device(device: ResolvedDevice) -> Iterator[ObjectDiagnostic]:
+@pause_gc()
+def _validate_devices(devices: Sequence[ResolvedDevice]) -> list[list[tuple[ObjectDiagnostic, Origin]]]:
+    validator = RepeatedValidator()
+    return [
+        [(found, _find_origin(device, found.pointer)) for found in _validate_device(device, validator)]
+        for device in devices
+    ]
+
+
+def _validate_device(device: ResolvedDevice, validator: RepeatedValidator) -> Iterator[ObjectDiagnostic]:
     configuration, secrets = device.configuration, frozenset(device.secret_pointers)
     profile = read_profile(device.declared_profile)
     # A Sync rejects a literal `${`, so no file with one may be written.
     diagnostics = [
         *find_unresolved_values(configuration),
-        *check_mapping(configuration, secret_pointers=secrets, profile=profile),
+        *check_mapping(configuration, secret_pointers=secrets, profile=profile, validator=validator),
     ]
     yield from diagnostics
     yield from check_release(profile, _RELEASE)

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Final
 
+from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.config.driver import read_profile
@@ -15,7 +16,6 @@ from gitops_ctl.devices.config.validation.configuration import (
 )
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.documents.parsing.yaml_parser import MAX_PARSE_DIAGNOSTICS
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -37,7 +37,7 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     )
     errors = [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]
     # The warnings about a resolved file are reported at the raw data, where they can be fixed.
-    if errors or SOURCE_ANNOTATION in get_object(document.tree, "metadata", "annotations"):
+    if errors or ANNOTATION_NAC_SOURCE in get_object(document.tree, "metadata", "annotations"):
         return errors[:MAX_PARSE_DIAGNOSTICS]
     diagnostics += check_release(profile, "/spec/yangProfile/release")
     diagnostics += _prefix_pointers(

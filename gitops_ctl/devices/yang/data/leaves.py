@@ -1,7 +1,7 @@
 """Walks the values of a `configuration` mapping."""
 
-from collections.abc import Iterator
-from typing import NamedTuple
+from functools import lru_cache
+from typing import Any, NamedTuple
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 
@@ -15,18 +15,28 @@ class ConfigLeaf(NamedTuple):
     parent: JsonObject
 
 
-def walk_leaves(configuration: JsonObject) -> Iterator[ConfigLeaf]:
-    """Yield every plain value in document order."""
-    return _walk(configuration, "", "", configuration)
+def walk_leaves(configuration: JsonObject) -> list[ConfigLeaf]:
+    """Return every plain value in document order."""
+    leaves: list[ConfigLeaf] = []
+    _walk(configuration, "", "", configuration, leaves)
+    return leaves
 
 
-def _walk(value: JsonValue, pointer: str, path: str, parent: JsonObject) -> Iterator[ConfigLeaf]:
-    if isinstance(value, dict):
-        for key, child in value.items():
-            step = str(key).replace("~", "~0").replace("/", "~1")
-            yield from _walk(child, f"{pointer}/{step}", f"{path}.{key}" if path else str(key), value)
-    elif isinstance(value, (list, tuple)):
-        for position, item in enumerate(value):
-            yield from _walk(item, f"{pointer}/{position}", path, parent)
+def _walk(container: Any, pointer: str, path: str, parent: JsonObject, leaves: list[ConfigLeaf]) -> None:
+    if isinstance(container, dict):
+        parent, steps, children = container, _list_steps(path, *container), container.values()
     else:
-        yield ConfigLeaf(pointer, path, value, parent)
+        steps, children = [(f"/{position}", path) for position in range(len(container))], container
+    for (step, below), child in zip(steps, children, strict=True):
+        if isinstance(child, (dict, list, tuple)):
+            _walk(child, pointer + step, below, parent, leaves)
+        else:
+            leaves.append(ConfigLeaf(pointer + step, below, child, parent))
+
+
+@lru_cache(maxsize=1024, typed=True)
+def _list_steps(path: str, *keys: object) -> list[tuple[str, str]]:
+    """Return the end of the pointer, and the path, of each key. The items of a list mostly have the same keys."""
+    return [
+        ("/" + key.replace("~", "~0").replace("/", "~1"), f"{path}.{key}" if path else key) for key in map(str, keys)
+    ]

@@ -44,6 +44,7 @@ class DataValue:
         used: it had an effect on the result, or was reported.
         expected: valid values at a place that did not accept it.
         needs: a missing key that kept it from having an effect.
+        examined: its text was used for more than to be copied into a leaf; see `repeated`.
     """
 
     text: str
@@ -57,6 +58,7 @@ class DataValue:
     expected: tuple[str, ...] = ()
     unavailable: str = ""
     needs: str = ""
+    examined: bool = False
 
     @property
     def label(self) -> str:
@@ -191,6 +193,12 @@ class DataReader:
         return self._reject_value(
             pointer, f"must be {expected}", suggest_structure(source, shape, self._dialect, is_item=is_item)
         )
+
+
+def read_plain_text(source: str | float | bool) -> str | None:
+    """Return the text of a value that is no secret, if it is a single line that `DataReader` accepts."""
+    text = _format_scalar(source)
+    return text if len(text) <= MAX_VALUE_LENGTH and text.isprintable() and text != SECRET_PLACEHOLDER else None
 
 
 def _format_scalar(value: str | float | bool) -> str:

@@ -11,6 +11,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.data import (
     DataReader,
@@ -41,13 +42,15 @@ def validate_configuration(
     *,
     secret_pointers: Iterable[str] = (),
     mistyped: Literal["error", "warning"] | None = None,
+    copies: dict[str, list[YangNode]] | None = None,
 ) -> list[MappingDiagnostic]:
     """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked.
 
-    `mistyped` is the severity of a secret that cannot be of its type; without it, none is reported.
+    `mistyped` is the severity of a secret that cannot be of its type; without it, none is reported. `copies`
+    receives, by pointer, the leaves of each value that is only copied.
     """
     mask = SecretMask(_get_process_key())
-    root, diagnostics = _render(configuration, dict.fromkeys(secret_pointers), mask, profile)
+    root, diagnostics = _render(configuration, dict.fromkeys(secret_pointers), mask, profile, copies)
     if mistyped:
         diagnostics += (replace(found, severity=mistyped) for found in profile.dialect.find_mistyped_secrets(root))
     return diagnostics
@@ -93,7 +96,11 @@ def _get_process_key() -> bytes:
 
 @pause_gc()
 def _render(
-    configuration: JsonObject, secrets: Mapping[str, str | None], mask: SecretMask, profile: DeviceProfile
+    configuration: JsonObject,
+    secrets: Mapping[str, str | None],
+    mask: SecretMask,
+    profile: DeviceProfile,
+    copies: dict[str, list[YangNode]] | None = None,
 ) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
     dialect, root = profile.dialect, DesiredConfig(profile.schema, mask=mask)
     diagnostics: list[MappingDiagnostic] = []
@@ -107,6 +114,10 @@ def _render(
         if (data := reader.read(configuration[key], table.shape, f"/{key}")) is not None:
             renderer.render(table.variants, data, (), (root,))
             diagnostics.extend(find_unused(data))
+    if copies is not None:
+        for node, value in renderer.writers.items():
+            if not (value.examined or value.secret or value.structured is not None):
+                copies.setdefault(value.pointer, []).append(node.schema)
     diagnostics.extend(_finish_tree(root, profile))
     dialect.finish_rendering(root, profile)
     for *_, parent, secret in root.secret_leaves:

@@ -52,6 +52,12 @@ class _Context:
     read: list[DataValue | DataMapping]
 
     def lookup(self, variable: Variable) -> Data | None:
+        data = self._find(variable)
+        if isinstance(data, DataValue):
+            data.examined = True
+        return data
+
+    def _find(self, variable: Variable) -> Data | None:
         if variable == OWN_VALUE:
             return self.own
         if not variable.is_key:
@@ -107,13 +113,18 @@ class _Context:
 
 
 class TableRenderer:
-    """Writes data into one desired tree and collects the diagnostics."""
+    """Writes data into one desired tree and collects the diagnostics.
+
+    Attributes:
+        writers: the value whose row first set each leaf.
+    """
 
     def __init__(self, root: DesiredConfig, profile: DeviceProfile, diagnostics: list[MappingDiagnostic]) -> None:
         self._root = root
         self._profile = profile
         self._dialect = profile.dialect
         self._diagnostics = diagnostics
+        self.writers: dict[ConfigNode, DataValue] = {}
 
     def render(
         self, variants: Iterable[Row | Group], data: Data, scopes: tuple[DataMapping, ...], base: Cursor
@@ -206,6 +217,7 @@ class TableRenderer:
         context.mark_used()
 
     def _convert(self, converter: Converter, own: DataValue) -> list[DataValue]:
+        own.examined = True
         if own.unknown:
             return [own]
         try:
@@ -214,7 +226,7 @@ class TableRenderer:
             self._report(own.pointer, f"invalid {own.label}: {error}")
             raise _InvalidValue from None
         texts = [result] if isinstance(result, str) else result or []
-        return [DataValue(text, own.pointer, own.shape, secret=own.secret) for text in texts]
+        return [DataValue(text, own.pointer, own.shape, secret=own.secret, examined=True) for text in texts]
 
     def _write_row(self, row: Row, context: _Context, base: Cursor) -> None:
         own = context.own
@@ -224,7 +236,10 @@ class TableRenderer:
             text = text.rstrip("\r\n")
         cursor = self._resolve_path(row.path, context, base, entry=(text, sources))
         node = cursor[-1]
-        if node.schema.kind == "leaf" and node.schema.has_value:
+        is_copy = node.schema.kind == "leaf" and node.schema.has_value
+        own.examined |= not is_copy or node.exists or row.write_only
+        if is_copy:
+            self.writers.setdefault(node, own).examined |= node.exists
             text = self._check_value(node.schema, text, sources or [own], multiline=row.multiline)
             if node.exists and normalize_value(node.schema, node.value) != normalize_value(node.schema, text):
                 other = describe_pointer(node.pointer)

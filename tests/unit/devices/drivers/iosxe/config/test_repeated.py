@@ -1,0 +1,77 @@
+"""`RepeatedValidator` returns what rendering returns."""
+
+import pytest
+
+from gitops_ctl.devices.drivers.iosxe.config.dialect import TABLES
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.yang.data.leaves import walk_leaves
+from gitops_ctl.devices.yang.tables import repeated
+from gitops_ctl.devices.yang.tables.engine import validate_configuration
+from gitops_ctl.devices.yang.tables.repeated import RepeatedValidator
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+from tools.conformance.row_cases import generate_cases
+
+PROFILE = Profile("17.18")
+
+
+def build_switch(*, second="1/0/2", **port):
+    ports = [{"type": "GigabitEthernet", "id": name, "description": "a", "mtu": 1500} for name in ("1/0/1", second)]
+    return {"interfaces": {"ethernets": [ports[0] | port, ports[1]]}}
+
+
+def test_a_configuration_that_differs_only_in_copied_values_is_not_rendered(monkeypatch):
+    validator = RepeatedValidator()
+    assert validator.validate(build_switch(), PROFILE) == []
+    monkeypatch.setattr(repeated, "validate_configuration", None)
+    assert validator.validate(build_switch(description="b", mtu=9000), PROFILE) == []
+
+
+@pytest.mark.parametrize(
+    ("configuration", "options"),
+    [
+        (build_switch(mtu=1), {}),
+        (build_switch(description="a\nb"), {}),
+        (build_switch(description=SECRET_PLACEHOLDER), {}),
+        (build_switch(second="1/0/1"), {}),
+        (build_switch(), {"secret_pointers": ["/interfaces/x"]}),
+    ],
+    ids=["range", "line break", "placeholder", "duplicate", "secret"],
+)
+def test_an_error_is_found_after_a_similar_configuration_was_accepted(configuration, options):
+    validator = RepeatedValidator()
+    validator.validate(build_switch(), PROFILE)
+    assert (
+        validator.validate(configuration, PROFILE, **options)
+        == validate_configuration(configuration, PROFILE, **options)
+        != []
+    )
+
+
+def test_two_values_for_one_leaf_are_compared_again():
+    def build(other):
+        return build_switch(ipv6={"addresses": [{"prefix": "2001:db8::/64", "eui_64": True, "eui64": other}]})
+
+    validator = RepeatedValidator()
+    for configuration in (build(True), build(False)):
+        assert validator.validate(configuration, PROFILE) == validate_configuration(configuration, PROFILE)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "key", [key if key in ("ntp", "line") else pytest.param(key, marks=pytest.mark.soak) for key in TABLES.keys]
+)
+def test_every_row_agrees_with_rendering_when_one_value_changes(key):
+    for case in generate_cases(key, lambda _: {}, PROFILE):
+        validator, configuration = RepeatedValidator(), case.build_configuration()
+        validator.validate(configuration, PROFILE, mistyped="error")
+        for leaf in walk_leaves(configuration):
+            name = leaf.pointer.rpartition("/")[2]
+            if name not in leaf.parent:
+                continue
+            for other in {bool: [not leaf.value], int: [0, 7, 2**40]}.get(
+                type(leaf.value), ["x", "7", "192.0.2.9", ""]
+            ):
+                leaf.parent[name] = other
+                expected = validate_configuration(configuration, PROFILE, mistyped="error")
+                assert validator.validate(configuration, PROFILE, mistyped="error") == expected, configuration
+            leaf.parent[name] = leaf.value
