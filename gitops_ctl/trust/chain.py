@@ -37,6 +37,7 @@ from gitops_ctl.core.lru import LruCache
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_first_parents
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.trust.attribution.introducers import KnownOrigins
 from gitops_ctl.trust.budget import BudgetExhausted, CommitBudget
 from gitops_ctl.trust.changes.fast_path import FAST_PATH_CACHE_SIZE, FastPath, FastPathCache
 from gitops_ctl.trust.policy.cache import PolicyCache, PolicyReader
@@ -99,6 +100,8 @@ class VerdictCache:
         self.passed: LruCache[tuple[str, str], str] = LruCache(8)
         """The newest re-verified first-parent commit, by (cache key, root)."""
         self.recoveries: RecoveryCache = LruCache(8)
+        self.origins: LruCache[tuple[str, str], KnownOrigins] = LruCache(1)
+        """The results of the last provenance, by (root, policy path)."""
         self.search = SearchProgress()
         self._merge: tuple[str, str] = ("", "")
         self._done: set[str] = set()

@@ -153,6 +153,9 @@ def _get_provenance(
             (root, commit, replace(provenance, request=request, authority=audit.audit())),
             frozenset(evidence.used),
         )
+        # The first run may read a long history, which must not fill the cache of the Syncs. Later commits change files
+        # that the Syncs have parsed or soon will, and those of a whole fleet do not fit into the verifier's own cache.
+        caches.verdicts.documents = caches.documents
         caches.has_resolved_files = any(
             get_str(document.tree, "metadata", "annotations", ANNOTATION_NAC_SOURCE) for document in documents
         )

@@ -55,9 +55,13 @@ def build_provenance(
         store, request=request, cache=cache, graph=graph, revoked=newest.revoked if newest is not None else ()
     )
     verifier.scope = replace(verifier.scope, is_accepted=True)
-    builder = _Builder(store, verifier=verifier, graph=graph, blobs=blobs, newest=newest)
+    scope = (request.root.commit, request.policy_path)
+    known = cache.origins.get(scope) or {}
+    introducers = IntroducerFinder(store, documents=blobs, graph=graph, policies=verifier.policies, known=known)
+    builder = _Builder(store, verifier=verifier, graph=graph, introducers=introducers, newest=newest)
     for document in documents:
         builder.add(document, commit=commit)
+    cache.origins.put(scope, introducers.found)
     return Provenance(builder.fields, builder.void, frozenset(builder.lost), request.root.commit)
 
 
@@ -94,7 +98,7 @@ class _Builder:
         *,
         verifier: CommitVerifier,
         graph: MergeGraph,
-        blobs: BlobDocuments,
+        introducers: IntroducerFinder,
         newest: TrustPolicy | None,
     ) -> None:
         self.fields: dict[tuple[DocumentKey, str], FieldOrigin] = {}
@@ -104,7 +108,7 @@ class _Builder:
         self._verifier = verifier
         self._graph = graph
         self._newest = newest
-        self._introducers = IntroducerFinder(store, documents=blobs, graph=graph, policies=verifier.policies)
+        self._introducers = introducers
         self._history = FileHistory(store, graph)
 
     def add(self, document: Document, *, commit: str) -> None:

@@ -4,8 +4,9 @@ Values are traced by document identity, so a move (see `changes.moves`) keeps it
 follows the first parent that has the same value. A value that predates the pinned root, or is in it, has no introducer.
 """
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from typing import TypeAlias
 
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.ids import ObjectId
@@ -18,6 +19,9 @@ from gitops_ctl.trust.changes.model import get_value
 from gitops_ctl.trust.changes.moves import Declarations, find_moves
 from gitops_ctl.trust.policy.cache import PolicyReader
 from gitops_ctl.trust.verify.merge_graph import MergeGraph
+
+KnownOrigins: TypeAlias = Mapping[tuple[ObjectId, str, str, str], tuple[str, str] | None]
+"""Results of `find_origin`, by document, pointer, commit and path."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,11 +41,22 @@ class IntroducerFinder:
         documents: loads the documents in a file.
         graph: the commits above the pinned root. A trace ends where it leaves them.
         policies: the policy of each commit, which decides what counts as a move.
+        known: `found` of an earlier finder with the same root and policy path. Without it, each new commit would have
+            every traced field followed back to its origin again, through every version of its file. A result holds for
+            any tip that has its commit on the first-parent line, because the history below that commit is the same.
     """
 
     def __init__(
-        self, store: ObjectStore, *, documents: BlobDocuments, graph: MergeGraph, policies: PolicyReader
+        self,
+        store: ObjectStore,
+        *,
+        documents: BlobDocuments,
+        graph: MergeGraph,
+        policies: PolicyReader,
+        known: KnownOrigins | None = None,
     ) -> None:
+        self.found: dict[tuple[ObjectId, str, str, str], tuple[str, str] | None] = {}
+        self._known = known
         self._store = store
         self._documents = documents
         self._graph = graph
@@ -61,24 +76,38 @@ class IntroducerFinder:
             path: the document's file in `commit`.
             commit: where the trace starts.
         """
-        trail = self.trace(name, pointer, path=path, commit=commit)
-        return trail[-1] if trail else None
+        origin = None
+        for step in self._walk(name, pointer, path=path, commit=commit):
+            origin = step
+            if (
+                step
+                and self._known
+                and (key := (name, pointer, *step)) in self._known
+                and step[0] in self._graph.mainline
+            ):
+                origin = self._known[key]
+                break
+        if self._known is not None and commit in self._graph.mainline:
+            self.found[name, pointer, commit, path] = origin
+        return origin
 
     def trace(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> list[tuple[str, str]]:
         """Return (commit, path) from `commit` back to the introducer; empty if there is none."""
-        version = self._find_version(name, pointer, path=path, commit=commit)
-        trail: list[tuple[str, str]] = []
+        trail = list(self._walk(name, pointer, path=path, commit=commit))
+        return [step for step in trail if step] if trail[-1] else []
+
+    def _walk(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> Iterator[tuple[str, str] | None]:
+        """Yield each (commit, path) before its file is read, and at the end None if the walk reaches the root."""
+        version = None
         while commit in self._graph.above_root:
-            trail.append((commit, version.path if version is not None else path))
-            earlier = (
-                self._find_same_in_parents(name, pointer, version=version, child=commit)
-                if version is not None
-                else None
-            )
-            if earlier is None:
-                return trail
+            yield commit, path
+            version = version or self._find_version(name, pointer, path=path, commit=commit)
+            earlier = version and self._find_same_in_parents(name, pointer, version=version, child=commit)
+            if not earlier:
+                return
             commit, version = earlier
-        return []
+            path = version.path
+        yield None
 
     def find_merged_origins(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> dict[str, str]:
         """Return the introducing commit and, if it is a merge, those on its sides, each with its path.

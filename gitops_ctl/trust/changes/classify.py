@@ -89,22 +89,15 @@ class BlobDocuments:
         """
         if entry is None or not entry.is_file or not (is_document_name(path) or path == self._policy_path):
             return _EMPTY
-        blob = entry.id
-
-        def read() -> bytes:
-            virtual = self._virtual_blobs.get(blob)
-            if (self._store.size(blob) if virtual is None else len(virtual)) > self._limits.file_bytes:
-                raise _TooLargeError
-            return self._store.blob(blob) if virtual is None else virtual
-
-        try:
-            return self._cache.load(file=path, blob=blob, read=read, limits=self._limits)
-        except _TooLargeError:
+        blob, virtual = entry.id, self._virtual_blobs.get(entry.id)
+        # Before the cache is asked: other readers store an error for such a file, and no verdict may depend on them.
+        if (self._store.size(blob) if virtual is None else len(virtual)) > self._limits.file_bytes:
             return _EMPTY
 
+        def read() -> bytes:
+            return self._store.blob(blob) if virtual is None else virtual
 
-class _TooLargeError(Exception):
-    """The file is too large to read."""
+        return self._cache.load(file=path, blob=blob, read=read, limits=self._limits)
 
 
 @dataclass(frozen=True, slots=True)

@@ -124,3 +124,15 @@ def test_the_clone_of_a_consent_is_introduced_by_the_commit_that_clones_it(
         agreed,
         copied,
     )
+
+
+def test_a_changed_file_is_parsed_once_for_the_verdict_the_provenance_and_the_syncs(
+    tmp_path: Path, team: Team, caches: SourceCaches
+) -> None:
+    scenario = TrustScenario.begin(tmp_path / "repo", team.policy(ROLES), files={FILE: cluster("enabled")})
+    judged(scenario, caches)
+    shared, own = caches.documents, caches.verdicts.documents
+    before = sum(cache.parsed for cache in {shared, own})
+    tip = scenario.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["bob"])
+    assert judged(scenario, caches).verdict.accepted == tip
+    assert sum(cache.parsed for cache in {shared, own}) == before + 1

@@ -7,7 +7,7 @@ import pytest
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.loader import DocumentKey
-from gitops_ctl.documents.revision_cache import load_set
+from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.trust.attribution.build import build_provenance, find_last_change
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.provenance import Provenance
@@ -97,6 +97,30 @@ def test_a_value_that_was_changed_and_brought_back_is_introduced_again(told: Tru
     result = provenance(told).get(IN_FILE, "/spec/approval")
     assert result is not None
     assert result.commit == last
+
+
+def test_a_later_commit_is_traced_only_as_far_as_the_last_provenance(told: TrustScenario, team: Team) -> None:
+    def commit(value: int, comment: int, signer: str) -> str:
+        text = f"# {comment}\n{rollout(plan={'a': 1}, approval={'x': value})}"
+        return told.repo.commit({"clusters/r.yaml": text}, signer=team[signer])
+
+    def find_commit() -> str:
+        result = provenance(told).get(IN_FILE, "/spec/approval")
+        assert result is not None
+        return result.commit
+
+    told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
+    approved = commit(1, 0, "bob")
+    for comment in range(1, 12):
+        commit(1, comment, "ann")
+    assert find_commit() == approved
+    commit(1, 12, "ann")
+    told.cache.documents = DocumentCache()
+    assert find_commit() == approved
+    assert told.cache.documents.parsed < 12
+    commit(2, 12, "bob")
+    restored = commit(1, 12, "bob")
+    assert find_commit() == restored
 
 
 def test_an_introducer_is_found_through_the_merge_that_brought_it_in(told: TrustScenario, team: Team) -> None:
