@@ -1,5 +1,5 @@
 """Entry points of the manager, the workers and the pull request check."""
 
-from gitops_ctl.kube.telemetry.plain_structlog import import_structlog_without_rich
+from gitops_ctl.core.system.imports import import_without
 
-import_structlog_without_rich()
+import_without("structlog", "rich")  # 5 MiB for tracebacks that we never print

@@ -4,6 +4,7 @@ They need no leader election: a device has one Pod in each plane, and its writes
 """
 
 import asyncio
+import gc
 import re
 from collections import Counter
 from collections.abc import Callable, Mapping
@@ -17,6 +18,7 @@ from gitops_ctl.app.device_worker_settings import SPOOL_LIMIT, DeviceWorkerSetti
 from gitops_ctl.app.lifecycle import run_unless_shutdown, run_until_shutdown
 from gitops_ctl.cli.run.device_options import NetworkType, limit_networks
 from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
+from gitops_ctl.core.system.imports import import_without
 from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
@@ -39,6 +41,7 @@ log = get_logger(__name__)
 F = TypeVar("F", bound=Callable[..., Any])
 
 _DIGEST: Final = re.compile(r"sha256:[0-9a-f]{64}")
+_GC_THRESHOLDS: Final = (10_000, 20, 20)
 
 
 def _seconds_option(name: str, default: float, help_text: str, *, minimum: float = 0.1) -> Callable[[F], F]:
@@ -157,8 +160,12 @@ async def run_worker(settings: DeviceWorkerSettings) -> int:
     Raises:
         GitopsError: no cluster is configured, the token is not bound to a Pod, or the journal is unusable.
     """
+    import_without("paramiko", "invoke")  # 2 MiB for SSH configuration files, which we never read
     from gitops_ctl.app import device_worker  # noqa: PLC0415 - the clients of devices are not needed for a help text
 
+    # Configuration trees have no cycles, yet at the default thresholds a sixth of a change would go into scanning them.
+    gc.freeze()
+    gc.set_threshold(*_GC_THRESHOLDS)
     shutdown = watch_shutdown_signals()
     config = await load_cluster(settings.kubeconfig, settings.context, allow_exec=False)
     async with KubeClient(config, component=f"device-worker-{settings.plane}") as client:

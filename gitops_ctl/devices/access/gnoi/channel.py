@@ -4,17 +4,18 @@ The connection is verified before any request is sent. A channel serves one phas
 reboot. Library retries and proxies from the environment are disabled.
 """
 
+from __future__ import annotations
+
 import asyncio
 import os
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from typing import Final
 
-import grpc
-
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Unavailable
+from gitops_ctl.devices.access.gnoi.libraries import grpc
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.tls_probe import ProbeResult, TlsReason, probe_tls
 

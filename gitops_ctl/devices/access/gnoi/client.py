@@ -4,16 +4,14 @@ A session is one connection for one phase. The caller opens it, writes a claim, 
 over it. Read calls raise errors; mutating calls return a `CallOutcome` and are never retried.
 """
 
+from __future__ import annotations
+
 import enum
 from collections.abc import AsyncIterator
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import dataclass
-from typing import Final, Protocol, TypeVar
+from typing import TYPE_CHECKING, Final, Protocol, TypeVar
 
-import grpc
-from google.protobuf.message import Message
-
-from gitops_ctl.api.proto.gnoi.os import os_pb2, os_pb2_grpc
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import InternalError
 from gitops_ctl.devices.access.gnoi.channel import CONNECT_S, PROBE_S, GnoiUnavailable, open_gnoi_channel
@@ -25,12 +23,16 @@ from gitops_ctl.devices.access.gnoi.errors import (
     sanitize_version,
 )
 from gitops_ctl.devices.access.gnoi.install_stream import ImageContent, InstallLimits, InstallParameters, InstallStream
+from gitops_ctl.devices.access.gnoi.libraries import grpc, os_pb2, os_pb2_grpc
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
 from gitops_ctl.devices.access.timeouts import run_with_timeout
 
-M = TypeVar("M", bound=Message)
-Q = TypeVar("Q", bound=Message)
+if TYPE_CHECKING:
+    from google.protobuf.message import Message
+
+M = TypeVar("M", bound="Message")
+Q = TypeVar("Q", bound="Message")
 
 READ_TIMEOUT_S: Final = 30.0
 RESPONSE_TIMEOUT_S: Final = 180.0
@@ -45,13 +47,6 @@ class StandbyState(enum.Enum):
     UNAVAILABLE = "Unavailable"
     READY = "Ready"
     UNKNOWN = "Unknown"
-
-
-_STANDBY_STATES: Final = {
-    os_pb2.StandbyState.UNSUPPORTED: StandbyState.UNSUPPORTED,
-    os_pb2.StandbyState.NON_EXISTENT: StandbyState.NON_EXISTENT,
-    os_pb2.StandbyState.UNAVAILABLE: StandbyState.UNAVAILABLE,
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -215,7 +210,12 @@ def _parse_standby(response: os_pb2.VerifyStandby, *, secrets: tuple[str, ...]) 
             )
             return StandbySupervisor(StandbyState.READY, *texts)
         case "standby_state":
-            return StandbySupervisor(_STANDBY_STATES.get(response.standby_state.state, StandbyState.UNKNOWN))
+            states = {
+                os_pb2.StandbyState.UNSUPPORTED: StandbyState.UNSUPPORTED,
+                os_pb2.StandbyState.NON_EXISTENT: StandbyState.NON_EXISTENT,
+                os_pb2.StandbyState.UNAVAILABLE: StandbyState.UNAVAILABLE,
+            }
+            return StandbySupervisor(states.get(response.standby_state.state, StandbyState.UNKNOWN))
     return StandbySupervisor(StandbyState.UNKNOWN)
 
 

@@ -1,35 +1,34 @@
 """Maps the gRPC status of a gNOI call to an error or a `CallOutcome`."""
 
+from __future__ import annotations
+
 import re
 from typing import Final
-
-import grpc
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.devices.access.gnoi.channel import GnoiUnavailable
+from gitops_ctl.devices.access.gnoi.libraries import grpc
 from gitops_ctl.devices.access.outcome import CallRejected, CallUnknown
 
 NOT_PROVISIONED: Final = "NOT_PROVISIONED"
-UNIMPLEMENTED: Final = grpc.StatusCode.UNIMPLEMENTED.name
+UNIMPLEMENTED: Final = "UNIMPLEMENTED"
 """`CallRejected.kind` for a device that does not implement the call."""
 _MAX_TEXT_LENGTH: Final = 400
 _MAX_VERSION_LENGTH: Final = 128
-_NOT_STARTED_CODES: Final = frozenset(
-    (
-        grpc.StatusCode.UNAUTHENTICATED,
-        grpc.StatusCode.PERMISSION_DENIED,
-        grpc.StatusCode.UNIMPLEMENTED,
-        grpc.StatusCode.INVALID_ARGUMENT,
-        grpc.StatusCode.FAILED_PRECONDITION,
-        grpc.StatusCode.NOT_FOUND,
-    )
+_NOT_STARTED_CODES: Final = (
+    "UNAUTHENTICATED",
+    "PERMISSION_DENIED",
+    UNIMPLEMENTED,
+    "INVALID_ARGUMENT",
+    "FAILED_PRECONDITION",
+    "NOT_FOUND",
 )
 """These codes prove that the device did not start the operation."""
 
-_UNAVAILABLE_CODES: Final = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED, grpc.StatusCode.CANCELLED)
-_AUTH_CODES: Final = (grpc.StatusCode.UNAUTHENTICATED, grpc.StatusCode.PERMISSION_DENIED)
+_UNAVAILABLE_CODES: Final = ("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED")
+_AUTH_CODES: Final = ("UNAUTHENTICATED", "PERMISSION_DENIED")
 _UNPROVISIONED: Final = re.compile(r"\bnot (?:yet |been )*provisioned|unprovisioned|bootstrapping", re.IGNORECASE)
 """IOS-XE reports "Device has not been provisioned", with or without a period."""
 
@@ -65,12 +64,12 @@ def build_read_error(
     code, details = error.code(), sanitize_text(error.details() or "", secrets=secrets)
     if _is_unprovisioned(details):
         return GnoiNotProvisioned(f"{method}: the device is not provisioned for gNOI: {details}", subject=subject)
-    if code in _UNAVAILABLE_CODES:
+    if code.name in _UNAVAILABLE_CODES:
         cause = "timed out" if code is grpc.StatusCode.DEADLINE_EXCEEDED else details
         return GnoiUnavailable(f"{method}: the device does not respond: {cause}", subject=subject)
     if code is grpc.StatusCode.UNIMPLEMENTED:
         return GnoiUnsupported(f"{method}: the device does not support this call", subject=subject)
-    if code in _AUTH_CODES:
+    if code.name in _AUTH_CODES:
         message = f"{method}: the device denied access to this account: {details}"
         return BlockedError(message, code=ErrorCode.GNOI_NOT_AUTHORISED, subject=subject)
     return build_response_error(f"{method}: the device returned {code.name}: {details}", subject=subject)
@@ -86,7 +85,7 @@ def classify_rpc_error(
 ) -> CallRejected | CallUnknown:
     """Return the outcome of a failed mutating call: unknown, unless the status proves it never began."""
     code, details = error.code(), sanitize_text(error.details() or "", secrets=secrets)
-    if code in _NOT_STARTED_CODES:
+    if code.name in _NOT_STARTED_CODES:
         kind = NOT_PROVISIONED if _is_unprovisioned(details) else code.name
         return CallRejected(kind, f"{method}: the device returned {code.name}: {details}", sent_bytes)
     return CallUnknown(f"the reply to {method} is lost: {code.name} {details}".strip(), sent_bytes)

@@ -5,6 +5,8 @@ only as fast as the device accepts it, with one chunk in memory at a time. The c
 and the end of the transfer is sent only if it matches the plan. Nothing is ever sent twice.
 """
 
+from __future__ import annotations
+
 import asyncio
 import enum
 import hashlib
@@ -12,12 +14,10 @@ from collections.abc import AsyncIterator, Callable
 from dataclasses import dataclass, replace
 from typing import Final, Protocol, TypeAlias
 
-import grpc
-
-from gitops_ctl.api.proto.gnoi.os import os_pb2
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.gnoi.errors import classify_rpc_error, sanitize_text, sanitize_version
+from gitops_ctl.devices.access.gnoi.libraries import grpc, os_pb2
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
 from gitops_ctl.devices.access.timeouts import run_with_timeout
@@ -216,7 +216,7 @@ class InstallStream:
     async def _write(self, message: os_pb2.InstallRequest) -> None:
         await run_with_timeout(self._call.write(message), seconds=STALL_TIMEOUT_S, clock=self._clock)
 
-    async def _close_gracefully(self, sender: "asyncio.Task[CallOutcome | None]") -> None:
+    async def _close_gracefully(self, sender: asyncio.Task[CallOutcome | None]) -> None:
         """Let the device close the stream after its result; some treat a cancelled stream as an abort."""
         if self._phase is _Phase.SENDING:
             # A result in the middle of the content is an error, and the device has already closed the stream.

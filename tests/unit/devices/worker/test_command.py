@@ -64,6 +64,11 @@ def test_wrong_options_are_refused(arguments: list[str], message: str, monkeypat
 
 
 @pytest.mark.slow
+def test_a_worker_loads_grpc_only_for_its_first_gnoi_session():
+    loaded = "import sys, gitops_ctl.app.device_worker; print(sorted({'grpc', 'google.protobuf'} & set(sys.modules)))"
+    assert subprocess.run([sys.executable, "-c", loaded], capture_output=True, text=True, check=True).stdout == "[]\n"
+
+
 def test_only_a_running_worker_loads_the_clients_of_devices():
     loaded = "import sys, gitops_ctl.cli.run.cluster_worker; print(sorted({'grpc', 'ncclient', 'paramiko'} & set(sys.modules)))"
     done = subprocess.run([sys.executable, "-c", loaded], capture_output=True, text=True, check=True)

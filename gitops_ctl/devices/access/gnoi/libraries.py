@@ -1,0 +1,16 @@
+"""gRPC and the gNOI messages, which take 10 MiB and are loaded with the first session. Do not use them at import time."""
+
+from typing import TYPE_CHECKING
+
+from gitops_ctl.core.system.imports import DeferredModule
+
+__all__ = ["grpc", "os_pb2", "os_pb2_grpc"]
+
+if TYPE_CHECKING:
+    import grpc
+
+    from gitops_ctl.api.proto.gnoi.os import os_pb2, os_pb2_grpc
+else:
+    grpc = DeferredModule("grpc")
+    os_pb2 = DeferredModule("gitops_ctl.api.proto.gnoi.os.os_pb2")
+    os_pb2_grpc = DeferredModule("gitops_ctl.api.proto.gnoi.os.os_pb2_grpc")
