@@ -6,6 +6,7 @@ logic works on plain values.
 """
 
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from itertools import pairwise
 from types import FunctionType
@@ -157,9 +158,9 @@ def parse(model: type[K], obj: JsonObject, *, code: ErrorCode = ErrorCode.SCHEMA
     Raises:
         Refused: with `code`; the message lists each invalid field by path, and the subject names the object.
     """
-    cleaned = obj if issubclass(model, StrictModel) else _without_nulls(obj)
     try:
-        return model.model_validate_json(canonical_json(cleaned), by_alias=True, by_name=False)
+        text = canonical_json(obj) if issubclass(model, StrictModel) else _encode_without_nulls(obj)
+        return model.model_validate_json(text, by_alias=True, by_name=False)
     except ValidationError as error:
         raise Refused(_format_errors(error), code=code, subject=_format_subject(obj)) from None
     except ValueError as error:
@@ -181,6 +182,14 @@ def digest_spec(model: type[K], obj: JsonObject) -> str:
     """
     spec = parse_or_none(model, get_object(obj, "spec"))
     return digest(spec.to_dict()) if spec is not None else ""
+
+
+def _encode_without_nulls(obj: JsonObject) -> bytes:
+    """Most objects have no null, and encoding one is much faster than walking it."""
+    with suppress(TypeError):  # a mapping that is no dict
+        if b"null" not in (text := canonical_json(obj)):
+            return text
+    return canonical_json(_without_nulls(obj))
 
 
 def _without_nulls(obj: JsonObject) -> dict[str, JsonValue]:

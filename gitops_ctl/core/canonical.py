@@ -7,12 +7,17 @@ significant.
 
 import hashlib
 import json
+import re
 from collections.abc import Iterable
 
 from gitops_ctl.core.json_value import JsonValue
 
 MAX_SAFE_INTEGER = 2**53
 """The largest integer that every JSON parser represents exactly."""
+
+_encode = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode
+_INTEGRAL_FLOAT = re.compile(r"\.0(?:[,\]}]|\Z)")
+"""How every safe integer ends that was encoded as a float. Few values have one, and only those are walked in Python."""
 
 
 def canonical_json(value: JsonValue) -> bytes:
@@ -21,9 +26,8 @@ def canonical_json(value: JsonValue) -> bytes:
     Raises:
         ValueError: the value contains NaN or an infinity, which JSON cannot represent.
     """
-    return json.dumps(
-        _normalize_floats(value), sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False
-    ).encode()
+    text = _encode(value)
+    return (_encode(_normalize_floats(value)) if _INTEGRAL_FLOAT.search(text) else text).encode()
 
 
 def _normalize_floats(value: JsonValue) -> JsonValue:

@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.validation.configuration import (
     find_unresolved,
 )
 from gitops_ctl.devices.yang.data.leaves import walk_leaves
+from gitops_ctl.devices.yang.tables.repeated import RepeatedValidator
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.documents.parsing.yaml_parser import MAX_PARSE_DIAGNOSTICS
@@ -22,6 +23,8 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _INLINE: Final = "/spec/source/inline"
 _SECRET_HINT: Final = f'write "{SECRET_PLACEHOLDER}" instead, and refer to a Secret in spec.secretRefs'
+_VALIDATOR: Final = RepeatedValidator(limit=50_000)
+"""No device of a commit is applied until all are validated. The limit keeps this to a few MiB."""
 
 
 def check_spec(document: Document) -> list[ObjectDiagnostic]:
@@ -33,7 +36,7 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     diagnostics = diagnostics or list(_check_secret_refs(document.tree, configuration))
     # A Sync must still apply the commits that it has accepted. The worker never sends a mistyped secret.
     diagnostics = diagnostics or _prefix_pointers(
-        check_mapping(configuration, secret_pointers=secrets, profile=profile, mistyped="warning")
+        check_mapping(configuration, secret_pointers=secrets, profile=profile, mistyped="warning", validator=_VALIDATOR)
     )
     errors = [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]
     # The warnings about a resolved file are reported at the raw data, where they can be fixed.

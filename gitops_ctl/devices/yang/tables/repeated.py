@@ -7,6 +7,7 @@ accepted one in all else therefore has the same warnings, provided that its copi
 configuration is rendered, so every error comes from the renderer.
 """
 
+import sys
 from collections.abc import Hashable, Iterable
 from typing import Any, Literal, TypeAlias
 
@@ -25,9 +26,10 @@ _Accepted: TypeAlias = dict[tuple[Any, ...], tuple[list[Any], list[MappingDiagno
 
 
 class RepeatedValidator:
-    """Remembers the configurations that it has accepted, so keep it no longer than the data."""
+    """Remembers the configurations that it has accepted, up to about `limit` values. Threads may share it."""
 
-    def __init__(self) -> None:
+    def __init__(self, limit: int = sys.maxsize) -> None:
+        self._limit, self._size = limit, 0
         self._known: dict[Hashable, dict[_Targets, _Accepted]] = {}
 
     def validate(
@@ -43,10 +45,13 @@ class RepeatedValidator:
         structure: list[object] = [profile, pointers, mistyped]
         _flatten(configuration, structure, values)
         known = self._known.setdefault(tuple(structure), {})
-        for targets, accepted in known.items():
+        for targets, accepted in tuple(known.items()):
             example = accepted.get(_select_examined(values, targets))
             if example is not None and all(map(_is_valid_copy, values, example[0], targets)):
                 return list(example[1])
+        self._size += 1 + len(values)
+        if self._size > self._limit:
+            self._known, self._size = {}, 0
         copies: dict[str, list[YangNode]] = {}
         found = validate_configuration(
             configuration, profile, secret_pointers=pointers, mistyped=mistyped, copies=copies

@@ -26,6 +26,15 @@ def test_a_configuration_that_differs_only_in_copied_values_is_not_rendered(monk
     assert validator.validate(build_switch(description="b", mtu=9000), PROFILE) == []
 
 
+def test_a_validator_forgets_what_exceeds_its_limit(monkeypatch):
+    validator, rendered = RepeatedValidator(limit=10), []
+    validator.validate(build_switch(), PROFILE)
+    monkeypatch.setattr(repeated, "validate_configuration", lambda *found, **_: rendered.append(found[0]) or [])
+    for second in ("1/0/2", "1/0/3", "1/0/2"):
+        validator.validate(build_switch(second=second), PROFILE)
+    assert rendered == [build_switch(second="1/0/3"), build_switch()]
+
+
 @pytest.mark.parametrize(
     ("configuration", "options"),
     [
