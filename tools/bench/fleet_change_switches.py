@@ -1,5 +1,6 @@
 """The switches of the fleet benchmark, served over SSH by a process of their own, and the changes that they get."""
 
+import gc
 import os
 import resource
 import time
@@ -14,7 +15,7 @@ from multiprocessing.managers import BaseManager
 from lxml import etree
 
 from gitops_ctl.devices.drivers.iosxe.config.profile import RELEASES
-from gitops_ctl.lab.simulators.iosxe.datastore import NETCONF, apply_edit, render_xml
+from gitops_ctl.lab.simulators.iosxe.datastore import NETCONF, apply_edit, load_schema, render_xml
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import NATIVE
 from tools.bench.onboarding import build_switch
@@ -66,6 +67,10 @@ class SwitchFleet:
         self._switches = [build_switch(number, release) for number, release in zip(range(count), cycle(RELEASES))]
         self._ports = {switch.name: self._server.add(switch).port for switch in self._switches}
         self._requests: list[_TimedRequests] = []
+        # Neither side is to pay for what a first edit loads, or for collecting the whole fleet's garbage.
+        for switch in self._switches:
+            load_schema(switch.profile)
+        gc.freeze()
 
     def get_pid(self) -> int:
         return os.getpid()

@@ -31,6 +31,8 @@ from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 ADDRESS: Final = "127.0.0.1"
 _LOGIN_TIMEOUT_S: Final = 60.0
 _CLOSE_TIMEOUT_S: Final = 5.0
+_BUFFER_BYTES: Final = 4096
+"""`Wire` reads a hello byte by byte, which without a buffer costs more than the SSH handshake."""
 
 
 class SwitchServer:
@@ -110,9 +112,9 @@ class SwitchServer:
             channel = transport.accept(_LOGIN_TIMEOUT_S)
             if channel is not None and login.has_subsystem.wait(_CLOSE_TIMEOUT_S):
                 # A session is a reference cycle, and paramiko's file prints an error if it is collected in one.
-                file = channel.makefile("rwb")
-                stream = cast("BinaryIO", weakref.proxy(file))
-                SwitchSession(switch, Wire(stream, stream), lambda: _disconnect(connection)).serve()
+                files = channel.makefile("rb", _BUFFER_BYTES), channel.makefile("wb")
+                incoming, outgoing = (cast("BinaryIO", weakref.proxy(file)) for file in files)
+                SwitchSession(switch, Wire(incoming, outgoing), lambda: _disconnect(connection)).serve()
         finally:
             _disconnect(connection)
             transport.close()

@@ -151,7 +151,13 @@ class SwitchSession:
     def _get_config(self, datastores: Datastores, request: etree._Element) -> str:
         subtree = request.find(f"{BASE}filter")
         tree = datastores.get(self._read_datastore(request, "source"))
-        return f"<data>{render_xml(tree, None if subtree is None else list(subtree))}</data>"
+        # A tree is never changed in place. A client reads the same one again and again, and rendering it is slow.
+        selection = b"" if subtree is None else etree.tostring(subtree)
+        known, known_selection, text = datastores.last_read
+        if known is not tree or known_selection != selection:
+            text = render_xml(tree, None if subtree is None else list(subtree))
+            datastores.last_read = tree, selection, text
+        return f"<data>{text}</data>"
 
     def _edit_config(self, datastores: Datastores, request: etree._Element) -> str:
         target = self._read_datastore(request, "target")

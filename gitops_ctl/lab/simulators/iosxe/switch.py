@@ -73,6 +73,7 @@ class Datastores:
 
     Attributes:
         rewrites_at_once: running shows the form of IOS right after each change.
+        last_read: the tree, the filter and the result of the last get-config.
         commit_s: how long a commit takes that has changes. One that only confirms takes no time.
         work_s: the time that the changes since the last reply have taken.
     """
@@ -86,6 +87,7 @@ class Datastores:
         self.ios = IosState()
         self.rewrites_at_once = False
         self.commit_s = self.work_s = 0.0
+        self.last_read: tuple[Tree, bytes, str] = ({}, b"", "")
         self._is_stale = False
         self._pending_sync_s = 0.0
         self._syncs_until_s = 0.0
