@@ -15,7 +15,7 @@ import re
 import sys
 import tempfile
 import time
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -40,7 +40,7 @@ _WITH_ANSIBLE = ("vlan",)
 """Ansible takes minutes, nearly all of them CPU for its processes, whatever the change is."""
 _POLICY = CONFIG_MAP.path(SYSTEM_NAMESPACE, "gitops-ctl-topology-policy")
 _MAX_UNAVAILABLE = 100
-_IDLE_S = 3.0
+_POLL_S, _IDLE_S = 0.25, 3.0
 _LIMIT_S = 3600.0
 
 
@@ -168,20 +168,20 @@ class Product:
         request = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: str(time.time())}}}
         self.server.patch_object(GIT_SOURCE.path(NAMESPACE, "main"), request)
 
-    def _follow_audit(self, began: float) -> bool:
-        """Wait a moment, and return True if the product made a request other than a heartbeat."""
+    def _follow_audit(self, began: float) -> int:
+        """Wait a moment, and return how many requests other than heartbeats the product has made."""
         if time.time() - began > _LIMIT_S:
             raise TimeoutError(f"the change has not ended; {self._fleet.count_saved()} switches have saved it")
-        time.sleep(0.25)
+        time.sleep(_POLL_S)
         entries = self.audit.read()
         self.entries += entries
-        return not all(map(is_heartbeat, entries))
+        return sum(not is_heartbeat(entry) for entry in entries)
 
     def _wait_until_idle(self, began: float) -> None:
-        busy_at = time.monotonic()
-        while time.monotonic() - busy_at < _IDLE_S:
-            if self._follow_audit(began):
-                busy_at = time.monotonic()
+        """A large fleet is never silent, because of its periodic checks. They stay below one in 25 devices."""
+        counts: deque[int] = deque(maxlen=int(_IDLE_S / _POLL_S))
+        while len(counts) != counts.maxlen or sum(counts) > len(self._ports) // 25:
+            counts.append(self._follow_audit(began))
 
     def _wait_until_in_sync(self) -> None:
         began = time.time()
