@@ -11,6 +11,7 @@ from gitops_ctl.core.errors import Conflict, GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.devices.access.chassis import require_chassis
+from gitops_ctl.devices.access.netconf.client import NetconfSessionFactory
 from gitops_ctl.devices.apps.model import AppInventory, Problem, StepRecord, Workload
 from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_untouched
 from gitops_ctl.devices.apps.pod_status import find_refusal, read_workload
@@ -20,12 +21,7 @@ from gitops_ctl.devices.drivers.rules import PODS
 from gitops_ctl.devices.model.apps import is_app_name, is_device_clean
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity
-from gitops_ctl.devices.worker.device_context import (
-    DeviceContext,
-    DeviceWorkerDependencies,
-    NetconfSessionFactory,
-    require_endpoint,
-)
+from gitops_ctl.devices.worker.device_context import DeviceContext, DeviceWorkerDependencies, require_endpoint
 from gitops_ctl.devices.worker.node.app_driver import AppRunner, fetch_inventory, report_state
 from gitops_ctl.devices.worker.node.app_lease import AppLease
 from gitops_ctl.kube.resources import POD

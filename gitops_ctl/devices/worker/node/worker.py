@@ -16,6 +16,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.timestamps import format_micro_time
+from gitops_ctl.devices.access.netconf.client import NetconfSessionFactory
 from gitops_ctl.devices.drivers.operations import (
     APPS,
     STATE,
@@ -24,12 +25,7 @@ from gitops_ctl.devices.drivers.operations import (
 from gitops_ctl.devices.model.apps import hosts_apps
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.worker.credentials import DeviceCredentials
-from gitops_ctl.devices.worker.device_context import (
-    DeviceContext,
-    DeviceWorkerDependencies,
-    NetconfSessionFactory,
-    require_endpoint,
-)
+from gitops_ctl.devices.worker.device_context import DeviceContext, DeviceWorkerDependencies, require_endpoint
 from gitops_ctl.devices.worker.node.admission_check import NodeAdmissionCheck
 from gitops_ctl.devices.worker.node.capacity import PREPARING, plan_offer
 from gitops_ctl.devices.worker.node.pods import PodRunner

@@ -66,8 +66,11 @@ def _parse_children(element: etree._Element, node: ConfigNode, mask: SecretMask 
 
 def _parse_child(element: etree._Element, name: str, parent: ConfigNode, mask: SecretMask | None) -> None:
     schema = parent.schema.children[name]
-    leaves = schema.key_nodes
-    keys = tuple((element.text if leaf is schema else element.findtext(leaf.tag)) or "" for leaf in leaves)
+    leaves: tuple[YangNode, ...] = ()
+    keys: tuple[str, ...] = ()
+    if schema.keys or schema.kind == "leaf-list":
+        leaves = schema.key_nodes
+        keys = tuple([(element.text if leaf is schema else element.findtext(leaf.tag)) or "" for leaf in leaves])
     node_id = build_node_id(name, schema, keys)
     node = parent.children.get(node_id) or ConfigNode(schema, node_id, keys)
     if node.schema is not schema:
@@ -79,9 +82,10 @@ def _parse_child(element: etree._Element, name: str, parent: ConfigNode, mask: S
         _parse_children(element, node, mask)
         schema.rules.finish_reading(node)
     for leaf, value in zip(leaves, keys, strict=True) if leaves else ((schema, node.value),):
-        node.secret |= leaf.secret
-        if leaf.secret and mask is not None:
-            mask.remember(value.strip())
+        if leaf.secret:
+            node.secret = True
+            if mask is not None:
+                mask.remember(value.strip())
     # A container without presence has no meaning of its own.
     if schema.kind != "container" or node.children or node.unmapped:
         parent.children[node_id] = node

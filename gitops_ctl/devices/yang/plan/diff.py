@@ -77,8 +77,9 @@ class TreePlanner:
             if record is None and child.secret:
                 record = owned.children.get("\t".join(node_id))  # the key has moved to a Secret
             plans[owned_id] = self._plan_node(child, present.get(node_id), record, observed, trail)
-        is_atomic = not self.verifying and any(node.atomic for node in trail)
-        for node_id, child in present.items() if is_atomic or owned.children.keys() - plans.keys() else ():
+        undeclared = () if present.keys() <= declared.keys() else present.items()
+        is_atomic = bool(undeclared) and not self.verifying and any(node.atomic for node in trail)
+        for node_id, child in undeclared if is_atomic or not owned.children.keys() <= plans.keys() else ():
             if node_id in declared:
                 continue
             owned_id = find_owned_id(child, owned, self.mask)
@@ -89,17 +90,7 @@ class TreePlanner:
         for tag in observed.unmapped or () if observed else ():
             if record := owned.children.get(tag):
                 plans[tag] = NodePlan(owned=record, pending=record)
-        edits = [plan.edit for plan in plans.values() if plan.edit]
-        if observed is not None and desired is not None:
-            _add_write_only_siblings(edits, desired, observed)
-            edits = order_entries(_resolve_choices(edits, observed), desired, observed)
-        # Removals come first, so that a value can move from one entry to another in one edit.
-        edits.sort(key=lambda edit: edit.operation != "remove")
-        return ChildPlans(
-            edits,
-            {key: plan.owned for key, plan in plans.items() if plan.owned},
-            {key: plan.pending for key, plan in plans.items() if plan.pending},
-        )
+        return _combine_plans(plans, desired, observed)
 
     def _plan_node(
         self,
@@ -168,7 +159,7 @@ class TreePlanner:
         after = Ownership(children, desired.key, keep=keep, atomic=atomic, preexisting=preexisting)
         self.owned_entries += bool(owned and desired.keys)
         edit = None
-        if (observed is None and not is_container) or any(is_change(child) for child in edits):
+        if (observed is None and not is_container) or any(map(is_change, edits)):
             edit = EditNode("replace" if desired.atomic and observed else "merge", desired, observed, edits)
         elif observed is None and edits:
             edit = EditNode("merge", desired, None, edits) if trail and not self.verifying else None
@@ -221,6 +212,26 @@ class TreePlanner:
     def _pair_children(self, observed: ConfigNode, owned: Ownership) -> Iterator[tuple[ConfigNode, Ownership | None]]:
         for child in observed.children.values():
             yield child, owned.children.get(find_owned_id(child, owned, self.mask))
+
+
+def _combine_plans(plans: dict[str, NodePlan], desired: ConfigNode | None, observed: ConfigNode | None) -> ChildPlans:
+    """Collect the plans of a node's children, complete their edits and put them in order. Most nodes have no edit."""
+    edits, after, pending = [], {}, {}
+    for owned_id, plan in plans.items():
+        if plan.edit:
+            edits.append(plan.edit)
+        if plan.owned:
+            after[owned_id] = plan.owned
+        if plan.pending:
+            pending[owned_id] = plan.pending
+    if observed is not None and desired is not None:
+        if edits:
+            _add_write_only_siblings(edits, desired, observed)
+            edits = _resolve_choices(edits, observed)
+        edits = order_entries(edits, desired, observed)
+    # Removals come first, so that a value can move from one entry to another in one edit.
+    edits.sort(key=lambda edit: edit.operation != "remove")
+    return ChildPlans(edits, after, pending)
 
 
 def _claim_interior(desired: ConfigNode, after: Ownership, *, is_changed: bool) -> Ownership:

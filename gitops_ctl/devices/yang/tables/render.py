@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import TypeAlias
 
 from gitops_ctl.devices.yang.profile import DeviceProfile
@@ -19,7 +20,7 @@ from gitops_ctl.devices.yang.tables.syntax import (
     Variable,
 )
 from gitops_ctl.devices.yang.tables.table import Group, Row, Shape
-from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, build_node_id, format_path
+from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, NodeId, build_node_id, format_path
 from gitops_ctl.devices.yang.values import (
     describe_type,
     find_enumeration_name,
@@ -58,10 +59,8 @@ class _Context:
         return data
 
     def _find(self, variable: Variable) -> Data | None:
-        if variable == OWN_VALUE:
-            return self.own
         if not variable.is_key:
-            return DataValue(str(self.position), "", Shape())
+            return self.own if variable == OWN_VALUE else DataValue(str(self.position), "", Shape())
         data: Data | None = self.scopes[-1 - variable.up]
         for key in variable.keys:
             if not isinstance(data, DataMapping):
@@ -150,7 +149,7 @@ class TableRenderer:
         item = context.scopes[-1]
         if not is_chosen(group, base):
             return
-        if failed := context.find_failed(group.when):
+        if group.when and (failed := context.find_failed(group.when)):
             value = context.lookup(failed.variable)
             # A switch such as `managed: false` turns the whole mapping off on purpose.
             item.reported |= isinstance(value, DataValue) and value.text == "false"
@@ -185,7 +184,7 @@ class TableRenderer:
 
     def _apply_children(self, group: Group, context: _Context, cursor: Cursor) -> None:
         scopes, item = context.scopes, context.scopes[-1]
-        for key, variants in group.children.items():
+        for key, variants in _select_children(group, frozenset(item.items)):
             if (data := item.items.get(key)) is not None:
                 self.render(variants, data, scopes, cursor)
                 continue
@@ -203,7 +202,7 @@ class TableRenderer:
         if not is_chosen(row, base):
             return
         try:
-            if failed := context.find_failed(row.when):
+            if row.when and (failed := context.find_failed(row.when)):
                 is_missing = not failed.negated and context.lookup(failed.variable) is None
                 own.needs = str(failed.variable) if is_missing else own.needs
                 return
@@ -274,6 +273,12 @@ class TableRenderer:
         cursor = base[:1] if path.absolute else base[: len(base) - path.up]
         for step in path.steps:
             parent = cursor[-1]
+            if plain := _find_plain_child(parent.schema, step):
+                schema, node_id = plain
+                if (node := parent.children.get(node_id)) is None:
+                    node = parent.children[node_id] = ConfigNode(schema, node_id, exists=False)
+                cursor = (*cursor, node)
+                continue
             name, schema = self._find_child(step, context, cursor)
             filled = [entry] if schema.kind == "leaf-list" else [context.fill(step.keys[key]) for key in schema.keys]
             if kept := next((value for _, sources in filled for value in sources if value.kept), None):
@@ -352,6 +357,25 @@ class TableRenderer:
 
     def _report(self, pointer: str, message: str, hint: str = "") -> None:
         self._diagnostics.append(MappingDiagnostic(pointer, message, hint))
+
+
+@lru_cache(maxsize=4096)
+def _select_children(group: Group, given: frozenset[str]) -> list[tuple[str, tuple[Row | Group, ...]]]:
+    """Return the keys that are given or have a default, in the table's order. An interface has over a hundred others."""
+    return [
+        (key, variants)
+        for key, variants in group.children.items()
+        if key in given or any(isinstance(row, Row) and row.default is not None for row in variants)
+    ]
+
+
+@lru_cache(maxsize=4096)
+def _find_plain_child(parent: YangNode, step: PathStep) -> tuple[YangNode, NodeId] | None:
+    """Return the schema and the id for a step that depends on no value, as most do."""
+    child = parent.children.get(step.name.text)
+    if child is None or step.name.placeholders or step.keys or child.key_nodes:
+        return None
+    return child, build_node_id(step.name.text, child, ())
 
 
 def _list_matching_values(name: Template, children: Mapping[str, YangNode]) -> list[str]:
