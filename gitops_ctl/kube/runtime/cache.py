@@ -121,6 +121,9 @@ class Cache(Generic[T]):
     def apply_change(self, change: CacheChange[T]) -> None:
         """Apply one change to the cache and its indexes."""
         if (old := self._entries.get(change.key)) is not None:
+            if self._indexes and change.new is not None and change.new.value == old.value:
+                self._entries[change.key] = change.new  # such as a renewed Lease: the indexes stay as they are
+                return
             for name in self._indexes:
                 self._unindex(name, change.key, old)
         if change.new is None:

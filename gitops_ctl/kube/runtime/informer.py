@@ -25,7 +25,7 @@ import structlog
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.errors import Forbidden, GitopsError, RateLimited, Unavailable
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.kube.client import IDLE_S, PAGE_SIZE, KubeClient, StreamBroken, StreamSilent, WatchEvent
 from gitops_ctl.kube.errors import Gone, KindNotServed
 from gitops_ctl.kube.resources import Resource
@@ -289,8 +289,9 @@ class Informer(Generic[T]):
         self.settled.set()
 
     def _to_entry(self, obj: JsonObject) -> tuple[NamespacedName, CacheEntry[T]]:
-        key = NamespacedName(intern(get_str(obj, "metadata", "namespace")), get_str(obj, "metadata", "name"))
-        uid, version = get_str(obj, "metadata", "uid"), get_str(obj, "metadata", "resourceVersion")
+        metadata = get_object(obj, "metadata")
+        key = NamespacedName(intern(get_str(metadata, "namespace")), get_str(metadata, "name"))
+        uid, version = get_str(metadata, "uid"), get_str(metadata, "resourceVersion")
         cached = self.cache.get_entry(key)
         if cached is not None and cached.uid == uid and cached.version == version:
             return key, cached  # reuse the entry, so that a relist does not hold two copies
