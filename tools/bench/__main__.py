@@ -190,7 +190,7 @@ async def scaling(what: str, report: Report, sizes: Sizes, directory: Path) -> N
     await measure_growth(report, directory, what=what, size=sizes.of(USUAL_SIZES[what]))
 
 
-SCALING = {f"scaling-{what.lower()}": partial(scaling, what) for what in USUAL_SIZES}
+SCALING = {f"scaling-{what.lower().replace(' ', '-')}": partial(scaling, what) for what in USUAL_SIZES}
 SCALING["scaling-fleet-change"] = fleet_growth
 BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "cold-configmaps": cold_maps,

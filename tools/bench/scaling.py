@@ -133,6 +133,6 @@ WORK: Mapping[str, Work] = {
     "Syncs": _run_syncs,
     "commits": _verify_commits,
     "devices": _observe_devices,
-    "live-devices": _restart_among_live_devices,
+    "live devices": _restart_among_live_devices,
 }
-USUAL_SIZES: Mapping[str, int] = {"objects": 1000, "Syncs": 100, "commits": 1000, "devices": 1000, "live-devices": 1000}
+USUAL_SIZES: Mapping[str, int] = {"objects": 1000, "Syncs": 100, "commits": 1000, "devices": 1000, "live devices": 1000}
