@@ -189,6 +189,7 @@ class CachedLease(NamedTuple):
     key: str
     purpose: str
     is_fenced: bool
+    is_write: bool
 
     def unpack(self) -> JsonObject | None:
         """Return the Lease, if it is kept."""
@@ -209,6 +210,7 @@ def trim_lease(obj: JsonObject) -> CachedLease:
         get_str(metadata, "labels", names.LEASE_DEVICE),
         purpose,
         holder == names.HOLDER_ROTATION,
+        holder.startswith(names.HOLDER_WRITE),
     )
 
 

@@ -33,6 +33,9 @@ from gitops_ctl.kube.runtime.informer import InformerTiming
 
 log = structlog.get_logger(__name__)
 
+SHORT_WRITE_S = 20.0
+"""A configuration write shows in the Node and the device only if it lasts this long, or if a Pod could be placed there."""
+
 
 class ManagedTopologyController(ManagedController):
     """Maintains the Nodes, health evidence and workers of managed devices.
@@ -228,6 +231,10 @@ class ManagedTopologyController(ManagedController):
         old, new = change.values
         if old is not None and new is not None and old.trigger_key == new.trigger_key:
             return  # only renewed
+        device = self.caches.devices.cache.get(new.device) if new is not None and new.is_write else None
+        if new is not None and device is not None and not device.app_node:
+            self.queues["ciscodevice"].add_after(new.device, SHORT_WRITE_S)
+            return
         for lease in (item for item in (old, new) if item is not None):
             self.queues["ciscodevice"].add(lease.device)
             if lease.is_fenced:

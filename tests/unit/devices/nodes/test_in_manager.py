@@ -71,5 +71,10 @@ def test_a_configuration_write_blocks_maintenance_without_an_event() -> None:
             conditions = (await harness.get(f"{DEVICES}/access-1"))["status"]["conditions"]
             assert [item["reason"] for item in conditions if item["type"] == "MaintenanceReady"] == [reason]
         assert harness.told[told:] == []
+        before = await harness.get(f"{DEVICES}/access-1")
+        for holder in ("device-write/short", None):
+            await harness.admin.patch_merge(lease, {"spec": {"holderIdentity": holder}})
+            await harness.clock.sleep(5.0)
+            assert (await harness.get(f"{DEVICES}/access-1"))["status"]["conditions"] == before["status"]["conditions"]
 
     with_device_harness(scenario)
