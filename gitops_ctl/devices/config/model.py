@@ -14,6 +14,9 @@ HALTED_CHANGE: Final = "HaltedChange"
 
 CONFIG_KIND: Final = "IOSXEConfig"
 
+LARGE_CHANGE: Final = 16
+"""A commit that changes more objects than this takes fewer status writes for each of them."""
+
 
 class GrantReason(enum.StrEnum):
     """Values of `status.grant.reason`."""

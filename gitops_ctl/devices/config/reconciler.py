@@ -15,9 +15,10 @@ from gitops_ctl.devices.config.authorization import ConfigAuthorizer
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
 from gitops_ctl.devices.config.events import emit_grant_event
-from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, DeviceState
+from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, DeviceState, GrantReason
 from gitops_ctl.devices.config.plan.fleet import FleetState, holds_slot, list_reserved_devices, plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
+from gitops_ctl.devices.config.plan.notices import NoticeDelay
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.cache import CacheEntry
 from gitops_ctl.kube.runtime.expectations import Expectations, ExpectedWrite
@@ -44,6 +45,7 @@ class GrantReconciler:
         self._informer = informer
         self.authorizer = ConfigAuthorizer(DeclarationReader(deps.client, revisions=deps.revisions, read=deps.read))
         self._expectations: Expectations[NamespacedName] = Expectations()
+        self._notices = NoticeDelay()
         self._is_crd_checked = False
         self._authorized_at_s = 0.0
         self._has_denials = False
@@ -87,12 +89,15 @@ class GrantReconciler:
         self._has_denials = any(declaration.problem for declaration in fleet.declarations.values())
         grants = plan_grants(fleet)
         self.reserved = list_reserved_devices(fleet, grants)
-        if not await self._write_grants(key, grants, entries, epoch):
+        due = self._notices.select(grants, {config.key: config for config in fleet.configs}, now_s)
+        if not await self._write_grants(key, due, entries, epoch):
             return _RETRY_S
         unread = {
             config.grant.commit for config in fleet.configs if config.grant and config.key not in fleet.declarations
         }
         self._deleted -= {halt for halt in fleet.deleted if halt.commit not in unread}
+        if self._notices.until_s is not None:
+            return max(self._notices.until_s - now_s, _RETRY_S)
         return _BUSY_RESYNC_S if self._has_denials or any(map(holds_slot, fleet.configs)) else _RESYNC_S
 
     def _get_entry(self, key: Hashable) -> CacheEntry[object] | None:
@@ -165,7 +170,9 @@ class GrantReconciler:
             return False
         version = ExpectedWrite(entry.uid, get_str(written, "metadata", "resourceVersion"), client.clock.boot_s())
         self._expectations.record_write(fleet_key, target=state.key, written=version)
-        emit_grant_event(self._deps.emit, written, before=state.grant, after=grant)
+        # The worker announces each write too, which is enough for a large change.
+        if self._notices.until_s is None or grant.reason != GrantReason.ADMITTED:
+            emit_grant_event(self._deps.emit, written, before=state.grant, after=grant)
         return True
 
 

@@ -18,12 +18,14 @@ class Budgets:
         self._groups = {group.name: group for group in (policy.risk_groups if policy is not None else ())}
         self._busy: dict[NamespacedName, Occupant] = {}
         self._used: dict[Scope, int] = {}
-        """The counts since the last `occupy`, which all waiting devices share."""
+        """The counts of the scopes that were asked for."""
 
     def occupy(self, device: NamespacedName, labels: Labels) -> None:
         """Count a device, once."""
-        self._busy.setdefault(device, Occupant(device, device.name, labels, self._list_groups(labels)))
-        self._used.clear()
+        if device not in self._busy:
+            self._busy[device] = occupant = Occupant(device, device.name, labels, self._list_groups(labels))
+            for scope in self._used:
+                self._used[scope] += len(scope.list_holders([occupant]))
 
     def has_capacity(self, device: NamespacedName, labels: Labels) -> bool:
         """Return True if the device is idle and every limit that applies to it allows one more."""

@@ -11,11 +11,14 @@ Objects whose spec was introduced by the same commit form a wave. One device of 
 late simply joins its wave, so the planner never needs to know how many devices a commit changes. Repairs and retries
 need no canary, but take their slots from the same budgets.
 
+In a large wave, a slot that no planned device needs goes to one that has not been read yet, which saves that device a
+read and a status write. The worker checks blockers and consents itself, and returns such a slot by publishing its plan.
+
 Everything is derived from the objects' status. The message of a waiting object does not name whichever device is being
 written to, because every step would then rewrite the status of all the others.
 """
 
-import shlex
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
@@ -23,43 +26,44 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.api.cisco.iosxe_config_status import (
     REASON_OPT_IN_MISSING,
-    ConsentType,
     Grant,
     GrantState,
     Halt,
     Outcome,
-    PublishedPlan,
 )
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.model import (
     HALTED_CHANGE,
+    LARGE_CHANGE,
     SETTLED_REASONS,
     SLOT_REASONS,
     ConfigState,
     Declaration,
     DeviceState,
     GrantReason,
-    get_rollback_advice,
 )
 from gitops_ctl.devices.config.plan.budgets import Budgets
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.halts import Halts, build_halt
+from gitops_ctl.devices.config.plan.messages import (
+    describe_missing_consents,
+    describe_overdue,
+    format_consent,
+    format_retry,
+)
 from gitops_ctl.devices.config.plan.restore import decide_restore_state, describe_restore_hold
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_protection, get_risk_groups, matches_fleet
 
 START_TIMEOUT: Final = timedelta(minutes=10)
 """A slot that the worker has not used within this time goes to another device."""
+UNPLANNED_TIMEOUT: Final = timedelta(seconds=30)
+"""The same for a device without a plan, whose worker may not be running."""
 
 _MESSAGE_LIMIT: Final = 1000
 _UNKNOWN_DEVICE: Final = DeviceState()
 _WAITS_FOR_UPGRADES: Final = frozenset({GrantReason.BUDGET_EXHAUSTED, GrantReason.UPGRADE_IN_PROGRESS})
-_CONSENT_COMMANDS: Final = {
-    "MassRemoval": "mass-removal",
-    "ManagementChange": "management-change",
-    HALTED_CHANGE: "halted-change",
-}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -139,7 +143,8 @@ class _Planner:
         self._budgets = Budgets(fleet.policy)
         self._waves: dict[str | None, _Wave] = {}
         self._halts = Halts(self._configs, self._list_failures())
-        self._overdue_note = _describe_overdue(fleet.overdue)
+        self._sizes = Counter(declaration.commit for declaration in fleet.declarations.values())
+        self._overdue_note = describe_overdue(fleet.overdue)
 
     def plan(self) -> dict[NamespacedName, Grant]:
         policy = self._fleet.policy
@@ -159,8 +164,12 @@ class _Planner:
                 queued.append(config)
             if config.is_writing or _has_slot(decision) or (is_frozen and holds_slot(config)):
                 self._occupy(config)
-        for config in self._sort_queue(queued):
+        unplanned = {config.key: config for config in queued if config.plan is None and config.outcome is None}
+        for config in self._sort_queue([config for config in queued if config.key not in unplanned]):
             decisions[config.key] = self._admit(config) if config.outcome is None else self._admit_again(config)
+        for config in sorted(unplanned.values(), key=self._rank):
+            decision = self._admit(config)
+            decisions[config.key] = decision if _has_slot(decision) else self._await_plan()
         grants = (
             (config, self._build_grant(config, decisions[config.key]))
             for config in self._configs
@@ -239,7 +248,7 @@ class _Planner:
 
     def _check_restore(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
         if config.plan is None or decide_restore_state(config, declaration) != "Held":
-            return None  # without a plan there is no slot, and so no write
+            return None  # without a plan a held object gets no slot, and so no write
         if blocker := self._describe_blocker(config):
             return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
         return _Decision("Waiting", GrantReason.RESTORED, describe_restore_hold(config, declaration))
@@ -274,7 +283,7 @@ class _Planner:
 
     def _decide_by_outcome(self, config: ConfigState, outcome: Outcome, declaration: Declaration) -> _Decision:
         wave = self._get_wave(config)
-        consent = "" if self._describe_blocker(config) else _describe_missing_consents(config, declaration)
+        consent = "" if self._describe_blocker(config) else describe_missing_consents(config, declaration)
         if config.is_settled:
             return _Decision("Granted", GrantReason.COMPLETED, consent)
         if outcome.result == "Blocked":
@@ -284,7 +293,7 @@ class _Planner:
         halt = self._find_halt(config, declaration)
         if halt is None or _is_granted(config) or wave.retried is config:
             return _Decision(
-                "Granted", GrantReason.RETRY_ALLOWED, consent or f"to try again, run {_format_retry(config)}"
+                "Granted", GrantReason.RETRY_ALLOWED, consent or f"to try again, run {format_retry(config)}"
             )
         return self._describe_halt(halt, config, declaration)
 
@@ -303,10 +312,10 @@ class _Planner:
     def _describe_halt(self, halt: Halt, config: ConfigState, declaration: Declaration) -> _Decision:
         result = "rolled back" if halt.result == "RolledBack" else "failed"
         retried = self._get_wave(config).retried
-        retry = f", or retry with {_format_retry(retried)}" if retried is not None else ""
+        retry = f", or retry with {format_retry(retried)}" if retried is not None else ""
         message = (
             f"IOSXEConfig {halt.config} {result} on this commit ({halt.reason}); commit a fix or a revert for this "
-            f"device too{retry}. To write it as it is, {_format_consent(HALTED_CHANGE, halt.digest, config, declaration)}"
+            f"device too{retry}. To write it as it is, {format_consent(HALTED_CHANGE, halt.digest, config, declaration)}"
         )
         return _Decision("Halted", GrantReason.COMMIT_FAILED, message)
 
@@ -316,17 +325,31 @@ class _Planner:
         # The device that failed may always try again, for example after its object was created anew.
         if (halt := self._find_halt(config, declaration)) is not None and halt.config != str(config.key):
             return self._describe_halt(halt, config, declaration)
-        if config.plan is None:
-            hint = "" if self._fleet.policy is not None else "; workers are started once there is a valid fleet policy"
-            return _Decision(
-                "Waiting", GrantReason.PLAN_PENDING, f"waiting for the network worker to read the device{hint}"
-            )
+        if config.plan is None and not self._may_precede_plan(config, declaration):
+            return self._await_plan()
         return self._find_obstacle(config, declaration) or self._decide_by_slot(config)
+
+    def _may_precede_plan(self, config: ConfigState, declaration: Declaration) -> bool:
+        """An object is offered a slot without a plan once, and only before it was told to wait."""
+        if self._fleet.policy is None or self._sizes[declaration.commit] <= LARGE_CHANGE:
+            return False
+        if self._get_device(config).is_upgrading or decide_restore_state(config, declaration) == "Held":
+            return False
+        grant = config.current_grant
+        return grant is None or (
+            grant.reason in SLOT_REASONS and not _has_expired(grant, self._fleet.now, UNPLANNED_TIMEOUT)
+        )
+
+    def _await_plan(self) -> _Decision:
+        hint = "" if self._fleet.policy is not None else "; workers are started once there is a valid fleet policy"
+        return _Decision(
+            "Waiting", GrantReason.PLAN_PENDING, f"waiting for the network worker to read the device{hint}"
+        )
 
     def _find_obstacle(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
         if blocker := self._describe_blocker(config):
             return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
-        if consent := _describe_missing_consents(config, declaration):
+        if consent := describe_missing_consents(config, declaration):
             return _Decision("Waiting", GrantReason.CONSENT_REQUIRED, consent)
         if self._get_device(config).is_upgrading:
             return _Decision("Waiting", GrantReason.UPGRADE_IN_PROGRESS, "a software rollout holds the device")
@@ -336,7 +359,7 @@ class _Planner:
         grant = config.current_grant
         if grant is None:
             return None
-        if grant.reason in SLOT_REASONS and not _has_expired(grant, self._fleet.now):
+        if grant.reason in SLOT_REASONS and not _has_expired(grant, self._fleet.now, START_TIMEOUT):
             return _Decision("Granted", grant.reason, grant.message)
         if grant.reason in SLOT_REASONS or (
             grant.reason == GrantReason.NOT_STARTED and not config.is_checked_since_grant
@@ -445,44 +468,5 @@ def _is_writing_under_grant(config: ConfigState) -> bool:
     return config.is_writing and config.grant is not None and config.grant.state == "Granted"
 
 
-def _has_expired(grant: Grant, now: datetime) -> bool:
-    return grant.since is not None and now - from_rfc3339(grant.since) >= START_TIMEOUT
-
-
-def _describe_missing_consents(config: ConfigState, declaration: Declaration) -> str:
-    plan = config.plan
-    if plan is None:
-        return ""
-    given = {consent.type for consent in declaration.consents if consent.digest == plan.digest}
-    missing = [consent for consent in plan.consents_needed if consent not in given]
-    return "; ".join(_describe_consent(consent, plan, config, declaration) for consent in missing)
-
-
-def _describe_consent(consent: ConsentType, plan: PublishedPlan, config: ConfigState, declaration: Declaration) -> str:
-    if consent == "MassRemoval":
-        risk = f"removes {plan.removed_entries} of {plan.owned_entries} owned entries"
-    elif config.lacks_timer:
-        risk = f"changes management access, and the device offers no confirmed commit ({get_rollback_advice()})"
-    else:
-        risk = "changes a login, or sends commands for management access, which no rollback covers"
-    return f"the plan {risk}: {_format_consent(consent, plan.digest, config, declaration)}"
-
-
-def _format_consent(consent: str, digest: str, config: ConfigState, declaration: Declaration) -> str:
-    command = f"gitops-ctl consent {_CONSENT_COMMANDS[consent]} {digest} {shlex.quote(declaration.file)}"
-    void = declaration.void_consents.get(consent)
-    note = f" (the consent in Git does not count: {void})" if void else ""
-    return f"run `{command} --name {config.key.name}` and sign the change{note}"
-
-
-def _format_retry(config: ConfigState) -> str:
-    return f"`gitops-ctl reconcile iosxeconfig/{config.key.name} -n {config.key.namespace}`"
-
-
-def _describe_overdue(overdue: Collection[NamespacedName]) -> str:
-    if not overdue:
-        return ""
-    return (
-        f"; the write of IOSXEConfig {min(overdue)} is overdue and keeps its slot until its result is known: "
-        "restore access to that device, or delete the object to give the write up"
-    )
+def _has_expired(grant: Grant, now: datetime, timeout: timedelta) -> bool:
+    return grant.since is not None and now - from_rfc3339(grant.since) >= timeout

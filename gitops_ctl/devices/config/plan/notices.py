@@ -1,0 +1,63 @@
+"""Holds back the grants that only tell an object to wait, while a large change moves fast.
+
+Each of them costs a write by the manager and one by the worker, and most devices of such a change get their slot a moment
+later. Nothing depends on them: an object without a slot for its generation is not written to either way.
+"""
+
+from collections.abc import Mapping
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config_status import Grant
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.model import LARGE_CHANGE, SLOT_REASONS, ConfigState, GrantReason
+
+PERIOD_S: Final = 10.0
+_FAST_GRANTS: Final = 64
+"""With this many other grants in one period, the notices wait for another."""
+_WAITS: Final = frozenset(
+    {GrantReason.PLAN_PENDING, GrantReason.CANARY_PENDING, GrantReason.BUDGET_EXHAUSTED, GrantReason.SUPERSEDED}
+)
+_NO_GRANT: Final = Grant(generation=0, state="Waiting")
+
+
+class NoticeDelay:
+    """Decides when the notices are written.
+
+    Attributes:
+        until_s: the end of the current period; None while no large change is under way.
+    """
+
+    def __init__(self) -> None:
+        self.until_s: float | None = None
+        self._others = 0
+
+    def select(
+        self, grants: Mapping[NamespacedName, Grant], configs: Mapping[NamespacedName, ConfigState], now_s: float
+    ) -> Mapping[NamespacedName, Grant]:
+        """Return the grants to write now."""
+        others = {key: grant for key, grant in grants.items() if not _is_notice(configs[key], grant)}
+        is_many = len(grants) - len(others) > LARGE_CHANGE
+        is_over = self.until_s is not None and now_s >= self.until_s
+        if (self.until_s is None and is_many) or (is_over and self._others >= _FAST_GRANTS):
+            self.until_s, self._others = now_s + PERIOD_S, 0
+        elif is_over and not is_many:
+            self.until_s = None
+        if self.until_s is None or now_s >= self.until_s:
+            return grants
+        self._others += len(others)
+        return others
+
+
+def _is_notice(config: ConfigState, grant: Grant) -> bool:
+    current = config.current_grant
+    if current is None:
+        # Without a grant, the planner cannot tell a spec that Git has replaced from one that it never had.
+        is_wait = grant.reason in _WAITS or grant.reason == GrantReason.NOT_DECLARED
+    else:
+        is_wait = grant.reason in _WAITS and current.reason not in SLOT_REASONS
+    return is_wait and _get_terms(config.grant or _NO_GRANT) == _get_terms(grant)
+
+
+def _get_terms(grant: Grant) -> tuple[object, ...]:
+    """Return what a grant tells the worker, or keeps for the planner, whatever its state."""
+    return grant.consents, grant.secrets, grant.allow_unconfirmed_writes, grant.sibling_keys, grant.halt, grant.restore
