@@ -15,7 +15,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.gnoi.client import SoftwareSessionFactory
 from gitops_ctl.devices.access.images.sources import ImageSources
@@ -128,6 +128,7 @@ class DeviceContext:
     Attributes:
         lock: held during every session with the device, except for an install stream and the steps of applications.
         credentials: the loaded credentials; None before the first load.
+        write_lease: the mutation Lease as the last configuration write left it, which saves the next one a read.
     """
 
     def __init__(
@@ -142,6 +143,7 @@ class DeviceContext:
         self.key = key
         self.lock = asyncio.Lock()
         self.credentials: DeviceCredentials | None = None
+        self.write_lease: JsonObject = EMPTY
         self.on_reload: Callable[[], None] = lambda: None
         """Called when different credentials were loaded."""
         self.on_new_login: Callable[[], None] = lambda: None

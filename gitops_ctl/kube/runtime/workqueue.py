@@ -68,11 +68,13 @@ class WorkQueue(Generic[K]):
         self,
         *,
         workers: int,
+        later_workers: int | None = None,
         get_tenant: Callable[[K], str] | None = None,
         random_fn: Callable[[], float] = lambda: 0.0,
         bucket: TokenBucket | None = None,
     ) -> None:
-        """`get_tenant` maps a key to its fairness group. Without it, there is no per-tenant limit."""
+        """`get_tenant` maps a key to its fairness group. `later_workers` limits the lanes after the first."""
+        self._later_limit = later_workers
         self._tenant_limit = workers if get_tenant is None else (workers + 1) // 2
         self._get_tenant = get_tenant or (lambda _: "")
         self._random = random_fn
@@ -80,7 +82,7 @@ class WorkQueue(Generic[K]):
         # Per lane: tenants in round-robin order, each with its keys in arrival order.
         self._ready: dict[Lane, dict[str, dict[K, float]]] = {lane: {} for lane in Lane}
         self._lanes: dict[K, Lane] = {}
-        self._in_flight: set[K] = set()
+        self._in_flight: dict[K, Lane] = {}
         self._active: dict[str, int] = {}
         self._dirty: dict[K, Lane] = {}
         self._due: dict[K, tuple[float, int]] = {}
@@ -151,7 +153,8 @@ class WorkQueue(Generic[K]):
         self._promote(now_s)
         if self._closed:
             return None
-        for lane in Lane:
+        is_full = self._later_limit is not None and sum(map(bool, self._in_flight.values())) >= self._later_limit
+        for lane in (Lane.FRESH,) if is_full else Lane:
             tenants = self._ready[lane]
             for tenant in tenants:
                 if self._active.get(tenant, 0) >= self._tenant_limit:
@@ -160,7 +163,7 @@ class WorkQueue(Generic[K]):
                 self.waited_s = now_s - self._remove_ready(key, lane)
                 if tenant in tenants:  # move the tenant to the back
                     tenants[tenant] = tenants.pop(tenant)
-                self._in_flight.add(key)
+                self._in_flight[key] = lane
                 self._active[tenant] = self._active.get(tenant, 0) + 1
                 return key
         return None
@@ -171,7 +174,7 @@ class WorkQueue(Generic[K]):
         Raises:
             KeyError: `key` is not in flight.
         """
-        self._in_flight.remove(key)
+        del self._in_flight[key]
         tenant = self._get_tenant(key)
         self._active[tenant] -= 1
         if not self._active[tenant]:

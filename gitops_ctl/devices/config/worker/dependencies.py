@@ -6,6 +6,7 @@ from typing import Protocol
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.netconf.client import NetconfClient
+from gitops_ctl.devices.config.worker.step_files import StepFiles
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.kube.runtime.events import EventRecorder
 
@@ -41,6 +42,7 @@ class ConfigWorkerDependencies:
     devices: DeviceRegistry
     netconf: NetconfClient
     events: EventRecorder
+    steps: StepFiles
     load_mask_key: Callable[[], bytes]
     observe_write: Callable[[str, str, float], None] = lambda _trigger, _result, _seconds: None
     copy_mask_key: Callable[[], Awaitable[None]] | None = None

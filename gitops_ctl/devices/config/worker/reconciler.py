@@ -1,12 +1,12 @@
 """Reconcile one IOSXEConfig with its device: observe, plan, act, record.
 
-The worker publishes its plan in status, and writes it only under a grant of the manager (`config.plan.fleet`). It plans
+The worker shows its plan in status, and writes it only under a grant of the manager (`config.plan.fleet`). It plans
 once more under the device's lock, and gives up if that plan differs: a consent is for one plan only.
 """
 
 import asyncio
 from concurrent.futures import Executor
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
@@ -14,6 +14,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, Publi
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -45,12 +46,12 @@ from gitops_ctl.devices.config.worker.model import (
 )
 from gitops_ctl.devices.config.worker.plan_memo import PlanMemo
 from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec
+from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import decode_attempt
 from gitops_ctl.devices.config.worker.writer import DeviceWriter, PlanOutdated, encode_filter
 from gitops_ctl.devices.yang.profile import DeviceProfile
-from gitops_ctl.kube.resources import IOSXE_CONFIG
 
 JITTER: Final = 0.1
 """A check comes up to this share of the interval early, so that the checks of a fleet drift apart."""
@@ -105,9 +106,11 @@ class ConfigReconciler:
     def __init__(
         self,
         deps: ConfigWorkerDependencies,
+        reader: ConfigReader,
         executor: Executor,
     ) -> None:
         self._deps = deps
+        self._reader = reader
         self._executor = executor
         self._schedules: dict[NamespacedName, _Schedule] = {}
 
@@ -115,13 +118,17 @@ class ConfigReconciler:
         """Reconcile one object and return the seconds until its next check."""
         if not self._deps.devices.is_ready:
             return _STARTUP_POLL_S
-        client = self._deps.worker.client
-        # Never from the cache: ownership and the record of a write must be the ones that were stored last.
-        obj = await client.find(IOSXE_CONFIG.path(key.namespace, key.name))
+        obj = self._reader.find_watched(key) or await self._reader.fetch(key)
         if obj is None or not self._deps.worker.share.has(get_str(obj, "spec", "deviceRef", "name")):
             self._schedules.pop(key, None)
+            self._reader.forget(key)
+            self._deps.steps.remove(key.name)
             return None
-        store = ConfigStore(self._deps, obj)
+        with closing(ConfigStore(self._deps, self._reader, obj)) as store:
+            return await self._reconcile(key, store)
+
+    async def _reconcile(self, key: NamespacedName, store: ConfigStore) -> float | None:
+        client = self._deps.worker.client
         context = self._deps.devices.find_context(NamespacedName(key.namespace, store.spec.device_ref.name))
         login_changes = context.login_changes if context else 0
         inputs = _Inputs(store.uid, store.generation, store.request, store.sibling_keys, login_changes)
@@ -172,6 +179,7 @@ class _Reconcile:
 
     async def run(self) -> float | None:
         store = self._store
+        store.restore_step()
         try:
             if store.status.attempt:
                 return await self._recover(store.status.attempt)
@@ -180,6 +188,7 @@ class _Reconcile:
                 return None
             return await self._check_if_due(await self._create_planner(self._schedule.memo))
         except PlanOutdated:
+            await store.update(store.status)
             return self._back_off(*DEVICE_RETRY_S)
         except ConfigBlocked as blocked:
             self._schedule.chassis.forget()
@@ -209,7 +218,9 @@ class _Reconcile:
         async with access_device(self._deps, self._device_key) as device:
             secrets = planner.mask.values if planner else ()
             writer = DeviceWriter(self._store, device, record, mask_key=await self._load_key(), secrets=secrets)
-            return await writer.recover(planner.has_desired_state if planner else None)
+            delay_s = await writer.recover(planner.has_desired_state if planner else None)
+            await self._store.update(self._store.status)
+            return delay_s
 
     async def _check_if_due(self, planner: ConfigPlanner) -> float:
         secrets, compare_at_s = self._schedule.unusable_secrets
@@ -220,9 +231,34 @@ class _Reconcile:
             return await self._check(device, planner)
 
     async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
+        store, check = self._store, await self._compare(device, planner)
+        await self._record_check(planner, check)
+        if check.decision.action is not ConfigAction.WRITE:
+            return self._plan_next_check(planner, check.decision)
+        if check.decision.trigger == "Drift":
+            await self._deps.events.flush()  # drift is announced before it is gone
+        writer = DeviceWriter(store, device, check.record, mask_key=planner.mask_key, secrets=planner.mask.values)
+        self._schedule.chassis.note_write()
+        return await writer.write(planner, check.plan, check.comparison) or await self._verify(device, planner)
+
+    async def _verify(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
+        """Store the outcome of a write together with the read after it, if that finds the device in sync."""
+        store = self._store
+        if store.stored_attempt:
+            # The next reconcile meets whatever goes wrong here again, and reports it.
+            with suppress(ConfigBlocked, InvalidSpec, GitopsError):
+                check = await self._compare(device, planner)
+                if check.decision.action is ConfigAction.ADOPT and check.decision.readiness.phase == "InSync":
+                    await self._record_check(planner, check)
+                    return self._plan_next_check(planner, check.decision)
+            await store.update(store.status)
+        return 0.0
+
+    async def _compare(self, device: DeviceAccess, planner: ConfigPlanner) -> _CheckResult:
         store = self._store
         observed = await observe_device(store, device, planner, self._schedule.chassis)
         self._worker.count_result("config", True)
+        store.catch_up()
         comparison = await planner.compare(observed.running)
         management = await device.read_management_path() if planner.may_risk_access(comparison) else None
         self._schedule.lacks_rollback = comparison.lacks_rollback
@@ -246,14 +282,7 @@ class _Reconcile:
         record = await self._build_record(
             planner, plan, decision.trigger, encode_filter(device.driver, observed.filter)
         )
-        await self._record_check(planner, _CheckResult(comparison, plan, decision, record, observed.profile))
-        if decision.action is ConfigAction.WRITE:
-            # Drift is announced before it is gone.
-            await self._deps.events.flush()
-            writer = DeviceWriter(store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
-            self._schedule.chassis.note_write()
-            return await writer.write(planner, plan, comparison)
-        return self._plan_next_check(planner, decision)
+        return _CheckResult(comparison, plan, decision, record, observed.profile)
 
     def _plan_next_check(self, planner: ConfigPlanner, decision: ConfigDecision) -> float:
         schedule, interval_s = self._schedule, self._draw_interval()
@@ -294,7 +323,10 @@ class _Reconcile:
             status = statuses.record_adoption(status, check.record, ownership, now)
         else:
             status = statuses.clear_unsent_outcome(status, store.generation)
-        await store.report(status, decision.readiness, exclusive=status.ownership != store.status.ownership)
+        if decision.action is ConfigAction.WRITE and decision.trigger != "Drift":
+            store.defer(store.build_report(status, decision.readiness))
+        else:
+            await store.report(status, decision.readiness, exclusive=status.ownership != store.status.ownership)
 
     async def _report_unsent(self, result: statuses.UnsentResult, readiness: Readiness) -> None:
         store, status = self._store, self._store.status

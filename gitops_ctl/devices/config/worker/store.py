@@ -1,5 +1,11 @@
-"""Read one IOSXEConfig and write its status."""
+"""Write the status of one IOSXEConfig.
 
+Each write costs the API server as much as the whole object, and most states of a change last for moments. A state that
+nothing depends on is therefore deferred: it goes along with the next write, and gets its own only if it lasts.
+"""
+
+import asyncio
+from contextlib import suppress
 from typing import Final
 
 import structlog
@@ -9,19 +15,21 @@ from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.api.predicates import get_reconcile_request
-from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.events import list_events
 from gitops_ctl.devices.config.worker.model import Readiness
+from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.status import set_readiness
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.status import Precondition, patch_status
 
 CHECK_TIME_REFRESH_S: Final = 3600.0
 """A check that changes nothing but `lastDeviceCheck` is written only when the stored time is this old."""
+DEFER_S: Final = 5.0
 
 log = structlog.get_logger(__name__)
 
@@ -29,10 +37,11 @@ log = structlog.get_logger(__name__)
 class ConfigStore:
     """One IOSXEConfig for the length of one reconcile.
 
-    `spec`, `inline` and `generation` stay as they were first read. `status` and `request` follow the API server.
+    `spec`, `inline` and `generation` stay as they were first read. `status` is the stored status plus what is deferred.
+    Call `close` at the end.
     """
 
-    def __init__(self, deps: ConfigWorkerDependencies, obj: JsonObject) -> None:
+    def __init__(self, deps: ConfigWorkerDependencies, reader: ConfigReader, obj: JsonObject) -> None:
         # The mapping engine validates the configuration, off the event loop.
         config = parse(IOSXEConfig, {**obj, "spec": {**get_object(obj, "spec"), "source": {"inline": {}}}})
         self.key = NamespacedName.from_object(obj)
@@ -40,13 +49,16 @@ class ConfigStore:
         self.generation = config.metadata.generation
         self.spec = config.spec
         self.inline = get_object(obj, "spec", "source", "inline")
-        self.status = config.status
+        self.status = self._stored = config.status
         self.request = self._first_request = get_reconcile_request(obj)
         self._handled_request = config.status.last_handled_reconcile_at
         self._metadata = get_object(obj, "metadata")
         self._deps = deps
+        self._reader = reader
         self._client = deps.worker.client
-        self._path = IOSXE_CONFIG.path(self.key.namespace, self.key.name)
+        self._writing = asyncio.Lock()
+        self._timer: asyncio.Task[None] | None = None
+        self._has_step_file = False
 
     @property
     def sibling_keys(self) -> frozenset[str]:
@@ -59,23 +71,57 @@ class ConfigStore:
         handled = self.status.last_handled_reconcile_at
         return self._first_request not in ("", handled) and handled == self._handled_request
 
+    @property
+    def is_current(self) -> bool:
+        """False once the object is known to have a newer spec."""
+        return get_int(self._metadata, "generation") == self.generation
+
+    @property
+    def stored_attempt(self) -> str:
+        return self._stored.attempt or ""
+
+    def catch_up(self) -> None:
+        """Take the grant that the watch has delivered since the last read."""
+        if not self._writing.locked():
+            self._take_grant(self._reader.find_watched(self.key, unless_version=self._version))
+
     async def refresh(self) -> bool:
-        """Read the status again; return False if the object was deleted, replaced or given a new spec."""
-        obj = await self._client.find(self._path)
-        if obj is None or get_str(obj, "metadata", "uid") != self.uid:
-            return False
-        self._accept(obj)
-        return get_int(obj, "metadata", "generation") == self.generation
+        """Read the grant again; return False if the object was deleted, or someone else wrote the rest of the status."""
+        async with self._writing:
+            return self._take_grant(await self._reader.fetch(self.key))
 
     def apply_readiness(self, status: IOSXEConfigStatus, readiness: Readiness) -> IOSXEConfigStatus:
         """Return `status` with this phase and these conditions for the generation that was read."""
         return set_readiness(status, readiness, self.generation, self._client.clock.wall())
 
-    async def report(self, status: IOSXEConfigStatus, readiness: Readiness, *, exclusive: bool = False) -> None:
-        """Write the result of a reconcile, and mark the request that was first read as handled."""
+    def build_report(self, status: IOSXEConfigStatus, readiness: Readiness) -> IOSXEConfigStatus:
+        """Return the result of a reconcile, with the request that was first read marked as handled."""
         if self.is_requested:
             status = status.model_copy(update={"last_handled_reconcile_at": self._first_request})
-        await self.update(self.apply_readiness(status, readiness), exclusive=exclusive)
+        return self.apply_readiness(status, readiness)
+
+    async def report(self, status: IOSXEConfigStatus, readiness: Readiness, *, exclusive: bool = False) -> None:
+        """Write the result of a reconcile."""
+        await self.update(self.build_report(status, readiness), exclusive=exclusive)
+
+    def defer(self, status: IOSXEConfigStatus) -> None:
+        """Leave a status to the next `update`, or write it after DEFER_S if none comes."""
+        self.status = status
+        if self._timer is None or self._timer.done():
+            self._timer = asyncio.create_task(self._write_late())
+
+    def defer_step(self, status: IOSXEConfigStatus) -> bool:
+        """Like `defer`, and keep the attempt on the volume. Returns False, and does neither, if that fails."""
+        self._has_step_file = True
+        if not self._deps.steps.write(self.key.name, status.attempt or "", uid=self.uid, after=self.stored_attempt):
+            return False
+        self.defer(status)
+        return True
+
+    def restore_step(self) -> None:
+        """Take over the step that an interrupted reconcile had deferred."""
+        if attempt := self._deps.steps.read(self.key.name, uid=self.uid, after=self.stored_attempt):
+            self.status, self._has_step_file = self.status.model_copy(update={"attempt": attempt}), True
 
     async def update(self, status: IOSXEConfigStatus, *, exclusive: bool = False) -> None:
         """Patch the fields that differ and emit the Events that follow from them.
@@ -87,23 +133,59 @@ class ConfigStore:
         Raises:
             GitopsError: the status was not written, or the reply was lost.
         """
-        old = self.status
-        patch = build_status_patch(old, status)
-        if not patch:
+        async with self._writing:
+            self.close()
+            await self._write(status, exclusive=exclusive)
+            self.status = self._stored
+        if self._has_step_file:
+            self._deps.steps.remove(self.key.name)
+            self._has_step_file = False
+
+    def close(self) -> None:
+        """Write nothing more that was deferred."""
+        if self._timer is not None:
+            self._timer.cancel()
+            self._timer = None
+
+    @property
+    def _version(self) -> str:
+        return get_str(self._metadata, "resourceVersion")
+
+    async def _write_late(self) -> None:
+        await self._client.clock.sleep(DEFER_S)
+        async with self._writing:
+            # Exclusive, so that it cannot land after a later status. The next `update` makes up for a failure.
+            with suppress(GitopsError):
+                await self._write(self.status, exclusive=True)
+
+    async def _write(self, status: IOSXEConfigStatus, *, exclusive: bool) -> None:
+        old = self._stored
+        if not (patch := build_status_patch(old, status)):
             return
-        read = Precondition(self.uid, get_str(self._metadata, "resourceVersion") if exclusive else None)
+        path, read = IOSXE_CONFIG.path(*self.key), Precondition(self.uid, self._version if exclusive else None)
+        self._reader.note_reply(self.key, None)
         try:
-            obj = await patch_status(self._client, self._path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
+            obj = await patch_status(self._client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
         except NotFound:
             if exclusive:
                 raise
-            self.status = status
+            self._stored = status
             return
-        self._accept(obj)
+        self._reader.note_reply(self.key, obj)
+        self._accept(obj, parse(IOSXEConfigStatus, get_object(obj, "status")))
         self._emit_events(old, status)
 
-    def _accept(self, obj: JsonObject) -> None:
-        self.status = parse(IOSXEConfigStatus, get_object(obj, "status"))
+    def _take_grant(self, obj: JsonObject | None) -> bool:
+        if obj is None or get_str(obj, "metadata", "uid") != self.uid:
+            return False
+        stored = parse(IOSXEConfigStatus, get_object(obj, "status"))
+        if stored.model_copy(update={"grant": self._stored.grant}).to_dict() != self._stored.to_dict():
+            return False
+        self._accept(obj, stored)
+        return True
+
+    def _accept(self, obj: JsonObject, stored: IOSXEConfigStatus) -> None:
+        self._stored, self.status = stored, self.status.model_copy(update={"grant": stored.grant})
         self.request = get_reconcile_request(obj)
         self._metadata = get_object(obj, "metadata")
 

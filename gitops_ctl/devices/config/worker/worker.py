@@ -1,8 +1,8 @@
 """Controller for the IOSXEConfigs of one namespace. It runs inside the network worker.
 
 An object is enqueued when its spec, its grant or its `requested-at` annotation changes, and when its next check is due.
-The cache keeps a summary only: each reconcile reads its object afresh, so memory does not grow with the size of the fleet's
-configuration.
+Objects that may be written go first. The informer keeps a summary only, and `reader` a bounded number of whole objects,
+so memory does not grow with the size of the fleet's configuration.
 """
 
 import asyncio
@@ -16,15 +16,18 @@ from gitops_ctl.api.predicates import reconcile_triggers
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.reconciler import ConfigReconciler
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.controller import Controller, RetryIntervals
 from gitops_ctl.kube.runtime.informer import Informer
-from gitops_ctl.kube.runtime.workqueue import WorkQueue
+from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
 
-MAX_CONCURRENT_RECONCILES: Final = 16
+MAX_CONCURRENT_RECONCILES: Final = 64
+MAX_CONCURRENT_CHECKS: Final = 16
+"""The share of the objects without a slot. The rest is kept for writes, which mostly wait for their devices."""
 _PAGE_SIZE: Final = 20
 _FLUSH_S: Final = 2.0
 _DEVICE_INDEX: Final = "device"
@@ -37,6 +40,7 @@ class ConfigSummary:
     device: str
     phase: str
     is_current: bool
+    may_write: bool
     inputs: tuple[object, ...]
 
 
@@ -46,14 +50,16 @@ class ConfigWorker:
     def __init__(self, deps: ConfigWorkerDependencies) -> None:
         worker = deps.worker
         self._deps = deps
+        self._reader = ConfigReader(worker.client, is_watched=self._is_watched)
         self._informer = Informer(
-            worker.client, IOSXE_CONFIG, trim=_summarize, namespace=worker.namespace, page_size=_PAGE_SIZE
+            worker.client, IOSXE_CONFIG, trim=self._trim, namespace=worker.namespace, page_size=_PAGE_SIZE
         )
         self._informer.cache.add_index(_DEVICE_INDEX, lambda _key, config: (config.device,))
         self._informer.add_handler(self._handle_change)
-        self.queue: AsyncQueue[NamespacedName] = AsyncQueue(
-            WorkQueue(workers=MAX_CONCURRENT_RECONCILES, random_fn=worker.client.draw), clock=worker.clock
+        queue: WorkQueue[NamespacedName] = WorkQueue(
+            workers=MAX_CONCURRENT_RECONCILES, later_workers=MAX_CONCURRENT_CHECKS, random_fn=worker.client.draw
         )
+        self.queue = AsyncQueue(queue, clock=worker.clock)
 
     def count_phases(self) -> Counter[str]:
         """Return the number of objects in each phase."""
@@ -66,7 +72,7 @@ class ConfigWorker:
         sending = asyncio.create_task(self._deps.events.run(), name="configuration events")
         # Planning holds the interpreter lock, so more threads would only take time from the event loop.
         planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner")
-        reconciler = ConfigReconciler(self._deps, planning)
+        reconciler = ConfigReconciler(self._deps, self._reader, planning)
         controller = Controller(
             "iosxeconfig",
             self.queue,
@@ -94,6 +100,16 @@ class ConfigWorker:
             if (config := cache.get(key)) is not None and (config.phase != "InSync" or not config.is_current):
                 self.queue.add(key)
 
+    def _is_watched(self, key: NamespacedName) -> bool:
+        config = self._informer.cache.get(key)
+        return self._informer.usable and config is not None and self._deps.worker.share.has(config.device)
+
+    def _trim(self, obj: JsonObject) -> ConfigSummary:
+        summary = _summarize(obj)
+        if self._deps.worker.share.has(summary.device):
+            self._reader.note_event(obj)
+        return summary
+
     def _handle_change(self, change: CacheChange[ConfigSummary]) -> None:
         old, new = change.values
         if new is not None and not self._deps.worker.share.has(new.device):
@@ -103,15 +119,17 @@ class ConfigWorker:
             worker = self._deps.worker
             self.queue.add_after(change.key, worker.intervals.spread_s * worker.client.draw())
         elif old is None or new is None or old.inputs != new.inputs:
-            self.queue.add(change.key)
+            self.queue.add(change.key, lane=Lane.FRESH if new is not None and new.may_write else Lane.RETRY)
 
 
 def _summarize(obj: JsonObject) -> ConfigSummary:
     status = get_object(obj, "status")
-    is_observed = status.get("observedGeneration") == get_object(obj, "metadata").get("generation")
+    generation, grant = get_object(obj, "metadata").get("generation"), get_object(status, "grant")
+    has_slot = (grant.get("generation"), grant.get("state")) == (generation, "Granted") and not grant.get("needsSlot")
     return ConfigSummary(
         device=get_str(obj, "spec", "deviceRef", "name"),
         phase=get_str(status, "phase"),
-        is_current=is_observed and "attempt" not in status,
-        inputs=(*reconcile_triggers(obj), get_object(status, "grant")),
+        is_current=status.get("observedGeneration") == generation and "attempt" not in status,
+        may_write=has_slot or "attempt" in status,
+        inputs=(*reconcile_triggers(obj), grant),
     )

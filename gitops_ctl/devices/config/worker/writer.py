@@ -10,9 +10,9 @@ from typing import Final
 
 import msgspec
 
-from gitops_ctl.api.cisco.iosxe_config_status import PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
 from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.worker.cli_blocks import mark_blocks
 from gitops_ctl.devices.config.worker.decision import describe_failure, find_failure, permits_plan
@@ -54,7 +54,8 @@ class DeviceWriter:
     """One transaction of one IOSXEConfig.
 
     `write` and `recover` return the seconds until the object must be reconciled again. Both raise ConfigBlocked if
-    the device is as before and another try is worthwhile.
+    the device is as before and another try is worthwhile. The outcome of a success is only deferred, so that the
+    caller can store it together with its next read.
     """
 
     def __init__(
@@ -66,6 +67,7 @@ class DeviceWriter:
         self._worker = device.deps.worker
         self._locked: PreparedWrite | None = None
         self._published: PublishedPlan | None = None
+        self._stored_step: TransactionStep | None = None
         self._renew_at_s = -math.inf
         self._lease_lock = asyncio.Lock()
         self._context = TransactionContext(
@@ -77,7 +79,7 @@ class DeviceWriter:
             record=self._record_step,
             clock=self._worker.clock,
             digest_key=mask_key,
-            # `permits_plan` checks the opt-in, on the grant as it is right before the first step.
+            # `permits_plan` checks the opt-in, on the grant as it is when the first step is stored.
             options=TransactionOptions(
                 confirm_timeout_s=record.confirm_timeout_s,
                 write_startup=record.write_startup,
@@ -133,7 +135,7 @@ class DeviceWriter:
 
     async def _run(self, transaction: Awaitable[TransactionOutcome]) -> TransactionOutcome:
         clock = self._worker.clock
-        started_s = clock.boot_s()
+        started_s, before = clock.boot_s(), self._store.status
         renewal = asyncio.create_task(self._renew_lease())
         try:
             try:
@@ -141,7 +143,8 @@ class DeviceWriter:
             finally:
                 renewal.cancel()
         except Exception:
-            if not self._store.status.attempt:
+            if not before.attempt and self._stored_step is None:
+                self._store.defer(before)  # running is untouched, so there is nothing to recover
                 await self._release_lease()
             raise
         self._device.deps.observe_write(self._record.trigger, outcome.result.value, clock.boot_s() - started_s)
@@ -172,40 +175,57 @@ class DeviceWriter:
         await release_after_write(self._worker, self._device.context, uid=self._store.uid)
 
     async def _record_step(self, attempt: Attempt) -> None:
-        store, locked = self._store, self._locked
+        store, step = self._store, attempt.step
         await self._hold_lease()
-        is_first = not store.status.attempt
-        update: dict[str, object] = {}
-        if is_first:
-            assert locked is not None
-            assert self._published is not None
-            is_current = await store.refresh()
-            if not is_current or not permits_plan(store.status.grant, self._published, locked.comparison.mode):
-                raise PlanOutdated
-            update["ownership"] = locked.pending_ownership or None
-        phase: Final = (
-            "Verifying" if attempt.step in (TransactionStep.CONFIRMING, TransactionStep.ROLLING_BACK) else "Applying"
-        )
-        readiness = Readiness(phase, attempt.step.value, f"writing generation {self._record.generation} to the device")
-        # The manager withdraws a grant only while no attempt is recorded, so exactly one of the two writes wins.
-        await self._store_attempt(attempt, readiness, update, exclusive=is_first)
+        phase: Final = "Verifying" if step in (TransactionStep.CONFIRMING, TransactionStep.ROLLING_BACK) else "Applying"
+        readiness = Readiness(phase, step.value, f"writing generation {self._record.generation} to the device")
+        status = self._build_status(attempt, readiness)
+        if self._published is not None and self._stored_step is None:
+            store.catch_up()
+            self._require_grant()
+            if step is TransactionStep.EDITING and store.defer_step(status):
+                return
+            await self._claim(status)
+        elif (self._stored_step, step) == (TransactionStep.CONFIRMING, TransactionStep.SAVING):
+            if store.defer_step(status):
+                return
+            await store.update(status)
+        else:
+            await store.update(status)
+        self._stored_step = step
 
-    async def _store_attempt(
-        self, attempt: Attempt, readiness: Readiness, update: dict[str, object], *, exclusive: bool = False
-    ) -> None:
+    def _require_grant(self) -> None:
+        assert self._locked is not None
+        assert self._published is not None
+        store = self._store
+        if not store.is_current or not permits_plan(store.status.grant, self._published, self._locked.comparison.mode):
+            raise PlanOutdated
+
+    async def _claim(self, status: IOSXEConfigStatus) -> None:
+        """Store the first step. The manager withdraws a grant only while none is stored, so one of the two wins."""
+        assert self._locked is not None
+        status = status.model_copy(update={"ownership": self._locked.pending_ownership or None})
+        with suppress(Conflict, NotFound):
+            await self._store.update(status, exclusive=True)
+            return
+        if not await self._store.refresh():
+            raise PlanOutdated
+        self._require_grant()
+        await self._store.update(status, exclusive=True)
+
+    def _build_status(self, attempt: Attempt, readiness: Readiness) -> IOSXEConfigStatus:
         store, now = self._store, to_rfc3339(self._worker.clock.wall())
         record = msgspec.structs.replace(self._record, transaction=encode_attempt(attempt))
         current = attempt.cli_current if attempt.step is TransactionStep.SENDING_CLI else ""
         cli = mark_blocks(store.status.cli, sent=attempt.cli_sent, current=current, current_state="Sending", at=now)
-        status = store.status.model_copy(update={**update, "attempt": encode_record(record), "cli": cli})
-        await store.update(store.apply_readiness(status, readiness), exclusive=exclusive)
+        status = store.status.model_copy(update={"attempt": encode_record(record), "cli": cli})
+        return store.apply_readiness(status, readiness)
 
     async def _finish(self, write: FinishedWrite) -> float:
         store, outcome, now = self._store, write.outcome, self._worker.clock.wall()
         if outcome.result is TransactionResult.PENDING and outcome.attempt is not None:
-            await self._store_attempt(
-                outcome.attempt, Readiness("Verifying", outcome.reason.value, outcome.message), {}
-            )
+            readiness = Readiness("Verifying", outcome.reason.value, outcome.message)
+            await store.update(self._build_status(outcome.attempt, readiness))
             return max(1.0, ((outcome.check_at or now) - now).total_seconds())
         # Released first: a worker that dies in between recovers again, whereas a forgotten Lease would have to expire.
         await self._release_lease()
@@ -219,8 +239,12 @@ class DeviceWriter:
             update["attempt"] = encode_record(record)
         failure = find_failure(status, store.generation)
         readiness = describe_failure(failure) if failure else _VERIFYING
-        await store.update(store.apply_readiness(status.model_copy(update=update), readiness))
+        status = store.apply_readiness(status.model_copy(update=update), readiness)
         is_unsaved = write.result == "Applied" and self._record.write_startup and not outcome.saved
+        if write.result == "Applied" and not is_unsaved and store.stored_attempt:
+            store.defer(status)
+            return 0.0
+        await store.update(status)
         if write.result == "Blocked" or is_unsaved or store.status.attempt:
             raise ConfigBlocked(outcome.reason.value, outcome.message)
         return 0.0

@@ -4,11 +4,13 @@ An upgrade states its purpose in the Lease. The manager then taints the Node and
 device's status. The Lease is released once the outcome is resolved.
 """
 
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from typing import Final
 
 from gitops_ctl.core.conditions import is_true
-from gitops_ctl.core.errors import BlockedError, Conflict
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.errors import BlockedError, Conflict, NotFound
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device, LeaseRef, MaintenanceSession, OperationRef, decode_device
@@ -103,15 +105,19 @@ async def hold_for_write(deps: NetworkWorkerDependencies, context: DeviceContext
         LeaseUnavailable: the Lease does not exist yet, or has another holder.
         GitopsError: it cannot be read or written.
     """
-    lease, holder = await _fetch_lease(deps, context), f"{names.HOLDER_WRITE}{uid}"
-    if not lease.obj:
-        raise LeaseUnavailable(
-            "the manager has not created the device's mutation Lease yet; "
-            "if this lasts, the conditions of the CiscoDevice name the cause, such as a missing label"
-        )
-    if not await lease.is_available(holder):
-        raise LeaseUnavailable(f"the device's mutation Lease is held by {lease.holder}")
-    await lease.hold(holder, duration_s=duration_s, request={})
+    holder = f"{names.HOLDER_WRITE}{uid}"
+
+    async def hold(lease: MutationLease) -> None:
+        if not lease.obj:
+            raise LeaseUnavailable(
+                "the manager has not created the device's mutation Lease yet; "
+                "if this lasts, the conditions of the CiscoDevice name the cause, such as a missing label"
+            )
+        if not await lease.is_available(holder):
+            raise LeaseUnavailable(f"the device's mutation Lease is held by {lease.holder}")
+        await lease.hold(holder, duration_s=duration_s, request={})
+
+    await _update_write_lease(deps, context, hold, expected=("", holder))
 
 
 async def release_after_write(deps: NetworkWorkerDependencies, context: DeviceContext, *, uid: str) -> None:
@@ -120,7 +126,30 @@ async def release_after_write(deps: NetworkWorkerDependencies, context: DeviceCo
     Raises:
         GitopsError: the Lease cannot be read or written.
     """
-    await (await _fetch_lease(deps, context)).release(f"{names.HOLDER_WRITE}{uid}")
+    holder = f"{names.HOLDER_WRITE}{uid}"
+    await _update_write_lease(deps, context, lambda lease: lease.release(holder), expected=(holder,))
+
+
+async def _update_write_lease(
+    deps: NetworkWorkerDependencies,
+    context: DeviceContext,
+    update: Callable[[MutationLease], Awaitable[None]],
+    *,
+    expected: tuple[str, ...],
+) -> None:
+    """Update the Lease as it was last seen, if it had an `expected` holder. Read it only if it has changed since."""
+    lease, context.write_lease = MutationLease(deps.client, context.write_lease), EMPTY
+    is_done = False
+    if lease.obj and lease.holder in expected:
+        with suppress(Conflict, NotFound):
+            await update(lease)
+            is_done = True
+    if not is_done:
+        lease = await _fetch_lease(deps, context)
+        await update(lease)
+    if lease.obj:
+        metadata = {key: get_str(lease.obj, "metadata", key) for key in ("namespace", "name", "uid", "resourceVersion")}
+        context.write_lease = {"metadata": metadata, "spec": {"holderIdentity": lease.holder}}
 
 
 def get_holder_identity(upgrade: Upgrade) -> str:

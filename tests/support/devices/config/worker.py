@@ -107,6 +107,7 @@ class ConfigRig:
         points: every request of the worker to the switch, and every write to the cluster, as `before X` and `after X`.
         on_point: is called with each point; it may call `kill`.
         delays: how long the switch takes for the next request of a name.
+        calls: the resource of every request to the cluster.
         written: the body of every write to the cluster.
     """
 
@@ -123,6 +124,7 @@ class ConfigRig:
         self.delays: dict[str, float] = {}
         self.points: list[str] = []
         self.connections: list[_Connection] = []
+        self.calls: list[str] = []
         self.written: list[bytes] = []
         self.logs: list[Any] = []
         self.on_point: Callable[[str], None] = lambda _point: None
@@ -210,6 +212,8 @@ class ConfigRig:
     def _reach_cluster(self, call, side):
         if self.is_killed:
             raise asyncio.CancelledError
+        if side == "before":
+            self.calls.append(call.path.partition(f"/{NAMESPACE}/")[2].partition("/")[0])
         if call.verb in WRITE_VERBS:
             self.written.append(call.body)
             resource = next(name for name in ("iosxeconfigs", "leases", "events", "ciscodevices") if name in call.path)

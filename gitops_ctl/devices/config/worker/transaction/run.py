@@ -179,14 +179,16 @@ class _Transaction:
             return await self._finish(change, before)
         if (stopped := self._check_mode()) is not None:
             return stopped
-        everything = await state.read_all(self._session)
+        sender = EditSender(state, self._session, change, await state.read_all(self._session))
         if self._mode.has_candidate:
-            await require_clean_candidate(state, self._session, everything)
-        sender = EditSender(state, self._session, change, everything)
+            await require_clean_candidate(state, self._session, sender.before)
         try:
             return await self._write(sender, change, change.edit)
         except ChangeFailed as failure:
             return await self._roll_back(sender, failure)
+        except CallbackError:
+            await sender.discard_uncommitted()
+            raise
 
     async def _write(self, sender: EditSender, change: PreparedChange, edit: Payload) -> TransactionOutcome | None:
         """Write and confirm the change. What the device drops when it then synchronizes is written before the save."""

@@ -4,6 +4,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Final
 
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
 from gitops_ctl.devices.config.worker.transaction.model import PreparedChange, TransactionReason, TransactionStep
 from gitops_ctl.devices.config.worker.transaction.state import Snapshot, TransactionState, run_callback
@@ -149,6 +150,12 @@ class EditSender:
         refusal = self._refusal or refusal
         self._state.error_paths = tuple(error.path for error in refusal.errors if error.path)
         return ChangeFailed(reason, f"the device refused the change: {refusal.message}")
+
+    async def discard_uncommitted(self) -> None:
+        """Discard an edit that never reached running. The end of the session does so too, by RFC 6241."""
+        if self._mode.has_candidate and not self.is_touched:
+            with suppress(GitopsError):
+                await self._session.discard_changes()
 
     async def undo(self) -> Snapshot:
         """Take back what was sent, and return running as it is after the device's sync."""

@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 
 import pytest
 
@@ -103,14 +104,36 @@ def test_a_restarted_worker_ends_the_write_first_although_the_spec_has_changed(t
     run_with_worker(tmp_path, scenario)
 
 
-def test_a_write_runs_to_its_end_when_its_object_is_deleted(tmp_path):
+@pytest.mark.parametrize(("step", "vlans"), [("after edit-config", {}), ("before commit", {10: "users-10"})])
+def test_a_write_whose_object_is_deleted_stops_before_its_commit_or_runs_to_its_end(tmp_path, step, vlans):
     async def scenario(rig):
-        rig.on_point = lambda point: rig.delete_now() if point == "after edit-config" else None
+        def delete(point):
+            if point == step and rig.points.count(step) == 1:
+                rig.delete_now()
+
+        rig.on_point = delete
         await rig.declare(build_vlans(10))
         await rig.clock.sleep(5)
         assert await rig.admin.find(f"{CONFIGS}/access-1") is None
         assert (rig.switch.has_pending_commit(), await rig.read_holder()) == (False, None)
-        assert rig.read_vlans("startup") == {10: "users-10"}
+        assert rig.read_vlans("startup") == rig.read_vlans("candidate") == vlans
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize(("keeps_volume", "within_s"), [(True, 15), (False, 200)])
+def test_a_kill_before_the_save_waits_for_the_timer_only_if_the_volume_is_lost(tmp_path, keeps_volume, within_s):
+    async def scenario(rig):
+        rig.on_point = lambda point: rig.kill() if point == "before save-config" else None
+        await rig.declare(build_vlans(10))
+        await rig.clock.sleep(2)
+        rig.on_point = lambda _point: None
+        if not keeps_volume:
+            shutil.rmtree(tmp_path / "steps")
+        await rig.restart()
+        status = await rig.wait_for_reason("InSync", within_s=within_s)
+        assert (status["outcome"]["result"], rig.read_vlans("startup")) == ("Applied", {10: "users-10"})
+        assert (rig.switch.requests.count("commit"), list(tmp_path.glob("steps/*"))) == (2, [])
 
     run_with_worker(tmp_path, scenario)
 

@@ -111,16 +111,44 @@ def test_a_plan_waits_for_its_grant_without_reading_the_device_again(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
-def test_a_grant_that_is_withdrawn_while_the_device_is_locked_stops_the_write(tmp_path):
+@pytest.mark.parametrize(("step", "edits"), [("after lock", 0), ("before iosxeconfigs", 1)])
+def test_a_grant_that_is_withdrawn_while_the_device_is_locked_stops_the_write(tmp_path, step, edits):
     async def scenario(rig):
         def withdraw(point):
-            if point == "after lock":
+            if point == step:
                 rig.patch_now({"status": {"grant": {"state": "Halted", "reason": "CommitFailed"}}})
 
         rig.on_point = withdraw
         await rig.declare(build_vlans(10))
         status = await rig.wait_for_reason("CommitFailed")
-        assert (rig.count_writes(), await rig.read_holder(), status.get("ownership")) == (0, None, None)
+        assert (rig.count_writes(), await rig.read_holder(), status.get("ownership")) == (edits, None, None)
+        assert (rig.read_vlans(), rig.read_vlans("candidate"), "attempt" in status) == ({}, {}, False)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_granted_change_costs_the_worker_six_requests(tmp_path):
+    async def scenario(rig):
+        await rig.declare(build_vlans(10))
+        await rig.wait_for_reason("InSync")
+        await rig.clock.sleep(30)
+        rig.calls.clear()
+        await rig.declare(build_vlans(10, 20))
+        await rig.wait_for_reason("InSync")
+        await rig.clock.sleep(30)
+        calls = [call for call in rig.calls if call != "secrets"]  # the login is read on its own schedule
+        assert calls == ["leases", "iosxeconfigs", "iosxeconfigs", "leases", "iosxeconfigs", "events"]
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize(("slow", "reason"), [("edit-config", "Editing"), ("save-config", "Saving")])
+def test_a_step_that_lasts_is_shown(tmp_path, slow, reason):
+    async def scenario(rig):
+        rig.delays[slow] = 20
+        await rig.declare(build_vlans(10))
+        assert reason in (await rig.wait_for_reason(reason, within_s=8))["attempt"]
+        assert (await rig.wait_for_reason("InSync"))["outcome"]["result"] == "Applied"
 
     run_with_worker(tmp_path, scenario)
 

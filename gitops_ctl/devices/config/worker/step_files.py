@@ -1,0 +1,40 @@
+"""Keeps the steps of a write that status does not have yet on the worker's volume.
+
+`Editing` and `Saving` are over within moments, and a recovery is safe without them: a device discards an edit of the
+candidate with its lock, and the end of the timer shows that a commit was confirmed. They only spare it that wait, and
+let it clean up after a device that kept the edit. So a file is not synced, and to lose one does no harm.
+"""
+
+from contextlib import suppress
+from pathlib import Path
+
+from gitops_ctl.core.canonical import digest
+
+
+class StepFiles:
+    """One file for each IOSXEConfig. A step counts only while status has the record that it followed."""
+
+    def __init__(self, directory: Path) -> None:
+        self._directory = directory
+
+    def write(self, name: str, record: str, *, uid: str, after: str) -> bool:
+        """Return False if the volume does not take it."""
+        try:
+            self._directory.mkdir(mode=0o700, exist_ok=True)
+            (self._directory / name).write_text(f"{digest([uid, after, record])}\n{record}", encoding="utf-8")
+        except OSError:
+            return False
+        return True
+
+    def read(self, name: str, *, uid: str, after: str) -> str:
+        """Return the record that follows `after`, or "". A file that is outdated or incomplete is removed."""
+        with suppress(OSError, ValueError):
+            check, _, record = (self._directory / name).read_text(encoding="utf-8").partition("\n")
+            if check == digest([uid, after, record]):
+                return record
+            self.remove(name)
+        return ""
+
+    def remove(self, name: str) -> None:
+        with suppress(OSError):
+            (self._directory / name).unlink()
