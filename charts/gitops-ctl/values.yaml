@@ -166,6 +166,9 @@ logLevel: info
 render:
   # Private networks, as CIDRs, that may host the remote charts and bases of Syncs.
   allowedNetworks: []
+  # A volume with the files of render plugins, and their programs in bin/. For example `configMap: {name: render-plugins}`
+  # or `image: {reference: ...}`. Without one, no plugin runs.
+  plugins: {}
 
 # User and group ID of all Pods: a number, `platform` to leave them to the cluster, or `auto`, which is `platform` on OpenShift
 # and 65532 elsewhere.

@@ -184,3 +184,6 @@ RESOLVED_FILES_STALE: Final = "ResolvedFilesStale"
 """A condition of a GitSource, and its reason while it is true."""
 CHECKING_RESOLVED_FILES: Final = "CheckingResolvedFiles"
 RESOLVED_FILES_UNCHECKED: Final = "ResolvedFilesUnchecked"
+
+ENV_RENDER_PLUGINS: Final = "GITOPS_CTL_RENDER_PLUGINS"
+"""The directory of render plugins. As a variable, it also reaches the manager that `up` starts."""

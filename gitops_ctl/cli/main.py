@@ -16,6 +16,7 @@ import click
 from click.shell_completion import CompletionItem
 
 from gitops_ctl import __version__
+from gitops_ctl.api.names import ENV_RENDER_PLUGINS
 from gitops_ctl.cli.output import report_error, report_internal, report_os_error, report_usage
 from gitops_ctl.core.errors import GitopsError
 
@@ -113,7 +114,12 @@ class LazyGroup(click.Group):
 @click.group(cls=LazyGroup, name=PROGRAM, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(__version__, prog_name=PROGRAM)
 @click.option("--no-color", is_flag=True, help="Disable colored output, as NO_COLOR does.")
-def cli(no_color: bool) -> None:
+@click.option(
+    "--render-plugins",
+    type=click.Path(exists=True, file_okay=False, resolve_path=True),
+    help=f"Directory of render plugins, also for `manager` and `up`. Default: {ENV_RENDER_PLUGINS}, or none.",
+)
+def cli(no_color: bool, render_plugins: str | None) -> None:
     """Configure switches, and the Kubernetes clusters next to them, from signed Git commits.
 
     \b
@@ -126,6 +132,8 @@ def cli(no_color: bool) -> None:
     """  # noqa: D301 - click needs the backspace character
     if no_color:
         os.environ["NO_COLOR"] = "1"
+    if render_plugins:
+        os.environ[ENV_RENDER_PLUGINS] = render_plugins
 
 
 def run(arguments: Sequence[str] | None = None) -> int:

@@ -477,6 +477,91 @@ spec:
                         type: object
                         x-kubernetes-map-type: atomic
                     type: object
+                  plugin:
+                    description: Runs a plugin that the operator has installed, in `spec.path`. It gets the variables of an
+                      Argo CD plugin.
+                    properties:
+                      name:
+                        description: Name of the plugin, followed by `-` and its version if it has one.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[!-~]+$
+                        type: string
+                      inputs:
+                        description: Files and directories that it can read besides `spec.path`, relative to the repository
+                          root or that of `remote`.
+                        items:
+                          maxLength: 1024
+                          pattern: ^(\.|(\.?/)?((\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*(/(\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*)*/?)?)$
+                          type: string
+                        maxItems: 64
+                        type: array
+                      env:
+                        additionalProperties:
+                          maxLength: 65536
+                          type: string
+                        description: Variables, which it gets as `ARGOCD_ENV_<name>`. The values are not expanded.
+                        maxProperties: 512
+                        type: object
+                        x-kubernetes-map-type: atomic
+                      parameters:
+                        description: Parameters.
+                        items:
+                          description: A parameter of a plugin, which gets it in `ARGOCD_APP_PARAMETERS` and as `PARAM_<NAME>`.
+                          properties:
+                            name:
+                              description: Name of the parameter.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[!-~]+$
+                              type: string
+                            string:
+                              maxLength: 65536
+                              type: string
+                              description: Its value, if that is a text.
+                            array:
+                              items:
+                                maxLength: 65536
+                                type: string
+                              maxItems: 256
+                              type: array
+                              description: Its value, if that is a list.
+                            map:
+                              additionalProperties:
+                                maxLength: 65536
+                                type: string
+                              maxProperties: 512
+                              type: object
+                              x-kubernetes-map-type: atomic
+                              description: Its value, if that is a mapping.
+                          required:
+                          - name
+                          type: object
+                        maxItems: 64
+                        type: array
+                      appName:
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[!-~]+$
+                        type: string
+                        description: '`ARGOCD_APP_NAME`. Defaults to the name of the Sync.'
+                      kubeVersion:
+                        maxLength: 64
+                        pattern: ^[!-~]+$
+                        type: string
+                        description: '`KUBE_VERSION`. Defaults to the version that the pinned Helm was built for.'
+                      apiVersions:
+                        description: '`KUBE_API_VERSIONS`.'
+                        items:
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[!-~]+$
+                          type: string
+                        maxItems: 256
+                        type: array
+                    required:
+                    - name
+                    type: object
                   substitute:
                     description: Replaces `${NAME}` in the rendered objects, with the syntax of Flux.
                     properties:
@@ -673,8 +758,8 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: set helm, kustomize or both
-                  rule: has(self.helm) || has(self.kustomize)
+                - message: set helm, kustomize or both, or else only plugin
+                  rule: (has(self.helm) || has(self.kustomize)) != has(self.plugin)
                 - message: 'jsonnet needs kustomize; set kustomize: {}'
                   rule: '!has(self.jsonnet) || has(self.kustomize)'
               decryption:

@@ -6,6 +6,9 @@ No server is contacted. A remote chart is packed from its source below a `--char
 version. Another repository or revision is read from the clone or checkout that has its URL as a remote. The objects of
 the former tool, and hooks that no install or upgrade runs, are left out on both sides. Of an object that a chart renders
 randomly only the name is compared. The exit code is 1 if an object differs.
+
+A plugin is compared only if GITOPS_CTL_RENDER_PLUGINS names a directory that has it. Its bare commands then run in a
+copy of the whole checkout with no restriction but that on sockets, so use only repositories and plugins that you trust.
 """
 
 import argparse
@@ -41,6 +44,7 @@ from gitops_ctl.sync.migrate.model import (
     is_tool_kind,
 )
 from gitops_ctl.sync.migrate.run import RenderTools, plan_migration
+from gitops_ctl.sync.render.plugins import PluginMissing
 from tools.migration.charts import UNREACHABLE, LocalChartStore, find_chart_sources, find_repositories
 from tools.migration.reference import NoReferenceError, ReferenceBuilder, Tree
 
@@ -56,6 +60,8 @@ class Verdict(enum.StrEnum):
     """It needs a remote input of which there is no local copy."""
     NO_REFERENCE = "no-reference"
     """The bare programs fail too."""
+    NO_PLUGIN = "no-plugin"
+    """It has a Sync, but its plugin is not installed, so nothing shows that it renders."""
 
 
 Result = tuple[Verdict, str, str]
@@ -100,7 +106,14 @@ def _compare_cluster(
     blocked = {item.object: item.message for item in findings if item.severity is Severity.BLOCKED}
     for draft in (draft for draft in cluster.drafts if not draft.is_blocked):
         sync = parse_sync(yaml.safe_load((root / cluster.directory / f"{draft.name}.yaml").read_text()))
-        output = tools.render(root, sync) if sync.spec.render else load_directory(root, path=sync.spec.path)
+        try:
+            output = tools.render(root, sync) if sync.spec.render else load_directory(root, path=sync.spec.path)
+        except PluginMissing as error:
+            notes = (
+                item.message for item in findings if item.object == str(draft.origin) and "network" in item.message
+            )
+            yield Verdict.NO_PLUGIN, str(draft.origin), "; ".join((error.message, *notes))
+            continue
         has_chart = sync.spec.render is not None and sync.spec.render.random_values == "CreateOnce"
         try:
             differences = list(

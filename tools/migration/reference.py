@@ -6,6 +6,7 @@ ApplicationSet or ResourceSet generates are taken from the migration.
 
 import io
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -15,15 +16,18 @@ from base64 import b64decode, b64encode
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
+from string import Template
 from typing import Any
 
 import yaml
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import get_list, get_object, get_str
+from gitops_ctl.core.sandbox.confinement import deny_sockets
 from gitops_ctl.server.programs.renderers import locate_renderer
 from gitops_ctl.sync.migrate.argo.sources import match_braces
 from gitops_ctl.sync.migrate.model import SyncDraft
+from gitops_ctl.sync.render.plugins import find_plugin, list_commands
 from tools.migration.charts import LocalChartStore
 
 Tree = dict[str, Any]
@@ -154,6 +158,8 @@ class ReferenceBuilder:
         if "source" not in spec:
             raise NoReferenceError("this tool does not build Applications with several sources")
         source, directory = spec["source"], self._locate(draft)
+        if name := get_str(draft.spec, "render", "plugin", "name"):
+            return parse_objects(self._run_plugin(name, draft, spec))
         has_kustomization = any((directory / name).exists() for name in _NAMES)
         if "chart" in source or ((directory / "Chart.yaml").exists() and ("helm" in source or not has_kustomization)):
             helm = source.get("helm", {})
@@ -182,6 +188,40 @@ class ReferenceBuilder:
             if file.suffix in (".yaml", ".yml", ".json", ".jsonnet")
         )
         return [obj for text in texts for obj in parse_objects(text)]
+
+    def _run_plugin(self, name: str, draft: SyncDraft, spec: Tree) -> str:
+        plugin, source = find_plugin(name), spec["source"]
+        variables = {
+            "ARGOCD_APP_NAME": draft.origin.name,
+            "ARGOCD_APP_NAMESPACE": spec["destination"].get("namespace", ""),
+            "ARGOCD_APP_SOURCE_PATH": source["path"],
+            "KUBE_VERSION": "1.36.0",
+        }
+        for item in source["plugin"].get("env", ()):
+            variables[f"ARGOCD_ENV_{item['name']}"] = Template(item["value"]).safe_substitute(variables)
+        variables["ARGOCD_APP_PARAMETERS"] = json.dumps(source["plugin"].get("parameters"), separators=(",", ":"))
+        for item in source["plugin"].get("parameters", ()):
+            pairs = (*item.get("map", {}).items(), *enumerate(item.get("array", ())))
+            for key, value in (("", item.get("string")), *((f"_{key}", value) for key, value in pairs)):
+                variables |= {} if value is None else {re.sub(r"\W", "_", f"PARAM_{item['name']}{key}").upper(): value}
+        path = [plugin.directory / "bin", *(locate_renderer(item).parent for item in ("helm", "kustomize")), os.defpath]
+        with tempfile.TemporaryDirectory() as home:
+            root = self._locate(draft).joinpath(*[".."] * len(Path(source["path"]).parts)).resolve()
+            directory = shutil.copytree(root, Path(home, "copy"), symlinks=True) / source["path"]
+            variables |= {"HOME": home, "PATH": ":".join(map(str, path))}
+            for argv in list_commands(plugin.spec):
+                done = subprocess.run(
+                    argv,
+                    cwd=directory,
+                    env=variables,
+                    preexec_fn=deny_sockets,
+                    capture_output=True,
+                    text=True,
+                    check=False,
+                )
+                if done.returncode:
+                    raise NoReferenceError(done.stderr.strip()[-300:])
+        return done.stdout
 
     def _kustomize_chart(self, draft: SyncDraft, directory: Path, namespace: str) -> str:
         file = next(directory / name for name in _NAMES if (directory / name).exists())

@@ -126,6 +126,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.uid
+            {{- if (.Values.render | default dict).plugins }}
+            - name: GITOPS_CTL_RENDER_PLUGINS
+              value: /plugins
+            {{- end }}
             {{- include "gitops-ctl.proxyEnv" . | nindent 12 }}
           ports:
             - name: metrics
@@ -171,6 +175,11 @@ spec:
               mountPath: /cache
             - name: tmp
               mountPath: /tmp
+            {{- if (.Values.render | default dict).plugins }}
+            - name: plugins
+              mountPath: /plugins
+              readOnly: true
+            {{- end }}
             {{- if include "gitops-ctl.notificationsSecret" . }}
             - name: notifications
               mountPath: /notifications
@@ -182,7 +191,12 @@ spec:
             sizeLimit: {{ .Values.cache.sizeLimit | quote }}
         - name: tmp
           emptyDir:
-            sizeLimit: 256Mi
+            {{- /* Eight renders can run at once, and a plugin has a writable copy of its inputs. */}}
+            sizeLimit: {{ if (.Values.render | default dict).plugins }}2Gi{{ else }}256Mi{{ end }}
+        {{- with (.Values.render | default dict).plugins }}
+        - name: plugins
+          {{- toYaml . | nindent 10 }}
+        {{- end }}
         {{- with include "gitops-ctl.notificationsSecret" . }}
         - name: notifications
           secret:

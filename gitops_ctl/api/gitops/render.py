@@ -1,4 +1,4 @@
-"""The `spec.render` section of a Sync: Helm, Jsonnet, Kustomize and variable substitution, which run in that order."""
+"""The `spec.render` section of a Sync: Helm, Jsonnet and Kustomize, or else a plugin, and then variable substitution."""
 
 from collections.abc import Mapping
 from typing import Annotated, Literal
@@ -22,7 +22,8 @@ from gitops_ctl.api.fields import (
 _Text = Annotated[str, Field(min_length=1, max_length=1024)]
 _Word = Annotated[str, Field(min_length=1, max_length=253, pattern=patterns.PRINTABLE)]
 _Yaml = Annotated[str, Field(min_length=1, max_length=262_144)]
-_Strings = Annotated[Mapping[str, Annotated[str, Field(max_length=65_536)]], Field(max_length=512), ATOMIC]
+_Value = Annotated[str, Field(max_length=65_536)]
+_Strings = Annotated[Mapping[str, _Value], Field(max_length=512), ATOMIC]
 _Files = Annotated[tuple[FilePath, ...], Field(max_length=32)]
 
 
@@ -124,6 +125,38 @@ class JsonnetOptions(Model):
     """Strings for the arguments of a file that is a function."""
     tla_code: _Strings = Field(default_factory=dict)
     """Expressions for the arguments of a file that is a function."""
+
+
+class PluginParameter(Model):
+    """A parameter of a plugin, which gets it in `ARGOCD_APP_PARAMETERS` and as `PARAM_<NAME>`."""
+
+    name: _Word
+    """Name of the parameter."""
+    string: _Value | None = None
+    """Its value, if that is a text."""
+    array: Annotated[tuple[_Value, ...], Field(max_length=256)] | None = None
+    """Its value, if that is a list."""
+    map: _Strings | None = None
+    """Its value, if that is a mapping."""
+
+
+class PluginOptions(Model):
+    """Runs a plugin that the operator has installed, in `spec.path`. It gets the variables of an Argo CD plugin."""
+
+    name: _Word
+    """Name of the plugin, followed by `-` and its version if it has one."""
+    inputs: Annotated[tuple[DirectoryPath, ...], Field(max_length=64)] = ()
+    """Files and directories that it can read besides `spec.path`, relative to the repository root or that of `remote`."""
+    env: _Strings = Field(default_factory=dict)
+    """Variables, which it gets as `ARGOCD_ENV_<name>`. The values are not expanded."""
+    parameters: Annotated[tuple[PluginParameter, ...], Field(max_length=64)] = ()
+    """Parameters."""
+    app_name: _Word | None = None
+    """`ARGOCD_APP_NAME`. Defaults to the name of the Sync."""
+    kube_version: Annotated[str, Field(max_length=64, pattern=patterns.PRINTABLE)] | None = None
+    """`KUBE_VERSION`. Defaults to the version that the pinned Helm was built for."""
+    api_versions: Annotated[tuple[_Word, ...], Field(max_length=256)] = ()
+    """`KUBE_API_VERSIONS`."""
 
 
 class PatchTarget(Model):
@@ -229,6 +262,7 @@ class Render(Model):
     helm: HelmOptions | None = None
     jsonnet: JsonnetOptions | None = None
     kustomize: KustomizeOptions | None = None
+    plugin: PluginOptions | None = None
     substitute: Substitution | None = None
     labels: _Strings = Field(default_factory=dict)
     """Labels for the metadata of all objects."""
@@ -247,9 +281,12 @@ class Render(Model):
     random_values: Literal["Hold", "CreateOnce"] = "Hold"
     """Whether objects that a chart renders differently each time are held, or created once and never updated."""
 
-    @rule("has(self.helm) || has(self.kustomize)", message="set helm, kustomize or both")
+    @rule(
+        "(has(self.helm) || has(self.kustomize)) != has(self.plugin)",
+        message="set helm, kustomize or both, or else only plugin",
+    )
     def _has_a_program(self) -> bool:
-        return self.helm is not None or self.kustomize is not None
+        return (self.helm is not None or self.kustomize is not None) != (self.plugin is not None)
 
     @rule("!has(self.jsonnet) || has(self.kustomize)", message="jsonnet needs kustomize; set kustomize: {}")
     def _builds_its_jsonnet(self) -> bool:

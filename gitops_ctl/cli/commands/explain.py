@@ -180,7 +180,9 @@ async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId, director
 
 def _describe_render(sync: JsonObject) -> dict[str, JsonValue]:
     steps = [
-        step for step in ("helm", "jsonnet", "kustomize", "substitute") if step in get_object(sync, "spec", "render")
+        step
+        for step in ("helm", "jsonnet", "kustomize", "plugin", "substitute")
+        if step in get_object(sync, "spec", "render")
     ]
     return {"render": ", ".join(steps), _RENDERING_SYNC: sync} if steps else {}
 

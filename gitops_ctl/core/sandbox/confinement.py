@@ -9,29 +9,65 @@ import os
 import platform
 import struct
 import sys
+from collections.abc import Iterable
 from functools import cache
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
 _LIBC: Final = ctypes.CDLL(None, use_errno=True)
 
 _SYS_LANDLOCK_CREATE_RULESET, _SYS_LANDLOCK_ADD_RULE, _SYS_LANDLOCK_RESTRICT_SELF = 444, 445, 446
 _LANDLOCK_VERSION_FLAG: Final = 1
 _LANDLOCK_PATH_BENEATH: Final = 1
-_EXECUTE, _READ_FILE, _READ_DIRECTORY = 1, 4, 8
+_EXECUTE, _WRITE_FILE, _READ_FILE, _READ_DIRECTORY, _ALL_RIGHTS = 1, 2, 4, 8, 2**15 - 1
+_SCOPED_VERSION, _SCOPE_SOCKETS_AND_SIGNALS = 6, 3
 _RIGHTS_BY_VERSION: Final = {1: 13, 2: 14}
 """The number of file access rights that a Landlock version knows. Later versions have at least 15."""
 _LOADERS: Final = (Path("/lib64/ld-linux-x86-64.so.2"), Path("/lib/ld-linux-aarch64.so.1"))
 """A position-independent Go program needs the loader, but no library."""
+_SYSTEM: Final = (
+    "/usr /bin /sbin /lib /lib64 /etc/ld.so.cache /etc/passwd /etc/group /dev/urandom /dev/random /dev/zero"
+)
+"""What ordinary programs need. It excludes `/proc`, which has the environment of other processes."""
+_CAPABILITY_VERSION: Final = 0x20080522
 
 _PR_GET_SECCOMP, _PR_SET_SECCOMP, _PR_SET_NO_NEW_PRIVS = 21, 22, 38
 _SECCOMP_MODE_FILTER: Final = 2
-_SYS_IO_URING_SETUP: Final = 425
-_ARCHITECTURES: Final = {"x86_64": (0xC000003E, 41), "aarch64": (0xC00000B7, 198)}
-"""The audit architecture and the number of socket(2)."""
-_LOAD, _JUMP_IF_EQUAL, _JUMP_IF_AT_LEAST, _RETURN = 0x20, 0x15, 0x35, 0x06
-_ALLOW, _DENY = 0x7FFF0000, 0x00050000 | errno.EPERM
-_FIRST_X32_CALL: Final = 0x40000000
+_ARCHITECTURES: Final = {"x86_64": 0xC000003E, "aarch64": 0xC00000B7}
+_LOAD, _JUMP_IF_EQUAL, _JUMP_IF_AT_LEAST, _JUMP_IF_ANY_BIT, _RETURN = 0x20, 0x15, 0x35, 0x45, 0x06
+_ALLOW, _SKIP = 0x7FFF0000, 0x00050000
+_DENY, _UNKNOWN = _SKIP | errno.EPERM, _SKIP | errno.ENOSYS
+_FIRST_UNKNOWN_CALL: Final = 453
+"""Later calls, and those of the x32 ABI, look as on an older kernel, so that none gets around a rule."""
+
+
+class _Rule(NamedTuple):
+    """The result of some system calls, by their numbers. With `bits`, only if that argument has one of them."""
+
+    result: int
+    x86_64: tuple[int, ...]
+    aarch64: tuple[int, ...]
+    argument: int = 0
+    bits: int = 0
+
+
+_NO_SOCKETS: Final = _Rule(_DENY, (41, 425), (198, 425))  # socket, io_uring_setup
+_ISOLATION: Final = (
+    _NO_SOCKETS,
+    # socketpair for datagrams, which can be sent to any local socket
+    _Rule(_DENY, (53,), (199,), argument=1, bits=2),
+    # System V IPC, message queues, key rings and memfd_create: shared with the caller, or memory that is not measured
+    _Rule(_DENY, (29, 30, 31, 64, 65, 66, 68, 69, 70, 71, 220), tuple(range(186, 197))),
+    _Rule(_DENY, (240, 241, 248, 249, 250, 319, 447), (180, 181, 217, 218, 219, 279, 447)),
+    # prlimit and sched_set* for another process
+    _Rule(_DENY, (302, 142, 144, 203, 314), (261, 118, 119, 122, 274), bits=2**32 - 1),
+    # The rest succeed without effect, because ordinary programs call them and stop at an error.
+    # setsid and setpgid, so that one process group has all descendants; setpriority and ioprio_set
+    _Rule(_SKIP, (112, 109, 141, 251), (157, 154, 140, 30)),
+    # chmod, chown, utime and extended attributes, which Landlock allows on any file of the user
+    _Rule(_SKIP, (90, 91, 268, 452, 92, 93, 94, 260, 132, 235, 261, 280), (52, 53, 452, 54, 55, 88)),
+    _Rule(_SKIP, (188, 189, 190, 197, 198, 199), (5, 6, 7, 14, 15, 16)),
+)
 
 
 @cache
@@ -61,11 +97,37 @@ def confine_thread(*, program: Path, directory: Path) -> None:
         executable = dict.fromkeys((program, *filter(Path.exists, _LOADERS)), _EXECUTE | _READ_FILE)
         _restrict_files({**executable, directory: _READ_FILE | _READ_DIRECTORY})
     if can_deny_sockets():
-        _deny_sockets()
+        _filter_calls([_NO_SOCKETS])
 
 
-def _restrict_files(allowed: dict[Path, int]) -> None:
-    handled = ctypes.c_uint64(2 ** _RIGHTS_BY_VERSION.get(get_landlock_version(), 15) - 1)
+def deny_sockets() -> None:
+    """Let this thread open no socket, and restrict nothing else."""
+    _check(_prctl(_PR_SET_NO_NEW_PRIVS, 1))
+    _filter_calls([_NO_SOCKETS])
+
+
+def can_isolate() -> bool:
+    """Return True if `isolate_process` works here. Before Linux 6.12, Landlock lets a process kill its caller."""
+    return get_landlock_version() >= _SCOPED_VERSION and can_deny_sockets()
+
+
+def isolate_process(*, directory: Path, readable: Iterable[Path]) -> None:
+    """Let this single-threaded process write only `directory`, run installed programs, and reach no other process.
+
+    Raises:
+        OSError: a mechanism is missing or failed. Unlike in `confine_thread`, none is optional.
+    """
+    _check(_prctl(_PR_SET_NO_NEW_PRIVS, 1))
+    paths = filter(Path.exists, (*map(Path, _SYSTEM.split()), *readable))
+    allowed = {path: _EXECUTE | _READ_FILE | (_READ_DIRECTORY if path.is_dir() else 0) for path in paths}
+    allowed |= {Path(os.devnull): _READ_FILE | _WRITE_FILE, directory: _ALL_RIGHTS}
+    _restrict_files(allowed, scopes=_SCOPE_SOCKETS_AND_SIGNALS)
+    _check(_LIBC.capset(struct.pack("=Ii", _CAPABILITY_VERSION, 0), bytes(24)))  # root keeps no capability
+    _filter_calls(_ISOLATION)
+
+
+def _restrict_files(allowed: dict[Path, int], *, scopes: int = 0) -> None:
+    handled = (ctypes.c_uint64 * 3)(2 ** _RIGHTS_BY_VERSION.get(get_landlock_version(), 15) - 1, 0, scopes)
     ruleset = _check(_syscall(_SYS_LANDLOCK_CREATE_RULESET, ctypes.addressof(handled), ctypes.sizeof(handled), 0))
     try:
         for path, rights in allowed.items():
@@ -80,19 +142,20 @@ def _restrict_files(allowed: dict[Path, int]) -> None:
         os.close(ruleset)
 
 
-def _deny_sockets() -> None:
-    architecture, socket_call = _ARCHITECTURES[platform.machine()]
+def _filter_calls(rules: Iterable[_Rule]) -> None:
     # Each instruction is (operation, instructions to skip if true, if false, operand).
-    instructions = (
+    instructions = [
         (_LOAD, 0, 0, 4),
-        (_JUMP_IF_EQUAL, 0, 5, architecture),
-        (_LOAD, 0, 0, 0),
-        (_JUMP_IF_AT_LEAST, 3, 0, _FIRST_X32_CALL),
-        (_JUMP_IF_EQUAL, 2, 0, socket_call),
-        (_JUMP_IF_EQUAL, 1, 0, _SYS_IO_URING_SETUP),
-        (_RETURN, 0, 0, _ALLOW),
+        (_JUMP_IF_EQUAL, 1, 0, _ARCHITECTURES[platform.machine()]),
         (_RETURN, 0, 0, _DENY),
-    )
+    ]
+    instructions += [(_LOAD, 0, 0, 0), (_JUMP_IF_AT_LEAST, 0, 1, _FIRST_UNKNOWN_CALL), (_RETURN, 0, 0, _UNKNOWN)]
+    for rule in rules:
+        test = [(_LOAD, 0, 0, 16 + 8 * rule.argument), (_JUMP_IF_ANY_BIT, 1, 0, rule.bits), (_RETURN, 0, 0, _ALLOW)]
+        body = [*(test if rule.bits else ()), (_RETURN, 0, 0, rule.result)]
+        for number in getattr(rule, platform.machine()):
+            instructions += [(_JUMP_IF_EQUAL, 0, len(body), number), *body]
+    instructions.append((_RETURN, 0, 0, _ALLOW))
     code = ctypes.create_string_buffer(b"".join(struct.pack("=HBBI", *item) for item in instructions))
     header = ctypes.create_string_buffer(struct.pack("HP", len(instructions), ctypes.addressof(code)))
     _check(_prctl(_PR_SET_SECCOMP, _SECCOMP_MODE_FILTER, ctypes.addressof(header)))

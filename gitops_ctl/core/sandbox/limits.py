@@ -21,6 +21,7 @@ class ProgramLimits(NamedTuple):
     timeout_s: float = 30.0
     memory_bytes: int = 512 * 2**20
     output_bytes: int = 32 * 2**20
+    disk_bytes: int = 128 * 2**20
 
 
 def apply_limits(*, memory_bytes: int, cpu_s: int, file_bytes: int) -> None:

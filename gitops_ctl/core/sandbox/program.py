@@ -5,6 +5,7 @@ Python launcher in between would take as long as a small run.
 """
 
 import os
+import re
 import resource
 import selectors
 import signal
@@ -23,6 +24,8 @@ from gitops_ctl.core.sandbox.limits import ProgramLimits
 
 _CHUNK_BYTES: Final = 2**16
 _SAMPLE_INTERVAL_S: Final = 0.01
+_MIN_PROCESS_BYTES: Final = 4 * 2**20
+_UNRECLAIMABLE_KIB: Final = re.compile(rb"\nRss(?:Anon|Shmem):\s*(\d+)")
 _RESERVED_BYTES: Final = 7 * 2**28
 """Address space beyond the memory limit. Go's runtime and the program's code take 1.3 GiB of it at the start."""
 
@@ -35,7 +38,7 @@ class MemoryLimitError(Exception):
     """The program used more memory than its limit, and was killed."""
 
 
-def run_program(
+def run_program(  # noqa: PLR0913 - all but two are named
     program: Path,
     arguments: Sequence[str],
     *,
@@ -43,12 +46,13 @@ def run_program(
     environment: Mapping[str, str],
     limits: ProgramLimits,
     report_memory: Callable[[int], None] = lambda _used_bytes: None,
+    has_children: bool = False,
 ) -> ChildOutput:
     """Run a program in `directory`, the only place that it can read, and wait for it.
 
     Limits can be set only once the process exists. Its empty stdin is closed after that, so a program that reads stdin
     first does no work without them. `report_memory` gets the size of its memory and output while it runs, and can end
-    it by raising an exception.
+    it by raising an exception. With `has_children`, its whole process group is measured, and ends with it.
 
     Raises:
         TimeoutError, OutputTooLargeError, MemoryLimitError: the program exceeded a limit, and was killed.
@@ -69,10 +73,15 @@ def run_program(
     with process:
         try:
             _apply_limits(process.pid, limits)
-            return _read_output(process, limits, report_memory)
+            return _read_output(process, limits, report_memory, has_children=has_children)
         finally:
-            if process.returncode is None:
-                os.killpg(process.pid, signal.SIGKILL)
+            if process.returncode is None or has_children:
+                with suppress(ProcessLookupError):
+                    os.killpg(process.pid, signal.SIGKILL)
+            # The first process of a container inherits the orphans, which stay as zombies until it waits for them.
+            with suppress(ChildProcessError):
+                while has_children:
+                    os.waitpid(-process.pid, 0)
 
 
 def _apply_limits(pid: int, limits: ProgramLimits) -> None:
@@ -104,8 +113,19 @@ def _measure_memory(pid: int) -> int:
     return (resident - shared) * resource.getpagesize()
 
 
+def _measure_group(group: int) -> int:
+    """Return the memory of a process group. Each process counts with a minimum, which limits their number."""
+    total = 0
+    for pid in (int(name) for name in os.listdir("/proc") if name.isdecimal()):
+        with suppress(OSError):
+            if os.getpgid(pid) == group:
+                sizes = _UNRECLAIMABLE_KIB.findall(Path(f"/proc/{pid}/status").read_bytes())
+                total += max(1024 * sum(map(int, sizes)), _MIN_PROCESS_BYTES)
+    return total
+
+
 def _read_output(
-    process: subprocess.Popen[bytes], limits: ProgramLimits, report_memory: Callable[[int], None]
+    process: subprocess.Popen[bytes], limits: ProgramLimits, report_memory: Callable[[int], None], *, has_children: bool
 ) -> ChildOutput:
     assert process.stdin is not None
     assert process.stdout is not None
@@ -116,7 +136,7 @@ def _read_output(
     with selectors.PollSelector() as selector:
         selector.register(process.stdout, selectors.EVENT_READ, stdout)
         selector.register(process.stderr, selectors.EVENT_READ, stderr)
-        while selector.get_map():
+        while selector.get_map() or (has_children and process.poll() is None):
             if (remaining_s := deadline - time.monotonic()) <= 0:
                 raise TimeoutError
             for key, _ in selector.select(min(remaining_s, _SAMPLE_INTERVAL_S)):
@@ -128,7 +148,7 @@ def _read_output(
             del stderr[MAX_STDERR_BYTES // 2 : -MAX_STDERR_BYTES // 2]
             if len(stdout) > limits.output_bytes:
                 raise OutputTooLargeError
-            if (used_bytes := _measure_memory(process.pid)) > limits.memory_bytes:
+            if (used_bytes := (_measure_group if has_children else _measure_memory)(process.pid)) > limits.memory_bytes:
                 raise MemoryLimitError
             report_memory(used_bytes + len(stdout))
     return ChildOutput(process.wait(), bytes(stdout), bytes(stderr))

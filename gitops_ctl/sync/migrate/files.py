@@ -12,13 +12,21 @@ import yaml
 
 from gitops_ctl.api.names import ANNOTATION_APPLY, OWN_GROUPS
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.documents.check.sync_paths import SYNC
 from gitops_ctl.documents.files.ignore import IGNORE_FILE, parse_ignore
 from gitops_ctl.documents.files.renderers import list_parents
 from gitops_ctl.documents.parsing.scalars import is_string_scalar
 from gitops_ctl.sync.migrate.checkout import Checkout
-from gitops_ctl.sync.migrate.model import ClusterMigration, MigrateOptions, SyncDraft, identify, is_tool_kind
+from gitops_ctl.sync.migrate.model import (
+    PLUGIN_DIRECTORY,
+    ClusterMigration,
+    MigrateOptions,
+    SyncDraft,
+    identify,
+    is_tool_kind,
+)
+from gitops_ctl.sync.render.plugins import PLUGIN_KIND
 
 PENDING_SUFFIX: Final = ".pending"
 """Nothing reads a file with this suffix, so an incomplete Sync is never applied."""
@@ -99,14 +107,31 @@ def plan_files(
         for path in sorted({*wanted, *existing}):
             change = _plan_sync_file(checkout.root, path, wanted, force=force)
             changes += [change] if change is not None else []
+    plugins = dict(_build_plugin_files(clusters, options))
+    changes += filter(None, (_plan_sync_file(checkout.root, path, plugins, force=force) for path in plugins))
     reads_root = any(cluster.reads_root for cluster in clusters)
     ignored = {"": [f"/{options.output}/"] if reads_root else _list_foreign_paths(checkout, output=options.output)}
+    ignored[""] += [f"/{options.output}/{PLUGIN_DIRECTORY}/"] if plugins else []
     for draft in (draft for cluster in clusters for draft in cluster.drafts if draft.ignored):
         ignored.setdefault(str(draft.spec.get("path", "")), []).extend(draft.ignored)
     planned = (
         _plan_ignore_file(checkout.root, path, lines, force=force) for path, lines in sorted(ignored.items()) if lines
     )
     return [*changes, *planned]
+
+
+def _build_plugin_files(clusters: Sequence[ClusterMigration], options: MigrateOptions) -> Iterator[tuple[str, str]]:
+    used = {get_str(draft.spec, "render", "plugin", "name") for cluster in clusters for draft in cluster.drafts}
+    for name in sorted(used & options.plugin_definitions.keys()):
+        spec = {key: value for key, value in options.plugin_definitions[name].items() if key not in ("name", "version")}
+        document: JsonObject = {
+            "apiVersion": "argoproj.io/v1alpha1",
+            "kind": PLUGIN_KIND,
+            "metadata": {"name": name},
+            "spec": spec,
+        }
+        comment = "For the operator to review and install. Nothing runs it from here."
+        yield f"{options.output}/{PLUGIN_DIRECTORY}/{name}.yaml", _format_documents([document], comment=comment)
 
 
 def _build_cluster_files(cluster: ClusterMigration, options: MigrateOptions) -> Iterator[tuple[str, str]]:

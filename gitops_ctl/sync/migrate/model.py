@@ -19,6 +19,7 @@ INPUT_PROVIDER: Final = GroupKind(RESOURCE_SET.group, "ResourceSetInputProvider"
 ARTIFACT_GENERATOR: Final = GroupKind("source.extensions.fluxcd.io", "ArtifactGenerator")
 CONVERTED_KINDS: Final = frozenset({KUSTOMIZATION, HELM_RELEASE, RESOURCE_SET, APPLICATION, APPLICATION_SET})
 FLUX_NAMESPACE: Final = "flux-system"
+PLUGIN_DIRECTORY: Final = "_plugins"
 
 
 def is_tool_kind(kind: GroupKind) -> bool:
@@ -59,6 +60,7 @@ class MigrateOptions:
         branch: the branch that is checked out, if known.
         plain_plugins: Argo CD plugins that only run Kustomize or Helm.
         chart_plugins: those that run both, by name.
+        plugin_definitions: the spec of each plugin that Git defines, by name.
         variables: values for the variables of Flux that are not readable in Git.
     """
 
@@ -72,6 +74,7 @@ class MigrateOptions:
     api_versions: tuple[str, ...] = ()
     plain_plugins: tuple[str, ...] = ()
     chart_plugins: Mapping[str, ChartPlugin] = field(default_factory=dict)
+    plugin_definitions: Mapping[str, JsonObject] = field(default_factory=dict)
     variables: Mapping[str, str] = field(default_factory=dict)
 
     def build_common_spec(self) -> dict[str, JsonValue]:

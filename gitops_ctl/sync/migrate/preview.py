@@ -23,7 +23,9 @@ from gitops_ctl.sync.migrate.files import PENDING_SUFFIX, format_generated
 from gitops_ctl.sync.migrate.hooks import apply_hooks_as_objects, may_have_hooks, report_hooks
 from gitops_ctl.sync.migrate.model import (
     APPLICATION,
+    APPLICATION_SET,
     KUSTOMIZATION,
+    PROJECT,
     RESOURCE_SET,
     Severity,
     SyncDraft,
@@ -33,6 +35,7 @@ from gitops_ctl.sync.migrate.model import (
 )
 from gitops_ctl.sync.migrate.pins import ChartPinner, list_needed_charts
 from gitops_ctl.sync.migrate.source_object import SourceObject
+from gitops_ctl.sync.render.plugins import PluginMissing
 
 PinFinder = Callable[[Sync], tuple[list[PinnedChart], list[PinnedRemote]]]
 
@@ -43,6 +46,7 @@ _APPLY_MODES: Final = (
     (f"{_FLUX}/ssa", "ignore", "Ignore"),
     (f"{_FLUX}/reconcile", "disabled", "Ignore"),
 )
+_APPLICATION: Final = re.compile(rb"""\bkind["']?\s*[:=]\s*["']?Application(Set)?\b""")
 _NAME_HASH: Final = re.compile(r"-[2456789bcdfghkmt]{10}$")
 _WITHOUT_EFFECT: Final = re.compile(
     rf"{_FLUX}/force: enabled|helm.toolkit.fluxcd.io/driftDetection: disabled"
@@ -63,7 +67,8 @@ class Previewer:
         """Complete a draft, and return its output including the objects of the former tool, if it can be rendered."""
         self._pin_charts(source, draft)
         output = None if source.is_blocked else self._render_with_hooks(source, draft)
-        if get_list(draft.spec, "render", "charts") or "helm" in get_object(draft.spec, "render"):
+        is_random = output is not None and any(item.code is ErrorCode.RENDER_UNSTABLE for item in output.problems)
+        if is_random or get_list(draft.spec, "render", "charts") or "helm" in get_object(draft.spec, "render"):
             draft.get_section("render")["randomValues"] = "CreateOnce"
         if output is None and "render" in draft.spec and source.id.group_kind not in _WITHOUT_HOOKS:
             draft.get_section("render").setdefault("hooks", "Run")
@@ -141,6 +146,9 @@ class Previewer:
                     added = [*get_list(draft.spec, "render", name), *(pin.to_dict() for pin in pins)]
                     draft.get_section("render").update(drop_empty({name: added}))
             return self.context.render(self.context.checkout.root, self._parse(draft))
+        except PluginMissing as error:
+            _defer_to_plugin(self.context, source, draft, cause=error.message)
+            return None
         except GitopsError as error:
             is_only_uncached = error.code is ErrorCode.REMOTE_UNAVAILABLE and self.pinner.remotes.is_offline
             # Without its output, a kustomization would lack the exclusions for the former tool's objects.
@@ -177,6 +185,20 @@ class Previewer:
         if names := sorted(used | (_find_variables(draft.objects) & own)):
             text = f"the values of {', '.join(names)} are not readable in Git: pass each as --variable NAME=VALUE if it may be committed, or else refer to a Secret by name"
             source.report(Severity.BLOCKED, "", text)
+
+
+def _defer_to_plugin(context: ClusterContext, source: SourceObject, draft: SyncDraft, *, cause: str) -> None:
+    """The output is unknown. Any Applications in it would get no Sync, and must not be applied."""
+    files, directory = context.locate(draft)
+    inside = (file for file in files.all_paths[1] if not directory or file.startswith(f"{directory}/"))
+    has_applications = any(_APPLICATION.search(files.read(file)) for file in inside)
+    text = (
+        f"its objects were not checked{', and may include Applications' if has_applications else ''}, because {cause} "
+        "here: run `gitops-ctl --render-plugins DIRECTORY migrate`"
+    )
+    source.report(Severity.BLOCKED if has_applications else Severity.TODO, "", text)
+    kinds = (APPLICATION, APPLICATION_SET, PROJECT)
+    draft.get_section("render")["exclude"] = [{"group": kind.group, "kind": kind.kind} for kind in kinds]
 
 
 def _find_variables(value: JsonValue) -> set[str]:

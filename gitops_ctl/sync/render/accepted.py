@@ -50,7 +50,7 @@ class AuditedRender:
     Attributes:
         inputs: the audit of the files.
         declarations: an audit for each document that has the Sync's settings. One that passes is enough.
-        plain_names: the kind and name of each document under `spec.path`, listed or not. None for a chart or a remote.
+        plain_names: the kind and name of each document under `spec.path`, listed or not. None for a chart, plugin or remote.
         unauthorized: by kind and name, why an object that decides about a write to a device may not change.
         undeletable: without a render, why an encrypted Secret may not be pruned.
     """
@@ -150,7 +150,8 @@ class AcceptedRenderer:
                 reader = self._open_history(store, revision)
                 inputs = InputAudit(list(_read_inputs(reader, rendered.inputs)), homes or ["."], reader.policy)
                 unauthorized = dict(_list_unauthorized(sync, revision, rendered.documents, reader, inputs.inputs))
-            has_plain = sync.spec.render is not None and sync.spec.render.reads_path and sync.spec.render.helm is None
+            settings = sync.spec.render
+            has_plain = settings is not None and settings.reads_path and not (settings.helm or settings.plugin)
             documents = (item for file in files for item in self._load(store, file.path, file.id))
             names = {(item.id.group_kind, item.id.name) for item in documents} if has_plain else None
         audits = [

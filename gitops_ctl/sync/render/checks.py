@@ -61,7 +61,9 @@ def list_rendered_files(syncs: Iterable[DeclaredSync], inputs: Iterable[str]) ->
         helm, substitute = spec.render.helm, spec.render.substitute
         files.update(helm.values_files if helm else (), substitute.files if substitute else ())
         if spec.render.reads_path:
-            directories.add(spec.path)
+            inputs = spec.render.plugin.inputs if spec.render.plugin else ()
+            directories.update((spec.path, *inputs))
+            files.update(inputs)
     return RenderedFiles(frozenset(files), frozenset(directories))
 
 

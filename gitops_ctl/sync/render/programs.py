@@ -5,12 +5,14 @@ import signal
 import sys
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.sandbox.child import ChildOutput
+from gitops_ctl.core.sandbox.commands import DiskLimitError
 from gitops_ctl.core.sandbox.limits import ProgramLimits
 from gitops_ctl.core.sandbox.memory_budget import BudgetExceededError, MemoryBudget, RemoteBudget
 from gitops_ctl.core.sandbox.program import MemoryLimitError, OutputTooLargeError, run_program
@@ -55,22 +57,35 @@ class Programs:
         Raises:
             Refused: RENDER_FAILED, with the program's message.
         """
+        program = Path(sys.executable) if name == JSONNET else self.locate(name)
+        return self.supervise(name, partial(self._run_once, program, arguments, root), root=root)
+
+    def supervise(
+        self, name: str, attempt: Callable[[Callable[[int], None]], ChildOutput], *, root: Path, hint: str = ""
+    ) -> bytes:
+        """Like `run`, for an `attempt` that reports its memory to the function that it gets."""
         try:
             try:
-                output = self._run_once(name, arguments, root, has_priority=False)
+                with self.budget.enter() as report:
+                    output = attempt(report)
             except BudgetExceededError:  # the result must not depend on what else was running
-                output = self._run_once(name, arguments, root, has_priority=True)
+                with self.budget.enter(has_priority=True) as report:
+                    output = attempt(report)
         except TimeoutError:
             raise build_render_error(f"{name} did not finish within {self.limits.timeout_s:g} s") from None
         except OutputTooLargeError:
             raise build_render_error(f"{name} wrote more than {self.limits.output_bytes / 2**20:g} MiB") from None
+        except DiskLimitError:
+            raise build_render_error(f"{name} stored more than {self.limits.disk_bytes / 2**20:g} MiB") from None
         except MemoryLimitError:
             raise build_render_error(f"{name}: {self._describe_memory_limit()}") from None
         if output.returncode:
-            raise build_render_error(f"{name}: {self._describe_failure(output, root)}")
+            raise build_render_error(f"{name}: {self._describe_failure(output, root)}", hint=hint)
         return output.stdout
 
-    def _run_once(self, name: str, arguments: Sequence[str], root: Path, *, has_priority: bool) -> ChildOutput:
+    def _run_once(
+        self, program: Path, arguments: Sequence[str], root: Path, report: Callable[[int], None]
+    ) -> ChildOutput:
         environment = {
             "HOME": str(root / "home"),
             "PATH": str(root / "home"),
@@ -79,11 +94,9 @@ class Programs:
             "GOMAXPROCS": "2",
             "HELM_NO_PLUGINS": "1",
         }
-        program = Path(sys.executable) if name == JSONNET else self.locate(name)
-        with self.budget.enter(has_priority=has_priority) as report:
-            return run_program(
-                program, arguments, directory=root, environment=environment, limits=self.limits, report_memory=report
-            )
+        return run_program(
+            program, arguments, directory=root, environment=environment, limits=self.limits, report_memory=report
+        )
 
     def _describe_memory_limit(self) -> str:
         return f"out of memory at the limit of {self.limits.memory_bytes // 2**20} MiB"

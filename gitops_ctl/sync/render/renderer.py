@@ -31,6 +31,7 @@ from gitops_ctl.sync.render.hooks import name_hooks
 from gitops_ctl.sync.render.jsonnet import JsonnetRun
 from gitops_ctl.sync.render.objects import build_document_set, mark_encrypted
 from gitops_ctl.sync.render.pins import PinResolver
+from gitops_ctl.sync.render.plugins import Plugin, PluginRun, add_plugin, find_plugin
 from gitops_ctl.sync.render.programs import KUSTOMIZE, Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
 from gitops_ctl.sync.render.substitute import Substituter
@@ -68,6 +69,7 @@ class _Job:
     archives: Mapping[str, PinnedChart] = field(default_factory=dict)
     directory: str = ""
     variables: Mapping[str, str] = field(default_factory=dict)
+    plugin: PluginRun | None = None
 
     @property
     def inputs(self) -> RenderInputs:
@@ -76,7 +78,7 @@ class _Job:
 
     def compute_key(self, sync: Sync) -> str:
         settings = sync.spec.render.to_dict() if sync.spec.render is not None else None
-        runs = [list(run.arguments) for run in self.runs]
+        runs = dict(self.plugin.environment) if self.plugin else [list(run.arguments) for run in self.runs]
         return digest([self.workspace.compute_digest(), settings, sync.spec.path, runs, sync.spec.decryption is None])
 
 
@@ -95,6 +97,7 @@ class Renderer:
         documents: the cache of parsed input files.
         clock: expires cached failures.
         admit: entered while the programs of one render run.
+        find_plugin: returns an installed plugin by name, or raises a GitopsError.
     """
 
     def __init__(
@@ -104,8 +107,9 @@ class Renderer:
         documents: DocumentCache | None = None,
         clock: Clock | None = None,
         admit: Callable[[], AbstractContextManager[None]] = nullcontext,
+        find_plugin: Callable[[str], Plugin] = find_plugin,
     ) -> None:
-        self._programs, self._admit = programs, admit
+        self._programs, self._admit, self._find_plugin = programs, admit, find_plugin
         self._documents = documents or DocumentCache()
         self._clock = clock or SystemClock()
         self._lock = Lock()
@@ -156,6 +160,8 @@ class Renderer:
         settings, job = pins.settings, _Job(Workspace(Mount(REPOSITORY, tree)))
         source = pins.mount_source(job.workspace, sync.spec.path)
         charts = ChartCollector(job.workspace, pins)
+        if settings.plugin is not None:
+            job.plugin = add_plugin(job.workspace, sync, settings.plugin, source=source)
         if settings.helm is not None:
             output = source[0].locate(kustomize.HELM_OUTPUT) if settings.kustomize is not None else ""
             namespace = sync.spec.target_namespace or "default"
@@ -195,14 +201,16 @@ class Renderer:
     def _get_or_run(self, sync: Sync, job: _Job, *, slot: str) -> DocumentSet:
         settings = sync.spec.render
         assert settings is not None
-        key, decrypts = job.compute_key(sync), sync.spec.decryption is not None
+        plugin = self._find_plugin(job.plugin.name) if job.plugin else None
+        key = job.compute_key(sync) + (digest(plugin.spec) if plugin else "")
+        decrypts = sync.spec.decryption is not None
         name = (sync.metadata.namespace, sync.metadata.name, slot)
         with self._lock:
             entry = self._cache.get(name)
         is_expired = entry and isinstance(entry.result, Refused) and self._clock.boot_s() > entry.at_s + FAILURE_TTL_S
         if entry is None or entry.key != key or is_expired:
             try:
-                result: DocumentSet | Refused = self._run(job, settings, path=sync.spec.path, decrypts=decrypts)
+                result: DocumentSet | Refused = self._run(job, settings, plugin, path=sync.spec.path, decrypts=decrypts)
             except Refused as error:
                 result = error
             with self._lock:
@@ -212,14 +220,15 @@ class Renderer:
             raise entry.result.with_traceback(None)
         return entry.result
 
-    def _run(self, job: _Job, settings: Render, *, path: str, decrypts: bool) -> DocumentSet:
+    def _run(self, job: _Job, settings: Render, plugin: Plugin | None, *, path: str, decrypts: bool) -> DocumentSet:
         with self._admit(), tempfile.TemporaryDirectory(prefix="gitops-ctl-render-") as scratch:
             root = Path(scratch).resolve()
             job.workspace.write(root)
             for place, chart in job.archives.items():
                 require_version(root / place, chart)
-            first = self._run_programs(job, root, settings)
-            second = self._run_programs(job, root, settings) if job.runs and may_be_random(root) else first
+            run = partial(self._run_programs, job, root, settings, plugin)
+            first = run()
+            second = run() if plugin or (job.runs and may_be_random(root)) else first
         output = self._parse_output(first, job, settings, path=path)
         unstable: set[ObjectId] = set()
         if second != first:
@@ -234,7 +243,9 @@ class Renderer:
         locate = cache(partial(_locate_hook_value, mount))
         return build_document_set(output, settings=settings, path=path, plain=plain, unstable=unstable, locate=locate)
 
-    def _run_programs(self, job: _Job, root: Path, settings: Render) -> bytes:
+    def _run_programs(self, job: _Job, root: Path, settings: Render, plugin: Plugin | None) -> bytes:
+        if job.plugin and plugin:
+            return job.plugin.run(plugin, self._programs, root=root)
         for run in job.runs:
             output = self._programs.run(run.program, run.arguments, root=root)
             if not run.output:

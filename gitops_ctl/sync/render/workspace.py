@@ -158,15 +158,20 @@ class Workspace:
         lines += [f"{place} {target}" for place, target in (*self.fetched.items(), *self.aliases.items())]
         return digest_lines(lines)
 
-    def write(self, root: Path) -> None:
-        """Write the inputs into an empty directory. Symlinks come last, so that nothing is written through one."""
+    def write(self, root: Path, *, runs_scripts: bool = False) -> None:
+        """Write the inputs into an empty directory. Symlinks come last, so that nothing is written through one.
+
+        With `runs_scripts`, a file that starts with `#!` is executable. Not every tree has file modes.
+        """
         links = dict(self.aliases)
         for mount, entry in self._list_entries():
             place = mount.locate(entry.path)
             if entry.path in mount.links:
                 links[place] = mount.locate(mount.links[entry.path])
             elif place not in self.generated:
-                write_file(root / place, mount.tree.read(entry))
+                write_file(root / place, data := mount.tree.read(entry))
+                if runs_scripts and data.startswith(b"#!"):
+                    (root / place).chmod(0o700)
         for place, data in self.generated.items():
             write_file(root / place, data)
         for place, file in self.fetched.items():

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.api.names import ENV_RENDER_PLUGINS, POLICY_PATH
 from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.sandbox.limits import ProgramLimits
@@ -28,6 +28,7 @@ from tests.support.sync.render.inputs import (
     ENDLESS_TEMPLATE,
     chart,
     config_map,
+    install_plugin,
     kustomization,
     manifest,
     pack,
@@ -116,6 +117,21 @@ async def test_a_failed_or_endless_render_holds_its_sync_and_prunes_nothing(harn
 
     await until(has_timed_out, what="the render is stopped")
     assert await harness.config_map("one") == "1"
+
+
+async def test_a_plugin_that_is_no_longer_installed_applies_and_prunes_nothing(
+    harness: RunningControllers, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv(ENV_RENDER_PLUGINS, str(install_plugin(tmp_path / "plugins", 'cat *."$PARAM_SUFFIX"')))
+    render = {"plugin": {"name": "tool", "parameters": [{"name": "suffix", "string": "txt"}]}}
+    files = {f"app/{name}.txt": config_map(name) for name in ("one", "two")}
+    await start_rendering(harness, {**files, "syncs/app.yaml": sync_document(render)}, render)
+
+    monkeypatch.delenv(ENV_RENDER_PLUGINS)
+    harness.push({"app/one.txt": config_map("one", "2"), "app/two.txt": ""})
+
+    assert "tool" in (await harness.until_reason("RenderFailed", sync="app"))["message"]
+    assert [await harness.config_map(name) for name in ("one", "two")] == ["1", "1"]
 
 
 async def test_an_object_that_moves_into_a_failing_chart_is_not_pruned(harness: RunningControllers) -> None:

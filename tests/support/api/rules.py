@@ -361,7 +361,16 @@ SYNC_CASES = (
         {"healthChecks": [{"kind": "Job", "name": f"a{n}"} for n in range(65)]},
         "at most 64",
     ),
-    _sync("render", {"render": {"helm": {}}}, {"render": {}}, "set helm, kustomize or both", cel=True),
+    _sync(
+        "render", {"render": {"helm": {}}}, {"render": {}}, "set helm, kustomize or both, or else only plugin", cel=True
+    ),
+    _sync(
+        "plugin",
+        {"render": {"plugin": {"name": "a"}}},
+        {"render": {"plugin": {"name": "a"}, "helm": {}}},
+        "or else only plugin",
+        cel=True,
+    ),
     _sync(
         "pin",
         {"render": {"kustomize": {}, "remotes": [{"url": "a", "digest": DIGEST}]}},

@@ -23,7 +23,7 @@ SCHEMAS = {
 FULL = full_objects()
 EXCLUDED = {
     "GitSource": ["tag"],
-    "Sync": ["digest", "digest"],
+    "Sync": ["digest", "plugin", "digest"],
     "TalosCluster": ["helm"],
     "TopologySource": ["nodeLabels", "configMap", "tlsClientCertificateSecretRef"],
     "IOSXESoftwareRollout": ["device", "catalystCenter"],

@@ -12,6 +12,7 @@ import kubernetes_validate
 import pytest
 
 from gitops_ctl.api.kinds import ALL_KINDS, OPTIONAL_KINDS, get_crd_name
+from gitops_ctl.api.names import ENV_RENDER_PLUGINS
 from gitops_ctl.api.schemas.crd import get_custom_kind
 from gitops_ctl.cli.run.manager import manager
 from gitops_ctl.cli.scheduling.options import topology_options
@@ -85,6 +86,17 @@ def validate(text: str) -> None:
 def _objects(request: pytest.FixtureRequest) -> list[dict[str, Any]]:
     objects: list[dict[str, Any]] = json.loads(rendered(request.param))
     return objects
+
+
+def test_the_manager_finds_its_render_plugins_on_a_read_only_volume():
+    source = {"configMap": {"name": "plugins"}}
+    (deployment,) = (obj for obj in chart_objects({"render": {"plugins": source}}) if obj["kind"] == "Deployment")
+    validate(json.dumps(deployment))
+    pod = deployment["spec"]["template"]["spec"]
+    (path,) = (item["value"] for item in pod["containers"][0]["env"] if item["name"] == ENV_RENDER_PLUGINS)
+    (mount,) = (item for item in pod["containers"][0]["volumeMounts"] if item["mountPath"] == path)
+    assert mount["readOnly"]
+    assert {"name": mount["name"], **source} in pod["volumes"]
 
 
 def test_every_object_is_valid(objects):

@@ -129,6 +129,8 @@ def require_call(words: list[str]) -> None:
     """Refuse a command, an option, a value of a choice, or an argument too many, that does not exist."""
     command: click.Command = cli
     context = click.Context(cli, info_name="gitops-ctl")
+    if words[:1] == ["--render-plugins"]:  # an option of the program, which comes before the command
+        words = cli.make_parser(context).parse_args(list(words))[1]
     while isinstance(command, click.Group):
         if not words or (command.invoke_without_command and words[0].startswith("-")):
             break

@@ -156,7 +156,8 @@ class _Check:
 
         sides = [(side, GitTree(self._store, tree)) for side, tree in (base, head)]
         result = compare_renders(self._check_request, sides[0], sides[1])
-        known = {_get_key(diagnostic) for diagnostic in result.base.diagnostics}
+        # That a changed Sync has no preview is worth saying even if its base has none either.
+        known = {_get_key(item) for item in result.base.diagnostics if item.code is not ErrorCode.REMOTE_UNAVAILABLE}
         diagnostics = [item for item in result.head.diagnostics if _get_key(item) not in known]
         return result.base.documents, result.head.documents, diagnostics, result.touched
 

@@ -7,6 +7,7 @@ import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import NoReturn
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
@@ -111,11 +112,17 @@ def compare_renders(
         Path(request.remotes, request.source[0]) if request.remotes and not request.is_fork else Path(os.devnull)
     )
     programs = Programs(locate) if request.budget is None else Programs(locate, budget=RemoteBudget(request.budget))
-    renderer, remotes = Renderer(programs), RemoteStore(directory, is_offline=True)
+    renderer, remotes = Renderer(programs, find_plugin=_refuse_plugin), RemoteStore(directory, is_offline=True)
     old, new = (_Side(*side, renderer=renderer, remotes=remotes, source=request.source[1]) for side in (base, head))
     before, after = old.render_changed(new), new.render_changed(old)
     touched = [*_list_touched(before, after), *_list_due_hooks(before, after)]
     return PullRenders(old.summarize(before, base=base[0]), new.summarize(after, base=base[0]), touched)
+
+
+def _refuse_plugin(name: str) -> NoReturn:
+    """A plugin may run the scripts of the repository, and nobody has signed those of a pull request."""
+    hint = "run `gitops-ctl --render-plugins DIRECTORY diff` on the branch"
+    raise build_fetch_error(f"a pull request check does not run the plugin {name}", hint=hint)
 
 
 def _list_touched(

@@ -1,4 +1,4 @@
-"""Find the Argo CD plugins that a checkout defines as a Kustomize build, alone or of the output of Helm."""
+"""Find the Argo CD plugins that a checkout defines, and those among them that only run Kustomize, or Helm and then that."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -10,6 +10,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_obje
 from gitops_ctl.documents.loader import split_texts
 from gitops_ctl.sync.migrate.checkout import Checkout, parse_text
 from gitops_ctl.sync.migrate.model import ChartPlugin, MigrateOptions
+from gitops_ctl.sync.render.plugins import PLUGIN_KIND, get_plugin_name, list_commands
 
 _MARKER: Final = "generate:"
 _SHELL: Final = r"(?:(?:/bin/)?(?:ba)?sh -c )?"
@@ -23,7 +24,7 @@ _HELM_FLAGS: Final = re.compile(
 
 
 def add_plugins(options: MigrateOptions, checkout: Checkout) -> MigrateOptions:
-    """Add the plugins that a Sync can replace. All definitions of a name have to agree."""
+    """Add the definitions, and the plugins that a Sync can replace. All definitions of a name have to agree."""
     definitions: dict[str, list[JsonObject]] = {}
     for data in (data for file in checkout.files if _MARKER.encode() in (data := checkout.read(file))):
         for name, plugin in _parse_definitions(data):
@@ -32,7 +33,12 @@ def add_plugins(options: MigrateOptions, checkout: Checkout) -> MigrateOptions:
     plain = (name for name, plugins in definitions.items() if all(map(_is_plain, plugins)))
     parsed = {name: set(map(_parse_chart_plugin, plugins)) for name, plugins in definitions.items()}
     charts = {name: plugin for name, plugins in parsed.items() if len(plugins) == 1 for plugin in plugins if plugin}
-    return replace(options, plain_plugins=(*options.plain_plugins, *plain), chart_plugins=charts)
+    # The name becomes that of a file.
+    agreed = {name: items[0] for name, items in definitions.items() if items.count(items[0]) == len(items)}
+    specs = {name: spec for name, spec in agreed.items() if re.fullmatch(r"\w[\w.-]*", name) and list_commands(spec)}
+    return replace(
+        options, plain_plugins=(*options.plain_plugins, *plain), chart_plugins=charts, plugin_definitions=specs
+    )
 
 
 def _get_command(plugin: JsonObject, step: str) -> str:
@@ -67,10 +73,9 @@ def _find_definitions(value: JsonValue, *, key: str) -> Iterator[tuple[str, Json
     elif isinstance(value, list):
         yield from (plugin for item in value for plugin in _find_definitions(item, key=""))
     elif isinstance(value, Mapping):
-        is_object = value.get("kind") == "ConfigManagementPlugin"
+        is_object = value.get("kind") == PLUGIN_KIND
         plugin = get_object(value, "spec") if is_object else value
         if get_object(plugin, "generate"):
-            name, version = get_str(value, "metadata", "name") or get_str(value, "name") or key, plugin.get("version")
-            yield f"{name}-{version}" if version else name, plugin
+            yield get_plugin_name(get_str(value, "metadata", "name") or get_str(value, "name") or key, plugin), plugin
         else:
             yield from (found for name, child in value.items() for found in _find_definitions(child, key=name))

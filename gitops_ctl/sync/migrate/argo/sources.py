@@ -8,6 +8,7 @@ from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.files.selection import is_document_name
+from gitops_ctl.sync.migrate.argo.plugin_source import convert_plugin
 from gitops_ctl.sync.migrate.checkout import Location, RepositoryFiles, join_path, parse_text
 from gitops_ctl.sync.migrate.context import ClusterContext
 from gitops_ctl.sync.migrate.helm_values import build_inline_values, set_value
@@ -66,21 +67,20 @@ def _convert_directory(context: ClusterContext, source: SourceObject, at: str, d
     has_kustomization = bool(files.find_kustomization(directory))
     plugin = source.take_text(f"{at}.plugin.name")
     chart_plugin = context.options.chart_plugins.get(plugin)
-    if source.peek(f"{at}.plugin") is not None and chart_plugin is None:
-        if plugin not in context.options.plain_plugins:
-            text = (
-                "plugins are not run: commit the output, or pass --plain-plugin NAME if it only runs Kustomize or Helm"
-            )
-            source.report(Severity.BLOCKED, f"{at}.plugin", text)
-        elif has_chart and has_kustomization:
-            text = "the plugin may run both Helm and Kustomize here: list the chart in the kustomization's helmCharts"
-            source.report(Severity.BLOCKED, f"{at}.plugin", text)
+    has_plugin = source.peek(f"{at}.plugin") is not None and chart_plugin is None
+    if has_plugin and plugin in context.options.plain_plugins and has_chart and has_kustomization:
+        text = "the plugin may run both Helm and Kustomize here: list the chart in the kustomization's helmCharts"
+        source.report(Severity.BLOCKED, f"{at}.plugin", text)
     for name in (".argocd-source.yaml", f".argocd-source-{source.id.name}.yaml"):
         if files.has_file(file := posixpath.join(directory, name)):
             source.report(Severity.BLOCKED, f"{at}.path", f"move the overrides in {file} into the Application")
     # As in Argo CD, a kustomization wins over a chart unless the Application has options for Helm.
     is_plain = bool(source.peek(f"{at}.directory"))
-    if chart_plugin is not None:
+    if has_plugin and plugin not in context.options.plain_plugins:
+        items = source.list_items(f"{at}.plugin.env")
+        env = {source.take_text(f"{item}.name"): _expand_variables(source, f"{item}.value") for item in items}
+        convert_plugin(context, source, at, draft, env=env)
+    elif chart_plugin is not None:
         _convert_helm(context, source, at, draft)
         _get_helm(draft).update(drop_empty({"skipCrds": not chart_plugin.has_crds}))
         draft.get_section("render")["kustomize"] = _copy_kustomization(source, at, location, chart_plugin.output)

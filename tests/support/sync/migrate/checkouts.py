@@ -124,7 +124,7 @@ class MigrationBench:
 
     def read_specs(self) -> dict[str, Any]:
         """Return the spec of each Sync that is written and not pending."""
-        files = (file for file in self.root.glob("gitops-ctl/*/*.yaml") if not file.name.startswith("_"))
+        files = (file for file in self.root.glob("gitops-ctl/[!_]*/*.yaml") if not file.name.startswith("_"))
         return {file.stem: yaml.safe_load(file.read_text())["spec"] for file in files}
 
 

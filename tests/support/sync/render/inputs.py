@@ -83,3 +83,11 @@ def get_values(documents: DocumentSet) -> dict[str, Any]:
     """The `value` of each ConfigMap that is not held, by name."""
     trees: list[Any] = [item.tree for item in documents.documents if item.id not in documents.held]
     return {tree["metadata"]["name"]: tree["data"].get("value") for tree in trees if tree["kind"] == "ConfigMap"}
+
+
+def install_plugin(directory: Path, script: str, *, name: str = "tool", **spec: Any) -> Path:
+    """Write a ConfigManagementPlugin that runs a shell script, and return its directory."""
+    spec = {"generate": {"command": ["sh", "-c"], "args": [script]}, **spec}
+    text = manifest("ConfigManagementPlugin", name, api_version="argoproj.io/v1alpha1", spec=spec)
+    write_files(directory, {f"{name}.yaml": text.removeprefix("---")})
+    return directory

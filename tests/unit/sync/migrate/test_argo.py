@@ -148,7 +148,7 @@ def test_a_generator_of_files_reads_the_first_document_of_each(bench: MigrationB
 @pytest.mark.parametrize(
     "source",
     [
-        {"path": "chart", "plugin": {"name": "custom"}},
+        {"path": "chart", "plugin": {}},
         {"path": "chart", "helm": {"fileParameters": [{"name": "a", "path": "b"}]}},
         {"path": "chart", "helm": {"valueFiles": ["missing.yaml"]}},
         {"path": "chart", "targetRevision": "v1"},
@@ -216,7 +216,8 @@ def test_a_plugin_that_git_defines_as_a_kustomize_build_needs_no_option(
             "install/values.yaml": definition,
         }
     )
-    assert [draft.is_blocked for draft in bench.migrate().clusters[0].drafts] == [not is_plain]
+    bench.migrate()
+    assert ("plugin" in bench.read_specs()["web"]["render"]) is not is_plain
 
 
 @pytest.mark.slow
@@ -224,7 +225,7 @@ def test_a_plugin_that_git_defines_as_a_kustomize_build_needs_no_option(
     ("flags", "resources", "verdict"),
     [
         ("--include-crds", ["./all.yaml"], Verdict.EQUAL),
-        ("--set a=$B", ["./all.yaml"], Verdict.BLOCKED),
+        ("--set a=b", ["./all.yaml"], Verdict.NO_PLUGIN),
         (".", ["./all.yaml", "more.yaml"], Verdict.BLOCKED),
     ],
 )

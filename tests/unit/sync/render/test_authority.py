@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.api.names import ENV_RENDER_PLUGINS, POLICY_PATH
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -32,6 +32,7 @@ from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 from tests.support.sync.render.inputs import (
     chart,
     config_map,
+    install_plugin,
     kustomization,
     make_sync,
     manifest,
@@ -152,6 +153,16 @@ def test_an_import_of_jsonnet_is_an_input_like_any_other(tmp_path: Path) -> None
     files = {"app/main.jsonnet": "import '../lib/role.libsonnet'", "lib/role.libsonnet": role().removeprefix("---")}
     site = begin(tmp_path, files, {"kustomize": {}, "jsonnet": {"files": ["app/main.jsonnet"]}})
     assert site.commit("ann", {"lib/role.libsonnet": role(verb="*").removeprefix("---")}) == {"role": DENIED}
+
+
+@pytest.mark.slow
+def test_every_file_that_a_plugin_can_read_is_an_input(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv(ENV_RENDER_PLUGINS, str(install_plugin(tmp_path / "plugins", "cat $(ls ../lib/* | head -1)")))
+    files = {"app/notes": "", "lib/a": role(), "lib/b": role(verb="*")}
+    site = begin(tmp_path, files, {"plugin": {"name": "tool", "inputs": ["lib"]}})
+    assert site.commit("ann", {"other/notes": "unseen"}) == {}
+    assert site.commit("adm", {"lib/a": role(verb="list")}) == {}
+    assert site.commit("ann", delete=["lib/a"]) == {"role": DENIED}
 
 
 def test_a_later_edit_or_a_restart_does_not_approve_the_patch(tmp_path: Path) -> None:

@@ -8,6 +8,7 @@ from unittest import mock
 import pytest
 import yaml
 
+from gitops_ctl.api.names import ENV_RENDER_PLUGINS
 from gitops_ctl.app.controllers import PULL_CHECK_MODULE
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.canonical import digest_bytes
@@ -21,6 +22,7 @@ from tests.support.git.source.checks import CheckHarness
 from tests.support.sync.render.inputs import (
     chart,
     config_map,
+    install_plugin,
     kustomization,
     manifest,
     pack,
@@ -169,6 +171,19 @@ def test_a_pull_request_gets_the_programs_message_and_fetches_nothing(pulls: Che
     (tmp_path / "demo" / pin["digest"].replace(":", "-")).write_bytes(archive)
     assert list_findings(added) == []
     assert list_findings(added, is_fork=True) == [("warning", "GC3013")]
+
+
+def test_a_pull_request_runs_no_plugin_and_says_so(
+    pulls: CheckHarness, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv(ENV_RENDER_PLUGINS, str(install_plugin(tmp_path / "plugins", "cat map.yaml")))
+    sync = sync_document({"plugin": {"name": "tool"}}, name="tool", path="tool", targetNamespace="team")
+    pulls.accept({"syncs/tool.yaml": sync, "tool/map.yaml": config_map("tool")})
+    report = check_pull(pulls.order(pulls.head({"tool/map.yaml": config_map("tool", "2")}, signer=pulls.team["ann"])))
+    assert ([(item.severity, item.code[:6]) for item in report.findings], report.touched) == (
+        [("warning", "GC3013")],
+        (),
+    )
 
 
 @pytest.mark.slow
