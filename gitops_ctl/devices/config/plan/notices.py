@@ -12,8 +12,8 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.model import LARGE_CHANGE, SLOT_REASONS, ConfigState, GrantReason
 
 PERIOD_S: Final = 10.0
-_FAST_GRANTS: Final = 64
-"""With this many other grants in one period, the notices wait for another."""
+_FAST_STEPS: Final = 64
+"""With this many new specs and other grants in one period, the notices wait for another."""
 _WAITS: Final = frozenset(
     {GrantReason.PLAN_PENDING, GrantReason.CANARY_PENDING, GrantReason.BUDGET_EXHAUSTED, GrantReason.SUPERSEDED}
 )
@@ -29,7 +29,8 @@ class NoticeDelay:
 
     def __init__(self) -> None:
         self.until_s: float | None = None
-        self._others = 0
+        self._steps = 0
+        self._held: set[tuple[NamespacedName, int]] = set()
 
     def select(
         self, grants: Mapping[NamespacedName, Grant], configs: Mapping[NamespacedName, ConfigState], now_s: float
@@ -38,13 +39,15 @@ class NoticeDelay:
         others = {key: grant for key, grant in grants.items() if not _is_notice(configs[key], grant)}
         is_many = len(grants) - len(others) > LARGE_CHANGE
         is_over = self.until_s is not None and now_s >= self.until_s
-        if (self.until_s is None and is_many) or (is_over and self._others >= _FAST_GRANTS):
-            self.until_s, self._others = now_s + PERIOD_S, 0
+        if (self.until_s is None and is_many) or (is_over and self._steps >= _FAST_STEPS):
+            self.until_s, self._steps = now_s + PERIOD_S, 0
         elif is_over and not is_many:
             self.until_s = None
         if self.until_s is None or now_s >= self.until_s:
             return grants
-        self._others += len(others)
+        held = {(key, grant.generation) for key, grant in grants.items() if key not in others}
+        self._steps += len(others) + len(held - self._held)
+        self._held = held
         return others
 
 

@@ -5,8 +5,9 @@ once more under the device's lock, and gives up if that plan differs: a consent 
 """
 
 import asyncio
+from collections.abc import Callable
 from concurrent.futures import Executor
-from contextlib import closing, suppress
+from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
@@ -55,6 +56,11 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 
 JITTER: Final = 0.1
 """A check comes up to this share of the interval early, so that the checks of a fleet drift apart."""
+MAX_CONCURRENT_CHECKS: Final = 16
+"""Limits the reconciles that have not reached a commit yet.
+
+That part takes most of the CPU, so a busy worker or API server slows down new writes, and not those under a timer.
+"""
 _STARTUP_POLL_S: Final = 0.5
 
 
@@ -112,19 +118,26 @@ class ConfigReconciler:
         self._deps = deps
         self._reader = reader
         self._executor = executor
+        self._checks = asyncio.Semaphore(MAX_CONCURRENT_CHECKS)
         self._schedules: dict[NamespacedName, _Schedule] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Reconcile one object and return the seconds until its next check."""
         if not self._deps.devices.is_ready:
             return _STARTUP_POLL_S
+        with ExitStack() as turn:
+            await self._checks.acquire()
+            turn.callback(self._checks.release)
+            return await self._read_and_reconcile(key, on_attempt=turn.close)
+
+    async def _read_and_reconcile(self, key: NamespacedName, *, on_attempt: Callable[[], None]) -> float | None:
         obj = self._reader.find_watched(key) or await self._reader.fetch(key)
         if obj is None or not self._deps.worker.share.has(get_str(obj, "spec", "deviceRef", "name")):
             self._schedules.pop(key, None)
             self._reader.forget(key)
             self._deps.steps.remove(key.name)
             return None
-        with closing(ConfigStore(self._deps, self._reader, obj)) as store:
+        with closing(ConfigStore(self._deps, self._reader, obj, on_attempt=on_attempt)) as store:
             return await self._reconcile(key, store)
 
     async def _reconcile(self, key: NamespacedName, store: ConfigStore) -> float | None:

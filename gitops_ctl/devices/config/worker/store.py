@@ -5,6 +5,7 @@ nothing depends on is therefore deferred: it goes along with the next write, and
 """
 
 import asyncio
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Final
 
@@ -41,7 +42,11 @@ class ConfigStore:
     Call `close` at the end.
     """
 
-    def __init__(self, deps: ConfigWorkerDependencies, reader: ConfigReader, obj: JsonObject) -> None:
+    def __init__(
+        self, deps: ConfigWorkerDependencies, reader: ConfigReader, obj: JsonObject, *, on_attempt: Callable[[], None]
+    ) -> None:
+        """`on_attempt` is called after each step of a write that is stored."""
+        self._on_attempt = on_attempt
         # The mapping engine validates the configuration, off the event loop.
         config = parse(IOSXEConfig, {**obj, "spec": {**get_object(obj, "spec"), "source": {"inline": {}}}})
         self.key = NamespacedName.from_object(obj)
@@ -137,6 +142,8 @@ class ConfigStore:
             self.close()
             await self._write(status, exclusive=exclusive)
             self.status = self._stored
+        if status.attempt:
+            self._on_attempt()
         if self._has_step_file:
             self._deps.steps.remove(self.key.name)
             self._has_step_file = False

@@ -15,9 +15,10 @@ from typing import Final
 from gitops_ctl.api.predicates import reconcile_triggers
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.reader import ConfigReader
-from gitops_ctl.devices.config.worker.reconciler import ConfigReconciler
+from gitops_ctl.devices.config.worker.reconciler import MAX_CONCURRENT_CHECKS, ConfigReconciler
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.cache import CacheChange
@@ -26,8 +27,7 @@ from gitops_ctl.kube.runtime.informer import Informer
 from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
 
 MAX_CONCURRENT_RECONCILES: Final = 64
-MAX_CONCURRENT_CHECKS: Final = 16
-"""The share of the objects without a slot. The rest is kept for writes, which mostly wait for their devices."""
+_GRANT_WAIT_S: Final = 30.0
 _PAGE_SIZE: Final = 20
 _FLUSH_S: Final = 2.0
 _DEVICE_INDEX: Final = "device"
@@ -40,6 +40,7 @@ class ConfigSummary:
     device: str
     phase: str
     is_current: bool
+    awaits_grant: bool
     may_write: bool
     inputs: tuple[object, ...]
 
@@ -50,6 +51,7 @@ class ConfigWorker:
     def __init__(self, deps: ConfigWorkerDependencies) -> None:
         worker = deps.worker
         self._deps = deps
+        self._undecided: set[NamespacedName] = set()
         self._reader = ConfigReader(worker.client, is_watched=self._is_watched)
         self._informer = Informer(
             worker.client, IOSXE_CONFIG, trim=self._trim, namespace=worker.namespace, page_size=_PAGE_SIZE
@@ -114,12 +116,20 @@ class ConfigWorker:
         old, new = change.values
         if new is not None and not self._deps.worker.share.has(new.device):
             return
+        (self._undecided.add if new is not None and new.awaits_grant else self._undecided.discard)(change.key)
         if old is None and new is not None and new.is_current:
             # After a restart, unfinished work comes first and routine checks are spread out.
             worker = self._deps.worker
             self.queue.add_after(change.key, worker.intervals.spread_s * worker.client.draw())
         elif old is None or new is None or old.inputs != new.inputs:
-            self.queue.add(change.key, lane=Lane.FRESH if new is not None and new.may_write else Lane.RETRY)
+            is_large = old is not None and change.key in self._undecided and len(self._undecided) > LARGE_CHANGE
+            if new is not None and new.may_write:
+                self.queue.add(change.key)
+            elif new is not None and is_large and not new.is_current:
+                # The manager grants a large change without plans, so a plan now would be stored for nothing.
+                self.queue.add_after(change.key, _GRANT_WAIT_S, lane=Lane.RETRY)
+            else:
+                self.queue.add(change.key, lane=Lane.RETRY)
 
 
 def _summarize(obj: JsonObject) -> ConfigSummary:
@@ -130,6 +140,7 @@ def _summarize(obj: JsonObject) -> ConfigSummary:
         device=get_str(obj, "spec", "deviceRef", "name"),
         phase=get_str(status, "phase"),
         is_current=status.get("observedGeneration") == generation and "attempt" not in status,
+        awaits_grant=generation != grant.get("generation"),
         may_write=has_slot or "attempt" in status,
         inputs=(*reconcile_triggers(obj), grant),
     )

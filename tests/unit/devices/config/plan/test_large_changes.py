@@ -63,10 +63,10 @@ def select(delay, fleet, grants, now_s):
     return {item.name for item in delay.select({key(name): grant for name, grant in grants.items()}, configs, now_s)}
 
 
-@pytest.mark.parametrize(("admitted", "periods"), [(1, 1), (64, 2)], ids=["slow", "fast"])
+@pytest.mark.parametrize(("admitted", "periods"), [(1, 1), (44, 2)], ids=["slow", "fast"])
 def test_waits_are_announced_once_the_change_moves_slowly(admitted, periods):
     fleet, delay = build_fleet(100), NoticeDelay()
-    waits = dict.fromkeys(NAMES[admitted:], WAITING)
+    waits = dict.fromkeys(NAMES[admitted : admitted + 20], WAITING)
     assert select(delay, fleet, dict.fromkeys(NAMES[:admitted], ADMITTED) | waits, 0.0) == set(NAMES[:admitted])
     assert select(delay, fleet, waits, (periods - 1) * PERIOD_S) == set()
     assert select(delay, fleet, waits, periods * PERIOD_S) == set(waits)

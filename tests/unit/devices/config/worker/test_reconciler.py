@@ -4,6 +4,7 @@ from unittest.mock import Mock
 
 import pytest
 
+from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.worker import planner
 from gitops_ctl.devices.config.worker.status import FREE_REPAIRS
 from gitops_ctl.lab.simulators.iosxe.state import new_device, new_member
@@ -133,11 +134,27 @@ def test_a_granted_change_costs_the_worker_six_requests(tmp_path):
         await rig.wait_for_reason("InSync")
         await rig.clock.sleep(30)
         rig.calls.clear()
-        await rig.declare(build_vlans(10, 20))
+        await rig.declare(build_vlans(10, 20, 30))
         await rig.wait_for_reason("InSync")
         await rig.clock.sleep(30)
         calls = [call for call in rig.calls if call != "secrets"]  # the login is read on its own schedule
         assert calls == ["leases", "iosxeconfigs", "iosxeconfigs", "leases", "iosxeconfigs", "events"]
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_the_objects_of_a_large_change_are_read_when_they_get_a_grant_or_after_a_while(tmp_path):
+    async def scenario(rig):
+        names = [f"part-{number}" for number in range(LARGE_CHANGE + 2)]
+        for name in names:
+            await rig.declare({}, name=name)
+        await rig.wait_for_reason("InSync", name=names[-1])
+        for name in names:
+            await rig.declare(NTP, name=name, grant=False)
+        await rig.grant(name=names[-1], state="Waiting", reason="PlanPending")
+        await rig.wait_for_reason("PlanPending", name=names[-1], within_s=2)
+        assert (await rig.read_status(names[-2]))["observedGeneration"] == 1
+        await rig.wait_for_reason("GrantPending", name=names[-2], within_s=60)
 
     run_with_worker(tmp_path, scenario)
 
