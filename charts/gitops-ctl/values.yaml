@@ -9,7 +9,7 @@ imagePullSecrets: []
 # One replica is enough: a new Pod stands by until the old one releases the Lease.
 replicas: 1
 
-# Above 1, all replicas are active and split the GitSources. Use about four shards for each replica.
+# Above 1, all replicas are active and split the GitSources and the devices. Use about four shards for each replica.
 shards: 1
 
 # Namespaces that have their own GitSources and Syncs. In each, the manager may impersonate only the listed

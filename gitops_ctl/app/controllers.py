@@ -15,6 +15,7 @@ from gitops_ctl.app.registry import register_domains
 from gitops_ctl.app.render_options import RenderDependencies, RenderOptions
 from gitops_ctl.app.rendering import ManagerRendering
 from gitops_ctl.app.revision_reader import RevisionReader
+from gitops_ctl.app.sharding.held import HeldShards
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.controllers.options import NetworkOptions
@@ -74,6 +75,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     rollouts: RolloutIntervals | None = None,
     network: NetworkOptions | None = None,
     render: RenderOptions | None = None,
+    held: HeldShards | None = None,
 ) -> Controllers:
     """Build the controllers, connected through the accepted revisions that the GitSource controller publishes.
 
@@ -90,6 +92,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
         rollouts: intervals of the rollout controller, which runs if `devices` is set.
         network: options for network controllers; None disables them.
         render: options for Syncs that render.
+        held: the shards of this replica, if the manager is sharded.
     """
     # whole: one list of the controllers and what they share
     register_domains(scheduling)
@@ -98,7 +101,7 @@ def build_controllers(  # noqa: PLR0913 - one parameter per setting
     # Shared, because the GitSource and Sync controllers read the same files of the same revisions.
     documents = DocumentCache()
     reader = RevisionReader(documents, clones=clones)
-    shared = SharedDependencies(client, events, require_leader, namespace, timing, clones, revisions, reader)
+    shared = SharedDependencies(client, events, require_leader, namespace, timing, clones, revisions, reader, held)
     render_deps = RenderDependencies(client, revisions, reader, documents, clones.root / "remotes")
     rendering = ManagerRendering(render_deps, render or RenderOptions())
 

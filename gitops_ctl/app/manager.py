@@ -91,6 +91,7 @@ async def run_manager(settings: ManagerSettings) -> int:
             rollouts=settings.rollouts,
             network=settings.network,
             render=settings.render,
+            held=leader.held if isinstance(leader, ShardCoordinator) else None,
             git=MeasuredGit(transport, metrics, client.clock),
         )
         lag = asyncio.create_task(watch_lag(client.clock, observe=metrics.loop_lag_seconds.observe), name="lag")
@@ -120,7 +121,14 @@ def _build_leadership(client: KubeClient, settings: ManagerSettings) -> Leadersh
     namespace, identity, timing = settings.namespace, settings.identity, settings.lease
     if settings.shards == 1:
         return LeaderElector(client, namespace=namespace, name=MANAGER_LEASE, identity=identity, timing=timing)
-    return ShardCoordinator(client, namespace=namespace, identity=identity, count=settings.shards, timing=timing)
+    return ShardCoordinator(
+        client,
+        namespace=namespace,
+        identity=identity,
+        count=settings.shards,
+        timing=timing,
+        has_devices=settings.devices is not None,
+    )
 
 
 def _build_notify_options(settings: ManagerSettings, leader: Leadership) -> NotifyOptions | None:

@@ -133,6 +133,8 @@ def measure_domains(metrics: Metrics, domains: OptionalDomains) -> None:
         domains.scheduling.when_loaded(partial(measure_scheduling, metrics))
     if domains.fleet is not None:
         domains.fleet.when_loaded(partial(_measure_fleet, metrics))
+    if domains.devices is not None:
+        domains.devices.when_loaded(lambda own: setattr(metrics.projections, "read", own.topology.reconcile_counts))
 
 
 def _measure_queues(metrics: Metrics, controllers: DomainControllers) -> None:

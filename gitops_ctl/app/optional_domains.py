@@ -3,12 +3,14 @@
 List every kind that a domain must act on even if no other of its kinds exists. Import a domain only inside its `build`.
 """
 
+import asyncio
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING
 
 from gitops_ctl.app.on_demand import DomainControllers, OnDemandDomain, Trigger, wait_for_group, wait_for_object
+from gitops_ctl.app.sharding.held import HeldShards
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.controllers.options import NetworkOptions
@@ -17,6 +19,7 @@ from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.kube import resources
 
 if TYPE_CHECKING:
+    from gitops_ctl.app.wiring.devices import ShardedDevices
     from gitops_ctl.app.wiring.fleet import FleetControllers
     from gitops_ctl.clusters.kube_proxy.controller import CniController
     from gitops_ctl.clusters.scheduling.controller import SchedulingController
@@ -33,11 +36,13 @@ class OptionalDomains:
     network: "OnDemandDomain[NetworkControllerManager] | None"
     models: OnDemandDomain[DomainControllers] | None = None
     """Answers ModelDeployments if `scheduling` runs none."""
+    devices: "OnDemandDomain[ShardedDevices] | None" = None
+    """With shards, the part of `fleet` that runs on every replica."""
 
     @property
     def enabled(self) -> tuple[OnDemandDomain[DomainControllers], ...]:
         """The domains that may start in this process."""
-        domains = (self.cni, self.scheduling, self.fleet, self.network, self.models)
+        domains = (self.cni, self.scheduling, self.fleet, self.network, self.models, self.devices)
         return tuple(domain for domain in domains if domain is not None)
 
     def get_drain_ages(self) -> Mapping[str, float | None]:
@@ -54,10 +59,13 @@ def prepare_domains(
     network: NetworkOptions | None,
 ) -> OptionalDomains:
     """Return the optional domains, without importing their controllers."""
+    sharded = None if devices is None or shared.held is None else _prepare_devices(shared, devices, shared.held)
+    fleet = None if sharded is None else _prepare_sharded_fleet(shared, sharded, intervals)
     return OptionalDomains(
         cni=_prepare_cni(shared),
         scheduling=None if scheduling is None else _prepare_scheduling(shared, scheduling),
-        fleet=None if devices is None else _prepare_fleet(shared, devices, intervals),
+        fleet=None if devices is None else fleet or _prepare_fleet(shared, devices, intervals),
+        devices=sharded,
         network=None if network is None else _prepare_network(shared, network),
         models=None if scheduling is None or scheduling.model_namespaces else _prepare_models(shared),
     )
@@ -103,15 +111,43 @@ def _prepare_fleet(
     shared: SharedDependencies, options: ManagedTopologyOptions, intervals: RolloutIntervals
 ) -> "OnDemandDomain[FleetControllers]":
     def build() -> "FleetControllers":
-        from gitops_ctl.app.wiring.fleet import build_fleet  # noqa: PLC0415
+        from gitops_ctl.app.wiring.fleet import build_fleet, build_topology  # noqa: PLC0415
 
-        return build_fleet(shared, options, intervals)
+        return build_fleet(shared, build_topology(shared, options), intervals)
 
-    triggers = [
+    return OnDemandDomain("fleet", build, _watch_for_fleet(shared))
+
+
+def _prepare_devices(
+    shared: SharedDependencies, options: ManagedTopologyOptions, held: HeldShards
+) -> "OnDemandDomain[ShardedDevices]":
+    def build() -> "ShardedDevices":
+        from gitops_ctl.app.wiring.devices import build_devices  # noqa: PLC0415
+
+        return build_devices(shared, options, held)
+
+    return OnDemandDomain("devices", build, _watch_for_fleet(shared))
+
+
+def _prepare_sharded_fleet(
+    shared: SharedDependencies, devices: "OnDemandDomain[ShardedDevices]", intervals: RolloutIntervals
+) -> "OnDemandDomain[FleetControllers]":
+    """This domain is run from the moment at which the replica has the fleet Lease."""
+    is_loaded = asyncio.Event()
+    devices.when_loaded(lambda _devices: is_loaded.set())
+
+    async def relist() -> None:
+        await is_loaded.wait()
+        await devices.load().topology.relist()
+
+    return OnDemandDomain("fleet", lambda: devices.load().lead(shared, intervals), [relist])
+
+
+def _watch_for_fleet(shared: SharedDependencies) -> list[Trigger]:
+    return [
         *_watch_for(shared, resources.DEVICE, resources.ROLLOUT, resources.UPGRADE),
         *_watch_for(shared, resources.IOSXE_CONFIG, namespace=shared.namespace),
     ]
-    return OnDemandDomain("fleet", build, triggers)
 
 
 def _prepare_network(shared: SharedDependencies, options: NetworkOptions) -> "OnDemandDomain[NetworkControllerManager]":

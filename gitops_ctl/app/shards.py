@@ -1,7 +1,7 @@
 """Run the controllers of a sharded manager.
 
-The GitSource, Sync and checks controllers run on every replica and reconcile only its shards. All other controllers
-write fleet-wide records, so they start only on the replica that holds the fleet Lease.
+The GitSource, Sync, checks and device controllers run on every replica and reconcile only its shards. All other
+controllers write fleet-wide records, so they start only on the replica that holds the fleet Lease.
 """
 
 import asyncio
@@ -12,7 +12,7 @@ from operator import contains
 from typing import Any, Final
 
 from gitops_ctl.app.controllers import Controllers
-from gitops_ctl.app.lifecycle import DeferredRunnable
+from gitops_ctl.app.lifecycle import DeferredRunnable, Runnable
 from gitops_ctl.app.on_demand import run_together
 from gitops_ctl.app.sharding.coordinator import ShardCoordinator
 from gitops_ctl.app.sharding.gate import ShardedKind, ShardGate
@@ -60,7 +60,8 @@ class ShardedControllers:
     async def run(self, *, until: Iterable["asyncio.Task[Any]"]) -> None:
         """Run until one of `until` ends, then let running reconciles finish."""
         controllers, is_elected = self._controllers, self._coordinator.fleet.leading
-        sharded = (controllers.sources, controllers.syncs, controllers.checks)
+        devices = [] if controllers.domains.devices is None else [controllers.domains.devices]
+        sharded: list[Runnable] = [controllers.sources, controllers.syncs, controllers.checks, *devices]
         fleet = [DeferredRunnable(item, start=is_elected) for item in controllers.enabled if item not in sharded]
         controllers.rendering.loop = asyncio.get_running_loop()
         async with controllers.http:
@@ -84,6 +85,8 @@ class ShardedControllers:
             self._controllers.checks.queue.add(source)
         for key in self._syncs.list_keys(shard):
             self._controllers.syncs.enqueue(key)
+        if (devices := self._controllers.domains.devices) is not None and devices.loaded is not None:
+            devices.loaded.start_shard(shard)
 
     def drain_shard(self, shard: int) -> None:
         for source in self._sources.list_keys(shard):

@@ -44,7 +44,16 @@ class ShardCoordinator:
 
     listener: ShardListener
 
-    def __init__(self, client: KubeClient, *, namespace: str, identity: str, count: int, timing: LeaseTiming) -> None:
+    def __init__(
+        self,
+        client: KubeClient,
+        *,
+        namespace: str,
+        identity: str,
+        count: int,
+        timing: LeaseTiming,
+        has_devices: bool = False,
+    ) -> None:
         self.identity, self.timing = identity, timing
         self.held = HeldShards(count)
         self.lost = asyncio.Event()
@@ -54,7 +63,7 @@ class ShardCoordinator:
         self._balancer = ShardBalancer(
             self._client, self.held, namespace=namespace, identity=identity, duration_s=timing.whole_duration_s
         )
-        group = format_group_identity(count, timing)
+        group = format_group_identity(count, timing, has_devices=has_devices)
         self._group = LeaderElector(
             client, namespace=namespace, name=MANAGER_LEASE, identity=group, timing=timing, is_shared=True
         )

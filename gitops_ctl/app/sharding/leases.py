@@ -28,9 +28,12 @@ MAX_POLLS: Final = 500
 """With the longest names, this many fit into the 256 KiB that annotations may have."""
 
 
-def format_group_identity(count: int, timing: LeaseTiming) -> str:
-    """Return the shared holder of the manager Lease. It has every setting on which the replicas must agree."""
-    return f"shards-{count}/{timing.whole_duration_s}s"
+def format_group_identity(count: int, timing: LeaseTiming, *, has_devices: bool = False) -> str:
+    """Return the shared holder of the manager Lease. It has every setting on which the replicas must agree.
+
+    `has_devices` also keeps out the releases in which the holder of the fleet Lease reconciles every device.
+    """
+    return f"shards-{count}/{timing.whole_duration_s}s{'/devices' if has_devices else ''}"
 
 
 def format_replica_lease(number: int) -> str:

@@ -1,4 +1,4 @@
-"""Decide which shard a GitSource is in, which replicas are alive, and which shards a replica takes or gives up."""
+"""Decide which shard an object is in, which replicas are alive, and which shards a replica takes or gives up."""
 
 import hashlib
 from collections import Counter
@@ -12,7 +12,7 @@ MAX_SHARDS: Final = 64
 
 
 def get_shard(source: NamespacedName, *, count: int) -> int:
-    """Return the shard of a GitSource. Replicas of different releases run together, so this must never change."""
+    """Return the shard of a GitSource or a device. Replicas of different releases run together: never change this."""
     return int.from_bytes(hashlib.sha256(str(source).encode()).digest()[:8]) % count
 
 

@@ -25,15 +25,16 @@ from gitops_ctl.kube.runtime.builder import ManagedController
 
 @dataclass(frozen=True, slots=True)
 class FleetControllers:
-    """The controllers that start and stop together."""
+    """The controllers that start and stop together. With shards, `devices` runs already and is no member."""
 
     devices: ManagedTopologyController
     rollouts: RolloutController
     configs: ConfigController
+    is_sharded: bool = False
 
     @property
     def _members(self) -> tuple[ManagedController, ...]:
-        return (self.devices, self.rollouts, self.configs)
+        return (self.rollouts, self.configs) if self.is_sharded else (self.devices, self.rollouts, self.configs)
 
     @property
     def queues(self) -> Mapping[str, AsyncQueue[NamespacedName]]:
@@ -51,14 +52,24 @@ class FleetControllers:
 
 
 def build_fleet(
-    shared: SharedDependencies, options: ManagedTopologyOptions, intervals: RolloutIntervals
+    shared: SharedDependencies,
+    topology: ManagedTopologyController,
+    intervals: RolloutIntervals,
+    *,
+    is_sharded: bool = False,
 ) -> FleetControllers:
-    """Build the controllers."""
+    """Build the controllers that decide from the caches of `topology`."""
+    configs = _build_configs(shared, topology)
+    return FleetControllers(topology, _build_rollouts(shared, topology, configs, intervals), configs, is_sharded)
+
+
+def build_topology(shared: SharedDependencies, options: ManagedTopologyOptions) -> ManagedTopologyController:
+    """Build the controller of the devices and their workers."""
 
     async def bind(namespace: str, name: str) -> FleetPolicy:
         return (await bind_policy(shared.client, namespace=namespace, name=name)).record.policy
 
-    topology = ManagedTopologyController(
+    return ManagedTopologyController(
         shared.client,
         bind=bind,
         options=options,
@@ -66,8 +77,6 @@ def build_fleet(
         require=shared.require_leader,
         timing=shared.timing,
     )
-    configs = _build_configs(shared, topology)
-    return FleetControllers(topology, _build_rollouts(shared, topology, configs, intervals), configs)
 
 
 def _build_rollouts(
@@ -109,6 +118,8 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         namespace=shared.namespace,
     )
     controller = ConfigController(deps, timing=topology.timing)
-    topology.caches.list_config_secrets = controller.list_secrets
+    # With shards, `topology` asks before this controller has started.
+    is_listed = controller.informer.settled.is_set
+    topology.caches.list_config_secrets = lambda namespace: controller.list_secrets(namespace) if is_listed() else None
     controller.subscribe_to_secrets(topology.enqueue_workers)
     return controller

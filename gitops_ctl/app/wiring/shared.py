@@ -4,6 +4,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from gitops_ctl.app.revision_reader import RevisionReader
+from gitops_ctl.app.sharding.held import HeldShards
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.clones.cache import CloneCache
 from gitops_ctl.kube.client import KubeClient
@@ -14,7 +15,7 @@ from gitops_ctl.trust.provenance import AcceptedRevisions
 
 @dataclass(frozen=True, slots=True)
 class SharedDependencies:
-    """The clients, caches and settings that the controllers share."""
+    """The clients, caches and settings that the controllers share. `held` is None without shards."""
 
     client: KubeClient
     events: EventRecorder
@@ -24,6 +25,7 @@ class SharedDependencies:
     clones: CloneCache
     revisions: AcceptedRevisions
     reader: RevisionReader
+    held: HeldShards | None = None
 
     def build_emitter(self, action: str) -> Emit:
         """Return a function that records Events with this action."""

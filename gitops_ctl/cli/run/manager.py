@@ -88,7 +88,7 @@ def network_options(function: Callable[..., R]) -> Callable[..., R]:
     type=click.IntRange(1, MAX_SHARDS),
     default=1,
     show_default=True,
-    help="Number of shards among which the replicas split the GitSources. With 1, only one replica is active.",
+    help="Number of shards among which the replicas split GitSources and devices. With 1, only one replica is active.",
 )
 @click.option(
     "--render-source-allow",

@@ -10,6 +10,7 @@ from datetime import datetime
 from typing import Any, Final
 
 from gitops_ctl.api.predicates import strip_managed_fields
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.devices.model import names
@@ -56,6 +57,7 @@ BY_FENCE: Final = "fence"
 BY_SECRET: Final = "named secret"  # noqa: S105  an index
 _DEVICE_PAGE_SIZE: Final = 100
 """A device with network samples takes 50 KiB or more, and a process keeps the memory of its largest page."""
+_RELIST_POLL_S: Final = 0.1
 _OWNED: Final = ",".join(f"{key}={value}" for key, value in OWNED.items())
 
 
@@ -248,12 +250,29 @@ class TopologyInformers:
         self._caches, self._on_synced = caches, on_synced
         self._running: dict[Informer[Any], asyncio.Task[None]] = {}
         self._dirty = asyncio.Event()
+        self._must_relist = False
         for informer in (caches.policies, caches.devices):
             informer.add_handler(self._on_change)
 
     def _on_change(self, change: CacheChange[Any]) -> None:
         if change.kind != "modified":
             self._dirty.set()
+
+    async def relist(self, clock: Clock) -> None:
+        """Return once every cache that has synced shows all that was written before this call."""
+        called_s, self._must_relist = clock.boot_s(), True
+        self._dirty.set()
+        while self._must_relist or any(item.synced.is_set() and item.listed_s < called_s for item in self._running):
+            await clock.sleep(_RELIST_POLL_S)
+
+    async def _restart(self) -> None:
+        """`Informer.relist` alone would wait for the end of the current watch."""
+        for informer, task in self._running.items():
+            task.cancel()
+            informer.relist()
+        await asyncio.gather(*self._running.values(), return_exceptions=True)
+        stopped, self._running, self._must_relist = self._running, {}, False
+        self._start(stopped)
 
     async def run(self) -> None:
         """Start informers as they become necessary, until cancelled."""
@@ -263,6 +282,8 @@ class TopologyInformers:
             self._start((self._caches.policies, self._caches.devices))
             while True:
                 self._dirty.clear()
+                if self._must_relist:
+                    await self._restart()
                 self._start_needed()
                 if (is_synced := self._is_synced()) and not was_synced:
                     self._on_synced()

@@ -43,6 +43,7 @@ class ManagedTopologyController(ManagedController):
     Attributes:
         policy: the current fleet policy, or None if there is no usable one.
         timing: informer timing.
+        workers: the reconciler of each namespace's workers.
         verify_admission: called before the first write; raises while an admission policy is not enforced.
     """
 
@@ -78,7 +79,7 @@ class ManagedTopologyController(ManagedController):
             require_leader=self.require_writable,
             options=self.options,
         )
-        self._devices, self._workers = DeviceReconciler(deps), WorkersReconciler(deps)
+        self._devices, self.workers = DeviceReconciler(deps), WorkersReconciler(deps)
         self._daemon_sets = DaemonSetReconciler(deps)
         self._informers = TopologyInformers(self.caches, on_synced=self._enqueue_all)
         controllers = (
@@ -86,7 +87,7 @@ class ManagedTopologyController(ManagedController):
             for name, workers, reconcile in (
                 ("fleetpolicy", 1, self._reconcile_policy),
                 ("ciscodevice", 8, self._devices.reconcile),
-                ("deviceworkers", 2, self._workers.reconcile),
+                ("deviceworkers", 2, self.workers.reconcile),
                 ("daemonset", 1, self._daemon_sets.reconcile),
             )
         )
@@ -109,6 +110,17 @@ class ManagedTopologyController(ManagedController):
             raise BlockedError(
                 "the checks for another fleet manager and for the admission policies have not passed yet"
             )
+
+    async def relist(self) -> None:
+        """Return once the caches show what another replica wrote before this call."""
+        await self._informers.relist(self._client.clock)
+
+    def restart(self) -> None:
+        """Repeat the checks of a start, and then reconcile everything. The account epoch may have changed since."""
+        self.policy, self._may_write = None, False
+        self._enqueue_all()
+        for key in list(self.caches.daemon_sets.cache):
+            self.queues["daemonset"].add(key)
 
     # ---- policy ----
 

@@ -164,10 +164,13 @@ class ManagedController:
         if isinstance(result, Exception):
             raise result
 
-    def wrap(self, wrapper: Callable[[Reconcile[NamespacedName]], Reconcile[NamespacedName]]) -> None:
-        """Replace each reconcile function with what `wrapper` makes of it."""
+    def wrap(
+        self, wrapper: Callable[[Reconcile[NamespacedName]], Reconcile[NamespacedName]], *, name: str = ""
+    ) -> None:
+        """Replace each reconcile function, or that of the named controller, with what `wrapper` makes of it."""
         for wired in self._wired:
-            wired.controller.wrap(wrapper)
+            if name in ("", wired.controller.name):
+                wired.controller.wrap(wrapper)
 
     def stop(self) -> None:
         """Start no more reconciles."""

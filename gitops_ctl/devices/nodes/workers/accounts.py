@@ -88,14 +88,22 @@ class AccountRotator:
 
     async def advance(self, tenant: WorkerNamespace) -> dict[Plane, AccountVerdict]:
         """Take the steps that are possible now, for both planes."""
-        observed = await fetch_access(self._client, tenant) if self._options.quarantine else None
-        planes = [plane for plane in Plane if get_access(plane, self._options) is not WorkerAccess.DISABLED]
-        found = {plane: await self._inspect(tenant, plane, observed) for plane in planes}
+        found = await self._inspect_planes(tenant)
         verdicts = dict.fromkeys(Plane, AccountVerdict(AccountState.CURRENT))
         # Exposed accounts first, so that an error in the other plane does not delay them.
-        for plane in sorted(planes, key=lambda plane: not found[plane][1].exposures):
+        for plane in sorted(found, key=lambda plane: not found[plane][1].exposures):
             verdicts[plane] = await self._advance_plane(tenant, plane, *found[plane])
         return verdicts
+
+    async def find_quarantine(self, tenant: WorkerNamespace) -> str:
+        """Return why an account is to be in quarantine, or "". Writes nothing."""
+        causes = (_describe_exposure(*found) for found in (await self._inspect_planes(tenant)).values())
+        return next(filter(None, causes), "")
+
+    async def _inspect_planes(self, tenant: WorkerNamespace) -> dict[Plane, tuple[JsonObject | None, AccountAudit]]:
+        observed = await fetch_access(self._client, tenant) if self._options.quarantine else None
+        planes = [plane for plane in Plane if get_access(plane, self._options) is not WorkerAccess.DISABLED]
+        return {plane: await self._inspect(tenant, plane, observed) for plane in planes}
 
     async def _inspect(
         self, tenant: WorkerNamespace, plane: Plane, observed: AccessObjects | None
@@ -109,7 +117,7 @@ class AccountRotator:
     ) -> AccountVerdict:
         if account is not None and not is_worker_object(account):
             return AccountVerdict(AccountState.CURRENT)  # applying it reports the collision
-        if cause := format_list(list(map(str, audit.exposures)), limit=3) or _get_annotation(account, QUARANTINED):
+        if cause := _describe_exposure(account, audit):
             await self._quarantine(tenant, plane, account, audit.exposures, cause)
             return AccountVerdict(AccountState.WITHHELD, cause)
         for resource, binding in audit.retired:
@@ -211,6 +219,10 @@ class AccountRotator:
         await self._client.delete(
             resource.path(namespace, name), uid=uid, propagation="Foreground" if resource is DEPLOYMENT else None
         )
+
+
+def _describe_exposure(account: JsonObject | None, audit: AccountAudit) -> str:
+    return format_list(list(map(str, audit.exposures)), limit=3) or _get_annotation(account, QUARANTINED)
 
 
 def _get_annotation(account: JsonObject | None, name: str) -> str:

@@ -66,6 +66,16 @@ class WorkersReconciler:
             await self._apply(item)
         return None
 
+    async def observe(self, key: NamespacedName) -> float | None:
+        """Only look for a cause of quarantine, so that devices report it while another replica acts on it."""
+        deps, policy = self._deps, self._deps.policy()
+        is_audited = deps.options.quarantine and deps.options.worker_image
+        if policy is None or not is_audited or deps.caches.get_secret_versions(key.namespace) is None:
+            return None
+        cause = await self._accounts.find_quarantine(build_worker_namespace(deps.caches, policy, key.namespace))
+        deps.workers.set_quarantine(key.namespace, cause)
+        return deps.options.resync_s if cause else AUDIT_S
+
     async def _maintain(self, key: NamespacedName, tenant: WorkerNamespace) -> float | None:
         deps, verdicts = self._deps, await self._accounts.advance(tenant)
         deps.workers.set_quarantine(
