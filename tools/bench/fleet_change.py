@@ -73,7 +73,6 @@ class AuditTail:
     def __init__(self, path: Path) -> None:
         self._path, self._stream, self._rest = path, path.open("rb"), b""
         self._stream.seek(0, 2)
-        self._stream.readline()
 
     def close(self) -> None:
         self._stream.close()

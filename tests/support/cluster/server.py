@@ -91,7 +91,7 @@ class Server:
         """Do what docs/howto/server.md tells an administrator to do."""
         self.run_git("init", "--quiet", "--bare", "--initial-branch=main", str(self.remote))
         cluster = ("--kubeconfig", str(self.grant("lead", "admin")), "--url", self.remote.as_uri())
-        options = ("--yes", "--timeout=600", "-u", username, *cluster)
+        options = ("--yes", f"--timeout={max(600, 2 * len(devices))}", "-u", username, *cluster)
         self.run("onboard", *options, *devices, environment={PASSWORD_VARIABLE: password})
 
     def _run(self, argv: tuple[str, ...], environment: Mapping[str, str]) -> CommandResult:
