@@ -31,6 +31,7 @@ _REVISIONS: Final = {
     "OCIRepository": ("digest", "semver", "tag"),
 }
 """The fields of `ref`, in Flux's order of precedence."""
+_OUTER_FIELDS: Final = ("components", "namePrefix", "nameSuffix")
 _COPY: Final = re.compile(r"@([^/]+)/(?:([^*?]*)/)?(\*\*)?")
 
 
@@ -132,6 +133,10 @@ def resolve_path(context: ClusterContext, source: SourceObject, *, reference: st
         source.report(Severity.TODO, reference, text)
     location = None if files is None else context.resolve_directory(source, reference, files, path)
     if location is not None and child and location.files.find_kustomization(location.directory):
+        # Flux generates a kustomization that lists only the child. These fields would add to the child's own.
+        inner = posixpath.join(location.directory, child)
+        if location.files.find_kustomization(inner) and not any(map(source.peek, _OUTER_FIELDS)):
+            return Location(location.files, inner)
         text = f"the artifact lacks the kustomization of {location.directory}: end its copy with /{child}/**"
         source.report(Severity.BLOCKED, reference, text)
     return location
@@ -192,6 +197,8 @@ def list_ignored(context: ClusterContext, source: SourceObject, location: Locati
     (files, directory), reference = location, take_reference(source, "sourceRef")
     below = {file.removeprefix(f"{directory}/"): file for file in files.list_below(directory)}
     if (copy := _resolve_artifact(context, reference, source.take_text("path"))) and copy.child:
+        if files.find_kustomization(directory):
+            return []
         return build_ignore_patterns((name for name in below if not name.startswith(f"{copy.child}/")), visible=())
     repository = context.find(reference)
     if not files.remote or repository is None or files.find_kustomization(directory):

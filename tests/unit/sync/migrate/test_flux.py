@@ -238,16 +238,20 @@ def test_an_artifact_that_is_pushed_from_a_directory_and_split_by_a_generator_is
     pushed = {"kind": "OCIRepository", "name": "flux-system"}
     artifacts = [
         {"name": name, "copy": [{"from": f"@repo/{name}/app/{suffix}", "to": "@artifact/app/"}]}
-        for name, suffix in (("whole", ""), ("content", "**"))
+        for name, suffix in (("whole", ""), ("content", "**"), ("inner", ""))
     ]
     spec = {"sources": [{"alias": "repo", **pushed}], "artifacts": artifacts}
-    for name in ("whole", "content", "unused"):
+    for name in ("whole", "content", "inner", "unused"):
         reader = build_kustomization(name, "./app", sourceRef={"kind": "ExternalArtifact", "name": name})
         bench.write({f"k8s/{name}/ks.yaml": reader, f"k8s/{name}/app/map.yaml": build_config_map(name)})
     bench.write(
         {
             f"k8s/{ENTRY}": build_kustomization("all", "./all", sourceRef=pushed),
-            "k8s/all/kustomization.yaml": {"resources": ["../whole/ks.yaml", "../content/ks.yaml", "split.yaml"]},
+            "k8s/all/kustomization.yaml": {
+                "resources": ["../whole/ks.yaml", "../content/ks.yaml", "../inner", "split.yaml"]
+            },
+            "k8s/inner/kustomization.yaml": {"resources": ["ks.yaml"]},
+            "k8s/inner/app/kustomization.yaml": {"resources": ["map.yaml"]},
             "k8s/all/split.yaml": build_object(
                 "source.extensions.fluxcd.io/v1beta1", "ArtifactGenerator", "split", spec=spec
             ),
@@ -259,6 +263,7 @@ def test_an_artifact_that_is_pushed_from_a_directory_and_split_by_a_generator_is
     assert {name: (spec["path"], spec["render"].get("ignore")) for name, spec in bench.read_specs().items()} == {
         "whole": ("k8s/whole", ["/ks.yaml"]),
         "content": ("k8s/content/app", None),
+        "inner": ("k8s/inner/app", None),
     }
     assert (list_places(migration, "blocked"), list_places(migration, "todo")) == (set(), {("k8s", 1)})
 
