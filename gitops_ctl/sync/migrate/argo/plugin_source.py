@@ -7,15 +7,17 @@ definition that it finds in Git. It tries a plugin only if the user has installe
 import posixpath
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from pathlib import PurePosixPath
 from typing import Final
 
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_list, get_str
 from gitops_ctl.sync.migrate.checkout import Location, join_path
 from gitops_ctl.sync.migrate.context import ClusterContext
 from gitops_ctl.sync.migrate.model import PLUGIN_DIRECTORY, Severity, SyncDraft, drop_empty
 from gitops_ctl.sync.migrate.source_object import SourceObject
-from gitops_ctl.sync.render.plugins import UNSET_VARIABLE, list_commands
+from gitops_ctl.sync.render.plugins import UNSET_VARIABLE, find_plugin, list_commands
 
 _PARENT_PATH: Final = re.compile(r"(?<![\w.-])\.\.(?:/[\w.@-]+)+")
 _SECRET_PROGRAM: Final = re.compile(r"\b(?:avp|vault|k?sops|vals|helm secrets|kubectl (?:-\S+ \S+ )*get)\b")
@@ -44,7 +46,10 @@ def convert_plugin(
         source.report(Severity.BLOCKED, field, "no single plugin in Git discovers this directory: set plugin.name")
         return
     parameters = source.take(f"{field}.parameters")
-    commands = "\n".join(" ".join(argv) for argv in list_commands(known.get(name, {})))
+    spec = known.get(name, {})
+    with suppress(Refused):  # the preview reports why
+        spec = find_plugin(name).spec
+    commands = "\n".join(map(" ".join, list_commands(spec)))
     inputs, texts = _read_inputs(location, f"{commands} {env} {parameters}")
     options = {"name": name, "appName": source.id.name, "inputs": inputs, "env": dict(env), "parameters": parameters}
     draft.get_section("render")["plugin"] = drop_empty(options) | context.get_capabilities()

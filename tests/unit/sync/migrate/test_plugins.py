@@ -52,8 +52,11 @@ def test_a_definition_in_git_is_carried_over_and_runs_only_once_it_is_installed(
     assert [result[0] for result in compare_checkout(bench.root, sources={})] == [Verdict.EQUAL]
 
 
-def test_an_installed_plugin_that_fails_blocks(bench: MigrationBench, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv(ENV_RENDER_PLUGINS, str(install_plugin(bench.root.with_name("plugins"), "exit 1")))
+@pytest.mark.parametrize("script", ["exit 1", 'sed "s/value/$PASSWORD/" ../base/map.yaml'])
+def test_an_installed_plugin_that_fails_or_lacks_a_variable_blocks(
+    bench: MigrationBench, monkeypatch: pytest.MonkeyPatch, script: str
+) -> None:
+    monkeypatch.setenv(ENV_RENDER_PLUGINS, str(install_plugin(bench.root.with_name("plugins"), script)))
     write_checkout(bench, "")
     assert [draft.is_blocked for draft in bench.migrate().clusters[0].drafts] == [True]
 
