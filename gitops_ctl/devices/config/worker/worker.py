@@ -22,7 +22,7 @@ from gitops_ctl.devices.config.worker.reconciler import MAX_CONCURRENT_CHECKS, C
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.cache import CacheChange
-from gitops_ctl.kube.runtime.controller import Controller, RetryIntervals
+from gitops_ctl.kube.runtime.controller import ONE_PER_KEY, Controller, RetryIntervals
 from gitops_ctl.kube.runtime.informer import Informer
 from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
 
@@ -79,7 +79,8 @@ class ConfigWorker:
             "iosxeconfig",
             self.queue,
             reconciler.reconcile,
-            workers=MAX_CONCURRENT_RECONCILES,
+            # The queue sets the limit. Idle tasks, one for each place, would all wake at each of its events.
+            workers=ONE_PER_KEY,
             intervals=RetryIntervals(blocked_s=poll_s, terminal_s=20 * poll_s),
         )
         try:
