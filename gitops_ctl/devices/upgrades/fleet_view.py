@@ -74,7 +74,7 @@ class FleetView:
         self._scanner = FleetScanner()
         self._planned: dict[NamespacedName, tuple[VersionKey, tuple[Device, DeviceNode | None] | None]] = {}
         self._warmup: asyncio.Task[None] | None = None
-        self._changes = 0
+        self._changes = self._size = 0
 
     def scan(self, policy: FleetPolicy, ages: EvidenceLimits | None = None) -> FleetScan | None:
         """Scan the fleet, or return None until it is synced and evaluated."""
@@ -85,9 +85,13 @@ class FleetView:
         return self._scanner.scan(versions, self._source.read, policy=policy, now=now, max_ages=ages, busy=busy)
 
     def note_change(self) -> None:
-        """Count a device change. After many, evaluate the fleet in advance so that planning does not wait."""
+        """Count a device change. After many, evaluate the fleet in advance so that planning does not wait.
+
+        That visits every device, and an idle fleet changes at a rate that grows with its size. After a fixed number of
+        changes, the cost would therefore grow with the square of the size.
+        """
         self._changes += 1
-        if self._changes <= MAX_INLINE or self._is_warming_up or not self._source.usable:
+        if self._changes <= max(MAX_INLINE, self._size) or self._is_warming_up or not self._source.usable:
             return
         self._changes = 0
         if (policy := self._source.policy()) is not None:
@@ -105,6 +109,7 @@ class FleetView:
         if not self._source.usable or self._is_warming_up:
             return None
         versions = tuple(self._source.list_versions())
+        self._size = len(versions)
         stale = self._scanner.find_stale(versions, policy, ignore_evidence=ignore_evidence)
         if len(stale) > max_inline:
             self._warmup = asyncio.create_task(self._warm_up(stale, policy), name="fleet")
