@@ -41,7 +41,7 @@ log = get_logger(__name__)
 F = TypeVar("F", bound=Callable[..., Any])
 
 _DIGEST: Final = re.compile(r"sha256:[0-9a-f]{64}")
-_GC_THRESHOLDS: Final = (10_000, 20, 20)
+_GC_THRESHOLD: Final = 10_000
 
 
 def _seconds_option(name: str, default: float, help_text: str, *, minimum: float = 0.1) -> Callable[[F], F]:
@@ -163,9 +163,9 @@ async def run_worker(settings: DeviceWorkerSettings) -> int:
     import_without("paramiko", "invoke")  # 2 MiB for SSH configuration files, which we never read
     from gitops_ctl.app import device_worker  # noqa: PLC0415 - the clients of devices are not needed for a help text
 
-    # Configuration trees have no cycles, yet at the default thresholds a sixth of a change would go into scanning them.
+    # Configuration trees have no cycles, yet at the default threshold a sixth of a change would go into scanning them.
     gc.freeze()
-    gc.set_threshold(*_GC_THRESHOLDS)
+    gc.set_threshold(_GC_THRESHOLD)
     shutdown = watch_shutdown_signals()
     config = await load_cluster(settings.kubeconfig, settings.context, allow_exec=False)
     async with KubeClient(config, component=f"device-worker-{settings.plane}") as client:

@@ -7,6 +7,7 @@ started: the session's thread writes a request and blocks until its reply arrive
 """
 
 import logging
+import re
 import threading
 from collections.abc import Callable
 from contextlib import suppress
@@ -20,7 +21,6 @@ from ncclient.operations.errors import TimeoutExpiredError
 from ncclient.operations.rpc import RPC
 from ncclient.transport.errors import SessionCloseError, TransportError
 from ncclient.transport.ssh import SSHSession
-from ncclient.xml_ import parse_root
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -35,7 +35,7 @@ log = structlog.get_logger(__name__)
 BASE_11: Final = "urn:ietf:params:netconf:base:1.1"
 _CAPABILITIES: Final = ["urn:ietf:params:netconf:base:1.0", BASE_11]
 _READ_BYTES: Final = 64 * 1024
-_HEAD_LENGTH: Final = 512
+_FIRST_TAG: Final = re.compile(r"(?:<\?xml [^<>]{0,100}>\s{0,100})?(<[^<>]{1,1000})>")
 
 
 @dataclass(frozen=True, slots=True)
@@ -187,14 +187,15 @@ class PinnedSession(SSHSession):
                     self._dispatch_message(message)
 
     def _dispatch_message(self, raw: str) -> None:
-        """Like ncclient's, which parses 32 KiB to find the first tag."""
+        """Like ncclient's, which parses 32 KiB to find the first tag. An unusual start is left to it."""
+        match = _FIRST_TAG.match(raw)
         try:
-            root = parse_root(raw[:_HEAD_LENGTH])
+            root = etree.fromstring(f"{match[1]}/>" if match else "")
         except etree.XMLSyntaxError:
             super()._dispatch_message(raw)
             return
         for listener in list(self._listeners):
-            listener.callback(root, raw)
+            listener.callback((root.tag, root.attrib), raw)
 
     def _dispatch_error(self, error: Exception) -> None:
         raise error

@@ -70,7 +70,13 @@ class DeviceWriter:
         self._stored_step: TransactionStep | None = None
         self._renew_at_s = -math.inf
         self._lease_lock = asyncio.Lock()
-        self._context = TransactionContext(
+        self._mask_key = mask_key
+        self._secrets = secrets
+
+    def _build_context(self) -> TransactionContext:
+        """Not an attribute: that cycle would keep the trees of every write until a full garbage collection."""
+        device, record = self._device, self._record
+        return TransactionContext(
             driver=device.driver,
             client=device.deps.netconf,
             keeper=device.keeper,
@@ -78,7 +84,7 @@ class DeviceWriter:
             filter=device.driver.decode(zlib.decompress(base64.b64decode(record.filter))),
             record=self._record_step,
             clock=self._worker.clock,
-            digest_key=mask_key,
+            digest_key=self._mask_key,
             # `permits_plan` checks the opt-in, on the grant as it is when the first step is stored.
             options=TransactionOptions(
                 confirm_timeout_s=record.confirm_timeout_s,
@@ -87,7 +93,7 @@ class DeviceWriter:
                 # What looks like drift may be the device's own form, shown only since its last sync.
                 force_sync=record.trigger == "Drift" and any(record.counts.values()),
             ),
-            list_secrets=lambda: secrets,
+            list_secrets=lambda: self._secrets,
         )
 
     async def write(self, planner: ConfigPlanner, published: PublishedPlan, planned: Comparison) -> float:
@@ -107,7 +113,7 @@ class DeviceWriter:
         self._published = published
         await self._device.verify_chassis()
         await self._hold_lease()
-        outcome = await self._run(run_transaction(self._context, prepare))
+        outcome = await self._run(run_transaction(self._build_context(), prepare))
         ownership, pointer = None, ""
         if self._locked is not None and outcome.result is TransactionResult.APPLIED:
             comparison = self._locked.comparison
@@ -129,7 +135,7 @@ class DeviceWriter:
             await self._device.verify_chassis()
         await self._hold_lease()
         outcome = await self._run(
-            recover_transaction(self._context, decode_attempt(self._record.transaction), is_applied)
+            recover_transaction(self._build_context(), decode_attempt(self._record.transaction), is_applied)
         )
         return await self._finish(FinishedWrite(record=self._record, outcome=outcome))
 

@@ -1,9 +1,11 @@
 """Policies, grants, drift and ownership, against a simulated switch."""
 
+import weakref
 from unittest.mock import Mock
 
 import pytest
 
+from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.worker import planner
 from gitops_ctl.devices.config.worker.status import FREE_REPAIRS
@@ -94,6 +96,23 @@ def test_a_kept_session_that_has_ended_is_replaced_without_a_failure(tmp_path, p
         assert not [body for body in rig.written if b"DeviceUnreachable" in body]
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_the_trees_of_a_write_are_freed_without_the_garbage_collector(tmp_path, monkeypatch):
+    trees, render = [], planner.render_configuration
+
+    def render_and_watch(*arguments, **options):
+        trees.append(weakref.ref(options["mask"]))  # a tree holds its mask
+        return render(*arguments, **options)
+
+    async def scenario(rig):
+        await rig.declare(build_vlans(10))
+        await rig.wait_for_reason("InSync")
+        assert {tree() for tree in trees} == {None}
+
+    monkeypatch.setattr(planner, "render_configuration", render_and_watch)
+    with pause_gc():
+        run_with_worker(tmp_path, scenario)
 
 
 def test_a_plan_waits_for_its_grant_without_reading_the_device_again(tmp_path):
