@@ -187,7 +187,7 @@ def _assess_readiness(obj: JsonObject) -> JsonObject:
     if get_str(ready, "reason") == "ValueUnverified":
         return {**ready, "status": "False"}  # the worker has nothing left to do, but a person has
     if not ready:
-        no_grant = "no grant yet; enable managedTopology in the chart, or start a local system with `up --devices`"
+        no_grant = "no grant yet; if that lasts, enable managedTopology in the chart, or use `up --devices`"
         hint = "no worker has reported yet" if grant else no_grant
         return {"status": "Unknown", "reason": "Pending", "message": hint}
     return {**ready, "status": "Unknown"} if is_reconciling and reason in SLOT_REASONS else ready

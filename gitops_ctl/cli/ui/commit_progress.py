@@ -12,7 +12,7 @@ from gitops_ctl.cli.reasons.catalog import load_meanings
 from gitops_ctl.cli.ui.commits import CommitRow
 from gitops_ctl.cli.ui.devices import split_numbers
 from gitops_ctl.cli.ui.snapshot import Key, Snapshot
-from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
 from gitops_ctl.devices.config.explain.progress import DeviceProgress, Stage, assess_progress, list_commits
 from gitops_ctl.kube import resources
@@ -152,8 +152,23 @@ class CommitTracker:
         owner = parse_owner(self._configs[key])
         return owner is None or (owner.namespace, owner.source) == source
 
+    @cached_property
+    def _undecided(self) -> set[Key]:
+        return {
+            key
+            for key, config in self._configs.items()
+            if get_int(config, "status", "grant", "generation") != get_int(config, "metadata", "generation")
+        }
+
+    def _find_newest_commit(self, source: Key) -> str:
+        keys = (key for key in self._configs.keys() - self._undecided if self._belongs_to(key, source))
+        grants = (get_object(self._configs[key], "status", "grant") for key in keys)
+        return max(((get_str(grant, "since"), get_str(grant, "commit")) for grant in grants), default=("", ""))[1]
+
     def _find_recorded(self, source: Key, commits: Sequence[str]) -> set[Key]:
         keys = {key for commit in commits for key in self._keys_by_commit.get(commit, ())}
+        if self._undecided and self._find_newest_commit(source) in commits:
+            keys |= self._undecided  # in a large change, a device has no grant before its turn
         return {key for key in keys if self._belongs_to(key, source)}
 
     def _list_changed(
