@@ -437,6 +437,10 @@ class _Planner:
         is_same_state = stored is not None and (stored.state, stored.reason) == (decision.state, decision.reason)
         # A success keeps its halt only under a grant that says so; the next generation must not inherit it.
         keeps_halt = not config.is_settled or decision.reason in SETTLED_REASONS
+        halt = self._halts.select(config, commit) if keeps_halt else None
+        if commit is None and declaration.is_outdated:
+            # Git moved on before a grant recorded the commit of this spec, which may be one that has failed.
+            halt = halt or self._halts.get_newest()
         return Grant(
             generation=config.generation,
             state=decision.state,
@@ -450,7 +454,7 @@ class _Planner:
             allow_unconfirmed_writes=self._get_device(config).allows_unconfirmed_writes,
             sibling_keys=self._claims.list_sibling_keys(config) or None,
             needs_slot=(decision.state == "Granted" and not _has_slot(decision)) or None,
-            halt=self._halts.select(config, commit) if keeps_halt else None,
+            halt=halt,
             restore=decide_restore_state(config, declaration),
         )
 

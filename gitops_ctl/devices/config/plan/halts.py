@@ -62,6 +62,9 @@ class Halts:
         """Return the halt of a commit."""
         return self._active.get(commit) if commit else None
 
+    def get_newest(self) -> Halt | None:
+        return max(self._active.values(), key=_order_by_time, default=None)
+
     def select(self, config: ConfigState, commit: str | None) -> Halt | None:
         """Return the halt to store in the next grant of an object whose spec is from `commit`."""
         if config.is_settled:

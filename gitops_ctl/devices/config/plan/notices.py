@@ -1,7 +1,7 @@
 """Holds back the grants that only tell an object to wait, while a large change moves fast.
 
 Each of them costs a write by the manager and one by the worker, and most devices of such a change get their slot a moment
-later. Nothing depends on them: an object without a slot for its generation is not written to either way.
+later. An object without a slot for its generation is not written to either way, and a halt is never held back.
 """
 
 from collections.abc import Mapping

@@ -35,9 +35,12 @@ class ConfigReader:
         data = zlib.compress(msgspec.json.encode(strip_managed_fields(obj)), 1)
         self._watched.put(NamespacedName.from_object(obj), (_get_version(obj), data), weight=len(data))
 
+    def expect(self, key: NamespacedName, version: str) -> None:
+        """Return nothing older than `version` from now on. After "", the next read asks the API server."""
+        self._known[key] = version
+
     def note_reply(self, key: NamespacedName, obj: JsonObject | None) -> None:
-        """Remember what the API server answered. After None, the next read asks it again."""
-        self._known[key] = version = _get_version(obj or {})
+        self.expect(key, version := _get_version(obj or {}))
         if obj is not None and not has_reached((self._watched.get(key) or ("", b""))[0], target=version):
             self.note_event(obj)
 

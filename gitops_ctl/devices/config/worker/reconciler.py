@@ -113,10 +113,12 @@ class ConfigReconciler:
         self,
         deps: ConfigWorkerDependencies,
         reader: ConfigReader,
+        stopped: asyncio.Event,
         executor: Executor,
     ) -> None:
         self._deps = deps
         self._reader = reader
+        self._stopped = stopped
         self._executor = executor
         self._checks = asyncio.Semaphore(MAX_CONCURRENT_CHECKS)
         self._schedules: dict[NamespacedName, _Schedule] = {}
@@ -128,6 +130,8 @@ class ConfigReconciler:
         with ExitStack() as turn:
             await self._checks.acquire()
             turn.callback(self._checks.release)
+            if self._stopped.is_set():
+                return None
             return await self._read_and_reconcile(key, on_attempt=turn.close)
 
     async def _read_and_reconcile(self, key: NamespacedName, *, on_attempt: Callable[[], None]) -> float | None:
@@ -192,10 +196,9 @@ class _Reconcile:
 
     async def run(self) -> float | None:
         store = self._store
-        store.restore_step()
         try:
-            if store.status.attempt:
-                return await self._recover(store.status.attempt)
+            if attempt := store.read_attempt():
+                return await self._recover(attempt)
             if store.spec.drift_policy == "pause":
                 await store.report(store.status.model_copy(update={"plan": None}), PAUSED)
                 return None

@@ -11,14 +11,14 @@ from typing import Final
 
 import structlog
 
-from gitops_ctl.api.base import parse
+from gitops_ctl.api.base import parse, parse_or_none
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
-from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, IOSXEConfigStatus
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.api.predicates import get_reconcile_request
-from gitops_ctl.core.errors import GitopsError, NotFound
+from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.events import list_events
@@ -112,21 +112,19 @@ class ConfigStore:
     def defer(self, status: IOSXEConfigStatus) -> None:
         """Leave a status to the next `update`, or write it after DEFER_S if none comes."""
         self.status = status
-        if self._timer is None or self._timer.done():
+        if self._timer is None:
             self._timer = asyncio.create_task(self._write_late())
 
-    def defer_step(self, status: IOSXEConfigStatus) -> bool:
-        """Like `defer`, and keep the attempt on the volume. Returns False, and does neither, if that fails."""
+    def keep_step(self, attempt: str) -> bool:
+        """Keep a step on the volume until the next `update`. Returns False if that fails."""
         self._has_step_file = True
-        if not self._deps.steps.write(self.key.name, status.attempt or "", uid=self.uid, after=self.stored_attempt):
-            return False
-        self.defer(status)
-        return True
+        return self._deps.steps.write(self.key.name, attempt, uid=self.uid, after=self.stored_attempt)
 
-    def restore_step(self) -> None:
-        """Take over the step that an interrupted reconcile had deferred."""
-        if attempt := self._deps.steps.read(self.key.name, uid=self.uid, after=self.stored_attempt):
-            self.status, self._has_step_file = self.status.model_copy(update={"attempt": attempt}), True
+    def read_attempt(self) -> str:
+        """Return the last step of an interrupted write, from the volume or from status; "" if there is none."""
+        kept = self._deps.steps.read(self.key.name, uid=self.uid, after=self.stored_attempt)
+        self._has_step_file = bool(kept)
+        return kept or self.stored_attempt
 
     async def update(self, status: IOSXEConfigStatus, *, exclusive: bool = False) -> None:
         """Patch the fields that differ and emit the Events that follow from them.
@@ -159,20 +157,29 @@ class ConfigStore:
         return get_str(self._metadata, "resourceVersion")
 
     async def _write_late(self) -> None:
-        await self._client.clock.sleep(DEFER_S)
-        async with self._writing:
-            # Exclusive, so that it cannot land after a later status. The next `update` makes up for a failure.
-            with suppress(GitopsError):
-                await self._write(self.status, exclusive=True)
+        while True:
+            await self._client.clock.sleep(DEFER_S)
+            async with self._writing:
+                # Only a version with the same spec and grant: a first step is checked against those that were seen.
+                watched = self._reader.find_watched(self.key, unless_version=self._version) or EMPTY
+                grant = parse_or_none(Grant, get_object(watched, "status", "grant"))
+                if (get_int(watched, "metadata", "generation"), grant) == (self.generation, self.status.grant):
+                    self._take_grant(watched)
+                # Exclusive, so that it cannot land after a later status. The next `update` makes up for a failure.
+                with suppress(GitopsError):
+                    await self._write(self.status, exclusive=True)
 
     async def _write(self, status: IOSXEConfigStatus, *, exclusive: bool) -> None:
         old = self._stored
         if not (patch := build_status_patch(old, status)):
             return
         path, read = IOSXE_CONFIG.path(*self.key), Precondition(self.uid, self._version if exclusive else None)
-        self._reader.note_reply(self.key, None)
+        self._reader.expect(self.key, "")
         try:
             obj = await patch_status(self._client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
+        except Conflict:
+            self._reader.expect(self.key, self._version)
+            raise
         except NotFound:
             if exclusive:
                 raise

@@ -74,7 +74,7 @@ class ConfigWorker:
         sending = asyncio.create_task(self._deps.events.run(), name="configuration events")
         # Planning holds the interpreter lock, so more threads would only take time from the event loop.
         planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner")
-        reconciler = ConfigReconciler(self._deps, self._reader, planning)
+        reconciler = ConfigReconciler(self._deps, self._reader, self.queue.closed, planning)
         controller = Controller(
             "iosxeconfig",
             self.queue,

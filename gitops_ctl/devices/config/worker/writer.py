@@ -43,6 +43,8 @@ from gitops_ctl.devices.worker.network.maintenance import LeaseUnavailable, hold
 LEASE_MARGIN_S: Final = 600
 """How much longer than the rollback timer the Lease lasts."""
 _RENEW_S: Final = 60.0
+_SHORT_STEPS: Final = ((None, TransactionStep.EDITING), (TransactionStep.CONFIRMING, TransactionStep.SAVING))
+"""The steps that are deferred, each after the stored step that a recovery can start from as well."""
 _VERIFYING: Final = Readiness("Verifying", "Verifying", "reading the device again after the write")
 
 
@@ -186,18 +188,13 @@ class DeviceWriter:
         phase: Final = "Verifying" if step in (TransactionStep.CONFIRMING, TransactionStep.ROLLING_BACK) else "Applying"
         readiness = Readiness(phase, step.value, f"writing generation {self._record.generation} to the device")
         status = self._build_status(attempt, readiness)
-        if self._published is not None and self._stored_step is None:
+        if is_first := self._published is not None and self._stored_step is None:
             store.catch_up()
             self._require_grant()
-            if step is TransactionStep.EDITING and store.defer_step(status):
-                return
-            await self._claim(status)
-        elif (self._stored_step, step) == (TransactionStep.CONFIRMING, TransactionStep.SAVING):
-            if store.defer_step(status):
-                return
-            await store.update(status)
-        else:
-            await store.update(status)
+        if (self._stored_step, step) in _SHORT_STEPS and store.keep_step(status.attempt or ""):
+            store.defer(status)
+            return
+        await (self._claim(status) if is_first else store.update(status))
         self._stored_step = step
 
     def _require_grant(self) -> None:
@@ -227,11 +224,19 @@ class DeviceWriter:
         status = store.status.model_copy(update={"attempt": encode_record(record), "cli": cli})
         return store.apply_readiness(status, readiness)
 
+    async def _store_outcome(self, status: IOSXEConfigStatus, outcome: TransactionOutcome) -> None:
+        if outcome.attempt is None or outcome.attempt.step is not TransactionStep.EDITING or self._store.stored_attempt:
+            await self._store.update(status)
+            return
+        # In status, a step counts against the budgets, and this one never won its grant.
+        await self._store.update(status.model_copy(update={"attempt": None}))
+        self._store.keep_step(status.attempt or "")
+
     async def _finish(self, write: FinishedWrite) -> float:
         store, outcome, now = self._store, write.outcome, self._worker.clock.wall()
         if outcome.result is TransactionResult.PENDING and outcome.attempt is not None:
             readiness = Readiness("Verifying", outcome.reason.value, outcome.message)
-            await store.update(self._build_status(outcome.attempt, readiness))
+            await self._store_outcome(self._build_status(outcome.attempt, readiness), outcome)
             return max(1.0, ((outcome.check_at or now) - now).total_seconds())
         # Released first: a worker that dies in between recovers again, whereas a forgotten Lease would have to expire.
         await self._release_lease()
@@ -250,8 +255,8 @@ class DeviceWriter:
         if write.result == "Applied" and not is_unsaved and store.stored_attempt:
             store.defer(status)
             return 0.0
-        await store.update(status)
-        if write.result == "Blocked" or is_unsaved or store.status.attempt:
+        await self._store_outcome(status, outcome)
+        if write.result == "Blocked" or is_unsaved or status.attempt:
             raise ConfigBlocked(outcome.reason.value, outcome.message)
         return 0.0
 

@@ -185,7 +185,8 @@ class ConfigRig:
             )
             self.controller = NetworkWorker(equipment, executor=None)
             async with client:
-                await NetworkPlane(self.controller, self.metrics, netconf=this, volume=self.directory).run()
+                self.plane = NetworkPlane(self.controller, self.metrics, netconf=this, volume=self.directory)
+                await self.plane.run()
 
     @contextlib.asynccontextmanager
     async def session(self, endpoint):

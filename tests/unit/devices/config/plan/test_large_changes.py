@@ -8,7 +8,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import Grant
 from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.plan.fleet import UNPLANNED_TIMEOUT
 from gitops_ctl.devices.config.plan.notices import PERIOD_S, NoticeDelay
-from tests.support.devices.config.fleet import Fleet, a_plan, a_policy, key
+from tests.support.devices.config.fleet import SECOND, Fleet, a_plan, a_policy, key
 
 NAMES = [f"sw{number:03}" for number in range(100)]
 WAITING = Grant(generation=1, state="Waiting", reason="BudgetExhausted")
@@ -81,3 +81,18 @@ def test_a_withdrawal_a_halt_and_new_terms_are_never_held_back():
         "sw002": WAITING.model_copy(update={"secrets": ("enable",)}),
     }
     assert select(NoticeDelay(), fleet, grants, 0.0) == {"sw000", "sw001", "sw002"}
+
+
+def test_objects_whose_wait_was_never_stored_carry_the_halt_into_the_next_commit():
+    fleet = build_fleet()
+    first, *others = fleet.configs
+    fleet.reconcile(lost=others)
+    for name in fleet.configs:
+        fleet.declare(name, commit=SECOND, problem="the spec differs", is_outdated=True)
+    fleet.finish(first, "RolledBack")
+    fleet.reconcile()
+    for name in fleet.configs:
+        fleet.apply_commit(name, SECOND)
+    assert fleet.reconcile()[0] == "Canary"
+    fleet.finish(first, "Applied")
+    assert fleet.reconcile()[:3] == ["Completed", "Canary", "CanaryPending"]

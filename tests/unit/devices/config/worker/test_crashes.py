@@ -138,6 +138,23 @@ def test_a_kill_before_the_save_waits_for_the_timer_only_if_the_volume_is_lost(t
     run_with_worker(tmp_path, scenario)
 
 
+def test_an_edit_that_never_won_its_grant_takes_no_slot_while_the_device_is_away(tmp_path):
+    async def scenario(rig):
+        rig.on_point = lambda point: rig.kill() if point == "after edit-config" else None
+        await rig.declare(build_vlans(10))
+        await rig.clock.sleep(2)
+        rig.on_point, rig.is_away = lambda _point: None, True
+        await rig.grant(state="Waiting", reason="PlanPending")
+        await rig.restart()
+        status = await rig.wait_for_reason("DeviceUnreachable")
+        assert ("attempt" in status, status["outcome"]["result"], await rig.read_holder()) == (False, "Blocked", None)
+        rig.is_away = False
+        await rig.wait_for_reason("PlanPending", within_s=300)
+        assert (rig.read_vlans("candidate"), list(tmp_path.glob("steps/*"))) == ({}, [])
+
+    run_with_worker(tmp_path, scenario)
+
+
 def test_the_lease_of_a_dead_write_whose_object_is_gone_outlasts_the_timer_and_then_expires(tmp_path):
     async def scenario(rig):
         kill_at(rig, "after commit")

@@ -8,6 +8,7 @@ import pytest
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.worker import planner
+from gitops_ctl.devices.config.worker.reconciler import MAX_CONCURRENT_CHECKS
 from gitops_ctl.devices.config.worker.status import FREE_REPAIRS
 from gitops_ctl.lab.simulators.iosxe.state import new_device, new_member
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
@@ -178,11 +179,26 @@ def test_the_objects_of_a_large_change_are_read_when_they_get_a_grant_or_after_a
     run_with_worker(tmp_path, scenario)
 
 
+def test_a_worker_that_is_told_to_stop_begins_no_further_write(tmp_path):
+    async def scenario(rig):
+        rig.delays["edit-config"] = 3
+        for number in range(MAX_CONCURRENT_CHECKS + 2):
+            await rig.declare(build_vlans(10 + number), name=f"part-{number}")
+        await rig.clock.sleep(2)
+        rig.plane.stop()
+        await rig.clock.sleep(25)
+        assert 0 < len(rig.read_vlans()) <= MAX_CONCURRENT_CHECKS
+
+    run_with_worker(tmp_path, scenario)
+
+
 @pytest.mark.parametrize(("slow", "reason"), [("edit-config", "Editing"), ("save-config", "Saving")])
 def test_a_step_that_lasts_is_shown(tmp_path, slow, reason):
     async def scenario(rig):
         rig.delays[slow] = 20
         await rig.declare(build_vlans(10))
+        await rig.clock.sleep(2)
+        await rig.admin.patch_merge(f"{CONFIGS}/access-1", {"metadata": {"labels": {"site": "north"}}})
         assert reason in (await rig.wait_for_reason(reason, within_s=8))["attempt"]
         assert (await rig.wait_for_reason("InSync"))["outcome"]["result"] == "Applied"
 
