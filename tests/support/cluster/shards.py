@@ -10,7 +10,7 @@ import re
 import shutil
 from collections import Counter, defaultdict
 from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
-from contextlib import AsyncExitStack, aclosing, asynccontextmanager
+from contextlib import AsyncExitStack, aclosing, asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
@@ -19,6 +19,7 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION, PRODUCT_M
 from gitops_ctl.app.sharding.leases import FLEET_LEASE, format_shard_lease
 from gitops_ctl.app.sharding.plan import get_shard
 from gitops_ctl.core.conditions import is_true
+from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import GIT_SOURCE, LEASE, SYNC
@@ -40,15 +41,34 @@ class History:
 
     async def record(self, client: KubeClient, path: str, version: str) -> None:
         while True:
-            async with aclosing(client.watch(path, resource_version=version, timeout_s=3600, idle_s=3600)) as stream:
-                async for event in stream:
-                    obj: Any = event.object
-                    version = obj["metadata"]["resourceVersion"]
-                    if event.type != "BOOKMARK":
-                        self.events.append((event.type, obj))
-                        self.objects[obj["metadata"]["name"]] = obj
-                    if event.type == "DELETED":
-                        del self.objects[obj["metadata"]["name"]]
+            stream = client.watch(path, resource_version=version, timeout_s=3600, idle_s=3600)
+            try:
+                async with aclosing(stream):
+                    async for event in stream:
+                        version = self._add(event.type, event.object)
+            except Unavailable:  # the first fork of a run can block the loop for longer than a connection may take
+                await asyncio.sleep(0.1)
+
+    def _add(self, kind: str, obj: Any) -> str:
+        if kind != "BOOKMARK":
+            self.events.append((kind, obj))
+            self.objects[obj["metadata"]["name"]] = obj
+        if kind == "DELETED":
+            del self.objects[obj["metadata"]["name"]]
+        return str(obj["metadata"]["resourceVersion"])
+
+
+@asynccontextmanager
+async def record_history(client: KubeClient, path: str, history: History | None = None) -> AsyncIterator[History]:
+    """Record the changes to a collection from now on."""
+    history = history or History()
+    task = asyncio.create_task(history.record(client, path, (await client.list_all(path)).resource_version))
+    try:
+        yield history
+    finally:
+        task.cancel()
+        with suppress(asyncio.CancelledError):
+            await task  # an incomplete history must not pass for a complete one
 
 
 @dataclass
@@ -223,10 +243,7 @@ async def run_sharded_site(
     )
     async with AsyncExitStack() as stack:
         for history, path in watched:
-            version = (await admin.list_all(path)).resource_version
-            task = asyncio.create_task(history.record(admin, path, version))
-            stack.push_async_callback(asyncio.gather, task, return_exceptions=True)
-            stack.callback(task.cancel)
+            await stack.enter_async_context(record_history(admin, path, history))
         try:
             yield site
         finally:
@@ -242,7 +259,8 @@ async def set_lease_role(admin: KubeClient, shards: int) -> None:
     objects = chart_objects({"shards": shards})
     role = next(obj for obj in objects if (obj["kind"], obj["metadata"]["name"]) == ("Role", "gitops-ctl-lease"))
     await put_all(admin, [role], manager=PRODUCT_MANAGER)
-    attributes = {"namespace": SYSTEM_NAMESPACE, "verb": "list", "group": "coordination.k8s.io", "resource": "leases"}
+    attributes = {"namespace": SYSTEM_NAMESPACE, "verb": "update", "group": "coordination.k8s.io", "resource": "leases"}
+    attributes["name"] = FLEET_LEASE
     review: Any = {"spec": {"user": USER, "groups": list(GROUPS), "resourceAttributes": attributes}}
 
     async def is_in_force() -> bool:

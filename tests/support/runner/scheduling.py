@@ -90,7 +90,7 @@ LONGEST = (
         "tests/cluster/cli/test_cli_commands.py",
     ),
     *("tests/cluster/guarantees/test_guarantee_07_killed_at_every_write.py", "tests/simulation/test_one_fault.py"),
-    "tests/e2e/test_first_hour.py",
+    *("tests/e2e/test_first_hour.py", "tests/e2e/test_sharded_fleet.py"),
     "tests/cluster/sync/test_sync_render.py",
     *(
         "tests/e2e/test_readme.py",
