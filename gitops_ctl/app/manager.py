@@ -26,7 +26,7 @@ from gitops_ctl.controllers.options import NetworkOptions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.repository.remote.transport import ChildTransport
-from gitops_ctl.core.system.process import watch_shutdown_signals
+from gitops_ctl.core.system.process import wait_for_start, watch_shutdown_signals
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.git.source.webhook import build_webhook_app
@@ -76,6 +76,7 @@ async def run_manager(settings: ManagerSettings) -> int:
     # Leader election needs its own client: the controllers' client writes only while the Lease is held.
     leader = _build_leadership(KubeClient(config, component="lease"), settings)
     async with KubeClient(config, component="manager", require_leader=leader.require) as client:
+        await run_unless_shutdown(shutdown, step=wait_for_start(client.clock))
         await run_unless_shutdown(shutdown, step=require_crds(client))
         events = EventRecorder(client, instance=settings.identity, require_leader=leader.require)
         metrics = Metrics(requests=lambda: client.calls)

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.server.cluster.control_plane import ControlPlane
 from gitops_ctl.server.forge.gitea import GiteaServer
 from gitops_ctl.server.processes import ProcessExit
@@ -34,6 +35,7 @@ class ProcessSystem:
         self._forge = GiteaServer(job.forge, self._directory.forge, clock=clock) if job.forge else None
         self._product: LocalProduct | None = None
         self._recorded: SystemState | None = None
+        self._changed = asyncio.Event()
 
     @property
     def url(self) -> str:
@@ -55,7 +57,7 @@ class ProcessSystem:
                 # Imported lazily: a bare control plane starts faster without the Kubernetes client.
                 from gitops_ctl.server.product import LocalProduct  # noqa: PLC0415
 
-                self._product = LocalProduct(self._job, url=self.url, clock=self._clock, log=self._log)
+                self._product = LocalProduct(self._job, url=self.url, clock=self._clock, log=self._report_change)
                 await self._product.start()
         except GitopsError as error:
             with suppress(OSError):  # a full disk may be the cause
@@ -109,7 +111,8 @@ class ProcessSystem:
 
     async def _keep_recording(self) -> None:
         while True:
-            await self._clock.sleep(_POLL_S)
+            await wait_for_event(self._changed, clock=self._clock, timeout_s=_POLL_S)
+            self._changed.clear()
             with suppress(OSError):  # the disk may be full for a while
                 self._record_state()
 
@@ -118,8 +121,13 @@ class ProcessSystem:
             self._directory.write_state(state)
             self._recorded = state
 
+    def _report_change(self, message: str) -> None:
+        """Log the start of a process, and have the state file name it at once."""
+        self._log(message)
+        self._changed.set()
+
     def _log_restart(self, ended: ProcessExit) -> None:
-        self._log(f"{ended.name} {ended.cause} and was restarted; see {ended.log}.1")
+        self._report_change(f"{ended.name} {ended.cause} and was restarted; see {ended.log}.1")
 
     def _build_state(self) -> SystemState:
         job, forge, product = self._job, self._forge, self._product

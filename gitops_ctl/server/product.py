@@ -2,9 +2,11 @@
 
 import asyncio
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.system.process import START_AFTER_VARIABLE
 from gitops_ctl.server.cluster.control_plane import build_client
 from gitops_ctl.server.managed_topology import enable_topology, install_topology
 from gitops_ctl.server.manager import build_manager_process, install_product
@@ -29,6 +31,7 @@ class LocalProduct:
         self._directory = directory = SystemDirectory(job.directory)
         self._workers: list[WorkerRunner] = []
         spec = build_manager_process(directory, url=url, clock=clock)
+        spec = replace(spec, environment={**spec.environment, START_AFTER_VARIABLE: str(directory.state_file)})
         if job.devices:
             spec = enable_topology(spec)
             self._workers.append(NetworkWorkerRunner(directory, job.devices, url=url, clock=clock, log=log))
@@ -45,10 +48,14 @@ class LocalProduct:
     async def start(self) -> None:
         """Apply the manifests of this release, and start the processes.
 
+        The manager loads its code meanwhile, which takes almost as long. It sends no request until the caller has
+        written the state file, so it never sees the manifests of two releases.
+
         Raises:
             GitopsError: the server rejects an object.
         """
         directory, job = self._directory, self._job
+        await self._manager.start()
         async with build_client(directory, directory.admin_kubeconfig, url=self._url, clock=self._clock) as client:
             await install_product(client)
             if job.options.durable:
@@ -57,7 +64,6 @@ class LocalProduct:
                 await install_topology(client, job.devices, create_fleet_policy=True)
             if job.controllers:
                 await install_controllers(client, job.controllers)
-        await self._manager.start()
         for worker in self._workers:
             worker.start()
 

@@ -120,7 +120,7 @@ class SystemDirectory:
         self.controllers = path / "controllers"
         self.logs = path / "logs"
         self.admin_kubeconfig = path / "admin.kubeconfig"
-        self._system = path / "system.json"
+        self.state_file = path / "system.json"
         self._failure = path / "last-failure"
         self._ports = path / "ports.json"
         self._lock = path / "lock"
@@ -163,7 +163,7 @@ class SystemDirectory:
     def state(self) -> SystemState | None:
         """Return the running system, or None. Processes never outlive their supervisor, whatever the file says."""
         with suppress(OSError, ValueError, TypeError):
-            state = SystemState(**json.loads(self._system.read_bytes()))
+            state = SystemState(**json.loads(self.state_file.read_bytes()))
             if state.kind == "external" or self.is_locked():
                 return state
             if state.kind == "kind":
@@ -171,10 +171,10 @@ class SystemDirectory:
         return None
 
     def write_state(self, state: SystemState) -> None:
-        write_private(self._system, json.dumps(asdict(state), indent=2).encode())
+        write_private(self.state_file, json.dumps(asdict(state), indent=2).encode())
 
     def clear_state(self) -> None:
-        self._system.unlink(missing_ok=True)
+        self.state_file.unlink(missing_ok=True)
 
     def last_failure(self) -> str:
         """Return why the last run ended unexpectedly, or ""."""
@@ -199,7 +199,7 @@ class SystemDirectory:
                 shutil.rmtree(entry)
             else:
                 entry.unlink(missing_ok=True)
-        for record in (self._system, self._failure, self._ports, self._lock, self._marker):
+        for record in (self.state_file, self._failure, self._ports, self._lock, self._marker):
             record.unlink(missing_ok=True)
         if not self.list_names() and not self.path.is_symlink():
             self.path.rmdir()

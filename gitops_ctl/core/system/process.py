@@ -1,15 +1,27 @@
-"""Identity and shutdown handling shared by the long-running processes."""
+"""Identity, start and shutdown handling shared by the long-running processes."""
 
 import asyncio
 import os
 import secrets
 import signal
 import socket
+from typing import Final
+
+from gitops_ctl.core.clock import Clock
+
+START_AFTER_VARIABLE: Final = "GITOPS_CTL_START_AFTER"
+_START_POLL_S: Final = 0.05
 
 
 def make_replica_identity(name: str | None) -> str:
     """Return an identity unique to this run: `name`, or host and PID, plus a random suffix."""
     return f"{name or f'{socket.gethostname()}-{os.getpid()}'}/{secrets.token_hex(4)}"
+
+
+async def wait_for_start(clock: Clock) -> None:
+    """Wait until the file exists that `START_AFTER_VARIABLE` names, if any. A supervisor sets it."""
+    while (file := os.environ.get(START_AFTER_VARIABLE)) and not os.access(file, os.F_OK):
+        await clock.sleep(_START_POLL_S)
 
 
 def watch_shutdown_signals() -> asyncio.Event:
