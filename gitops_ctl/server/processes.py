@@ -33,6 +33,8 @@ LOG_LIMIT_BYTES = 10 * 1024**2
 
 GO_GC_ENVIRONMENT: Mapping[str, str] = {"GOGC": "400", "GOMEMLIMIT": "1500MiB"}
 """Trades memory for about a sixth less CPU in Go programs, whose heaps are small, up to a soft limit."""
+ONE_CORE_ENVIRONMENT: Mapping[str, str] = {"GOMAXPROCS": "1", "GITOPS_CTL_TIMER_SLACK_NS": "50000000"}
+"""Limits a Go server to one core and lets it coalesce timers; see `get_timer_slack_environment`."""
 PYTHON_MALLOC_ENVIRONMENT: Mapping[str, str] = {"MALLOC_ARENA_MAX": "1"}
 """glibc keeps freed memory for each thread. Python's threads take turns, so they can share it."""
 
@@ -78,7 +80,7 @@ def get_timer_slack_environment() -> Mapping[str, str]:
     An idle API server spends most of its CPU waking up for hundreds of timers. Socket reads are not delayed. This is
     used only when Go is limited to one core; with more, its threads wait for each other in short sleeps.
     """
-    return {"GITOPS_CTL_TIMER_SLACK_NS": "50000000"} if os.environ.get("GOMAXPROCS") == "1" else {}
+    return ONE_CORE_ENVIRONMENT if os.environ.get("GOMAXPROCS") == "1" else {}
 
 
 def build_child_argv(argv: tuple[str, ...]) -> tuple[str, ...]:

@@ -30,6 +30,7 @@ from gitops_ctl.server.certificates import CertificateAuthority, ensure_service_
 from gitops_ctl.server.cluster.encryption import ensure_encryption_config
 from gitops_ctl.server.cluster.kwok import Kwok, build_kwok_argv, build_node
 from gitops_ctl.server.cluster.store import QUOTA_BYTES, SNAPSHOT_ENTRIES
+from gitops_ctl.server.cluster.tuning import CACHE_SIZES, get_lasting_environment
 from gitops_ctl.server.processes import (
     GO_GC_ENVIRONMENT,
     ProcessExit,
@@ -49,7 +50,6 @@ if TYPE_CHECKING:
 _START_ATTEMPTS = 5
 _PROBE_INTERVAL_S = 0.1
 _PORT_TAKEN = "address already in use"
-_SMALL_HEAP_ENVIRONMENT: Mapping[str, str] = {"GOGC": "40"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -347,7 +347,7 @@ class ControlPlane:
             scans = ("SizeBasedListCostEstimate", "DetectCacheInconsistency") if self._binaries.scans_caches else ()
             flags["feature-gates"] = ",".join(f"{gate}=false" for gate in ("WatchList", *scans))
         if self._options.durable:
-            flags["encryption-provider-config"] = self.directory.encryption_config
+            flags |= {"encryption-provider-config": self.directory.encryption_config, "watch-cache-sizes": CACHE_SIZES}
         if self._options.api_versions:
             flags["runtime-config"] = ",".join(f"{version}=true" for version in self._options.api_versions)
         return self._build_spec("kube-apiserver", self._binaries.kube_apiserver, flags | self._configure_audit())
@@ -400,8 +400,8 @@ class ControlPlane:
     def _build_spec(self, name: str, program: Path, flags: Mapping[str, object]) -> ProcessSpec:
         gates = (f"--feature-gates={gate}=true" for gate in self._options.feature_gates if name.startswith("kube-"))
         argv = (str(program), *(f"--{flag}={value}" for flag, value in flags.items()), *gates)
-        memory = _SMALL_HEAP_ENVIRONMENT if self._options.durable else GO_GC_ENVIRONMENT
-        environment = {**memory, **get_timer_slack_environment()}
+        tuning = get_lasting_environment(name) if self._options.durable else GO_GC_ENVIRONMENT
+        environment = {**tuning, **get_timer_slack_environment()}
         return ProcessSpec(name, argv, self.directory.logs / f"{name}.log", environment=environment)
 
 

@@ -1,0 +1,35 @@
+"""Settings for a lasting control plane, which is idle most of the time.
+
+Memory: a Go program keeps about `GOGC` percent more than it uses, and the CPU time of its collections grows as that
+share shrinks. There is no `GOMEMLIMIT`, because a fleet that outgrew it would keep a program collecting.
+
+CPU: an idle component spends it on waking up for hundreds of timers each second. On one core, the kernel may run them
+together (see `processes.ONE_CORE_ENVIRONMENT`). That is enough for the controller-manager. Every write waits for etcd
+and the API server, which are slower on one core of a busy machine, so they keep all cores.
+"""
+
+from collections.abc import Mapping
+from typing import Final
+
+from gitops_ctl.server.processes import ONE_CORE_ENVIRONMENT
+
+_ENVIRONMENTS: Final = {"etcd": {"GOGC": "20"}, "kube-controller-manager": {"GOGC": "20", **ONE_CORE_ENVIRONMENT}}
+
+_UNCACHED: Final = (
+    *("endpoints", "podtemplates", "replicationcontrollers", "controllerrevisions.apps"),
+    *("certificatesigningrequests.certificates.k8s.io", "endpointslices.discovery.k8s.io"),
+    *("horizontalpodautoscalers.autoscaling", "runtimeclasses.node.k8s.io", "priorityclasses.scheduling.k8s.io"),
+    *(f"{name}.networking.k8s.io" for name in ("ingressclasses", "ipaddresses", "servicecidrs")),
+    *(f"{name}.storage.k8s.io" for name in ("csidrivers", "csinodes", "csistoragecapacities", "storageclasses")),
+    *(f"{name}.storage.k8s.io" for name in ("volumeattachments", "volumeattributesclasses")),
+    *(f"{name}.resource.k8s.io" for name in ("deviceclasses", "resourceclaims", "resourceclaimtemplates")),
+    "resourceslices.resource.k8s.io",
+)
+CACHE_SIZES: Final = ",".join(f"{resource}#0" for resource in _UNCACHED)
+"""Each watch cache has a timer and buffers, even if it is empty. These kinds have few objects where no container runs.
+They are still served, from etcd; their watches get no bookmarks, so a client lists them again every few minutes."""
+
+
+def get_lasting_environment(component: str) -> Mapping[str, str]:
+    """Return the environment of a component."""
+    return _ENVIRONMENTS.get(component, {"GOGC": "30"})
