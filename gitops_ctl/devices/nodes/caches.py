@@ -259,18 +259,22 @@ class TopologyInformers:
             self._dirty.set()
 
     async def relist(self, clock: Clock) -> None:
-        """Return once every cache that has synced shows all that was written before this call."""
-        called_s, self._must_relist = clock.boot_s(), True
+        """Start every cache again. As at a start, none is usable before its list, and only the essential ones are awaited."""
+        self._must_relist = True
         self._dirty.set()
-        while self._must_relist or any(item.synced.is_set() and item.listed_s < called_s for item in self._running):
+        essential = (self._caches.policies, self._caches.devices, *self._caches.fleet_informers)
+        while self._must_relist or any(item in self._running and not item.settled.is_set() for item in essential):
             await clock.sleep(_RELIST_POLL_S)
 
     async def _restart(self) -> None:
         """`Informer.relist` alone would wait for the end of the current watch."""
-        for informer, task in self._running.items():
+        for task in self._running.values():
             task.cancel()
-            informer.relist()
         await asyncio.gather(*self._running.values(), return_exceptions=True)
+        for informer in self._running:
+            informer.relist()
+            informer.synced.clear()
+            informer.settled.clear()
         stopped, self._running, self._must_relist = self._running, {}, False
         self._start(stopped)
 

@@ -51,7 +51,7 @@ class MaskKeyFile:
             return self._key
 
     def exists(self) -> bool:
-        return bool(self._key) or self._path.exists()
+        return bool(self._key) or (self._path.exists() and self._path.stat().st_size == _KEY_BYTES)
 
 
 class MaskKeyCopy:

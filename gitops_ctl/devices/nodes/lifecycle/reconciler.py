@@ -6,7 +6,7 @@ a maintenance session is acknowledged only on a tainted Node.
 """
 
 from collections import Counter
-from collections.abc import Hashable
+from collections.abc import Hashable, Mapping
 from datetime import datetime
 from functools import partial
 from typing import Any
@@ -205,7 +205,9 @@ class _DeviceContext:
         if written is not node:
             topology = self._evaluate(written)
             step = self._plan_maintenance(topology, upgrade)
-        status = build_status(self._build_result(topology, step))
+        if (versions := self._deps.caches.get_secret_versions(self._key.namespace)) is None:
+            return self._deps.options.resync_s  # they are being listed again
+        status = build_status(self._build_result(topology, step, versions))
         await self._write_status(status)
         self.phase = get_str(status, "phase")
         return self._get_requeue_delay(status)
@@ -262,9 +264,10 @@ class _DeviceContext:
             )
         )
 
-    def _build_result(self, topology: TopologyState, step: MaintenanceStep) -> DeviceResult:
+    def _build_result(
+        self, topology: TopologyState, step: MaintenanceStep, versions: Mapping[str, str]
+    ) -> DeviceResult:
         device = self._device
-        versions = self._deps.caches.get_secret_versions(self._key.namespace) or {}
         app, network = self._planes
         app_revision, revision = (
             desired_revision(device, digest=item.digest, versions=versions) for item in self._planes
