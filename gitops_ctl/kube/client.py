@@ -346,7 +346,8 @@ class KubeClient:
             FieldConflict: other managers own some of the fields and `force` is False.
             ServerRefused: the content is invalid; see `fields` and `immutable_fields`.
         """
-        query = build_write_query(manager, force=force, dry_run=dry_run)
+        # An apply always rejects unknown fields. Strict only parses the body again for duplicate keys; a mapping has none.
+        query = build_write_query(manager, force=force, dry_run=dry_run, strict=isinstance(body, bytes))
         request = ApiRequest("apply", "PATCH", path, query, escape_for_yaml(_encode_body(body)), APPLY, account=account)
         return await self._write(request, manager, subresource, dry_run=dry_run)
 

@@ -81,13 +81,13 @@ def build_query(**params: str) -> str:
 
 
 @lru_cache(maxsize=256)
-def build_write_query(manager: str, *, force: bool = False, dry_run: bool = False) -> str:
-    """Return the query string of a write. Unknown fields are an error."""
+def build_write_query(manager: str, *, force: bool = False, dry_run: bool = False, strict: bool = True) -> str:
+    """Return the query string of a write. With `strict`, unknown and duplicate fields are an error."""
     return build_query(
         fieldManager=manager,
         force="true" if force else "",
         dryRun="All" if dry_run else "",
-        fieldValidation="Strict",
+        fieldValidation="Strict" if strict else "Ignore",
     )
 
 

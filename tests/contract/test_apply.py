@@ -281,10 +281,11 @@ async def test_managed_fields_in_an_apply_are_refused(api: Api, maps: str) -> No
         ({"data": ["x"]}, ".data: expected map, got &{[x]}"),
     ],
 )
+@pytest.mark.parametrize("validation", ["Strict", "Ignore"])
 async def test_an_apply_that_fits_no_type_is_500_without_a_reason(
-    api: Api, maps: str, change: dict[str, Any], text: str
+    api: Api, maps: str, change: dict[str, Any], text: str, validation: str
 ) -> None:
-    reply = await api.apply(f"{maps}/one", {**config_map("one"), **change}, "author", fieldValidation="Strict")
+    reply = await api.apply(f"{maps}/one", {**config_map("one"), **change}, "author", fieldValidation=validation)
     assert (reply.status, reply.body.get("reason")) == (500, None)
     assert reply.body["message"] == f"failed to create typed patch object (/one; /v1, Kind=ConfigMap): {text}"
 

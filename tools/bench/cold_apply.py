@@ -2,7 +2,8 @@
 
 The reference sends the same bytes with the same field manager, 32 at a time, and does nothing else. It runs twice per
 round: as the administrator, and impersonating the Sync's ServiceAccount as the manager must. The three runs alternate,
-and each starts without objects.
+and each starts without objects. The reference asks for strict field validation, as kubectl does; the manager does not,
+because in an apply that only finds duplicate keys.
 """
 
 import asyncio
@@ -164,7 +165,7 @@ def _figures(what: str, count: int, runs: dict[str, list[Run]]) -> list[Figure]:
     ours = runs[OURS]
     return [
         Figure(
-            f"cold apply of {what}", "objects/s", rates(OURS), rates(BARE), "bare loop", target=Target(0.6, True, True)
+            f"cold apply of {what}", "objects/s", rates(OURS), rates(BARE), "bare loop", target=Target(0.85, True, True)
         ),
         Figure(f"cold apply of {what}", "objects/s", rates(OURS), rates(IMPERSONATING), "bare loop, impersonating"),
         Figure(

@@ -18,6 +18,7 @@ from gitops_ctl.api.names import API_VERSION, FIELD_MANAGER, GROUP, VERSION
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId, get_resource_version
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists, KindNotServed, NamespaceMissing
 from gitops_ctl.sync.model import InventoryEntry, OwnerId
@@ -25,6 +26,7 @@ from gitops_ctl.sync.model import InventoryEntry, OwnerId
 MAX_SHARD: Final = 9999
 FRAME_BYTES: Final = 4096
 """Space reserved in a shard for everything other than entries."""
+_CONCURRENT_WRITES: Final = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -250,12 +252,13 @@ class InventoryStore:
         before = {shard.number: shard for shard in record.shards}
         written: dict[int, Shard] = {}
         changed = [shard for shard in target.shards if shard is not before.get(shard.number) or not shard.version]
-        for shard in sorted(
-            changed,
-            key=lambda changed_shard: _count_growth(changed_shard, before.get(changed_shard.number)),
-            reverse=True,
-        ):
+        changed.sort(key=lambda shard: _count_growth(shard, before.get(shard.number)), reverse=True)
+
+        async def write(shard: Shard) -> None:
             written[shard.number] = replace(shard, version=await self._write(shard))
+
+        for batch in _batch_writes(changed, before):
+            await (map_bounded(write, batch, width=_CONCURRENT_WRITES) if batch[1:] else write(batch[0]))
         for number in sorted(set(before) - {shard.number for shard in target.shards}, reverse=True):
             await self._remove(number)
         return InventoryRecord(tuple(written.get(shard.number, shard) for shard in target.shards), target.entries)
@@ -343,6 +346,23 @@ class InventoryStore:
                 **({"hooks": shard.hooks} if shard.hooks else {}),
             },
         }
+
+
+def _batch_writes(shards: Iterable[Shard], before: Mapping[int, Shard]) -> list[list[Shard]]:
+    """Split the writes, in their order, into batches that may be sent at once.
+
+    The API server needs a tenth of a second of one core for a full shard. Order matters only to a shard that is new or
+    gains an entry, which another one may be giving up, so such a shard is written alone.
+    """
+    batches: list[list[Shard]] = []
+    is_open = False
+    for shard in shards:
+        gains = not shard.version or not shard.entries.keys() <= before[shard.number].entries.keys()
+        if gains or not is_open:
+            batches.append([])
+        batches[-1].append(shard)
+        is_open = not gains
+    return batches
 
 
 def _count_growth(after: Shard, before: Shard | None) -> int:

@@ -18,6 +18,7 @@ _KEEP: Final = (
 # A comma-separated list; see Argo CD's sync options. `Delete` refers to deleting the whole application.
 _ARGO_OPTIONS: Final = "argocd.argoproj.io/sync-options"
 _ARGO_KEEP: Final = frozenset({"prune=false", "prune=confirm", "delete=false", "delete=confirm"})
+_MARKER_KEYS: Final = frozenset((*dict(_KEEP), _ARGO_OPTIONS))
 
 
 def read_lifecycle(metadata: JsonObject, *, our_fields: JsonObject) -> ObjectLifecycle:
@@ -44,6 +45,8 @@ def _find_controller(metadata: JsonObject, our_fields: JsonObject) -> str:
 
 def _find_keep_markers(metadata: JsonObject) -> Iterator[KeepMarker]:
     annotations, labels = get_object(metadata, "annotations"), get_object(metadata, "labels")
+    if _MARKER_KEYS.isdisjoint(annotations) and _MARKER_KEYS.isdisjoint(labels):
+        return
     for name, value in _KEEP:
         for actual in (annotations.get(name), labels.get(name)):
             if isinstance(actual, str) and actual.strip().lower() == value:

@@ -1,17 +1,22 @@
 """Assigning entries to shards: stable, bounded, and without writes if nothing changed."""
 
+import asyncio
 from collections.abc import Iterable
+from types import SimpleNamespace
+from typing import Any
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.sync.inventory.store import (
+    InventoryOwner,
     InventoryRecord,
+    InventoryStore,
     Shard,
     assign_shards,
     decode_entry,
     encode_entry,
     measure_entry,
 )
-from gitops_ctl.sync.model import InventoryEntry
+from gitops_ctl.sync.model import InventoryEntry, OwnerId
 
 
 def entries(names: Iterable[int], *, file: str = "") -> dict[ObjectId, InventoryEntry]:
@@ -78,3 +83,20 @@ def test_a_shard_whose_entries_grew_too_large_hands_some_on() -> None:
     after = assign_shards(record, grown, max_bytes=4 * size)
     assert after.entries == grown
     assert all(sum(map(measure_entry, shard.entries.values())) <= 4 * size for shard in after.shards)
+
+
+async def test_shards_are_written_at_once_only_after_each_that_gains_an_entry() -> None:
+    events: list[str] = []
+
+    async def write(path: str, body: Any, **_: Any) -> Any:
+        events.append(f"start {body['spec']['shard']}")
+        await asyncio.sleep(0)
+        events.append(f"end {body['spec']['shard']}")
+        return {"metadata": {"resourceVersion": "2"}}
+
+    client: Any = SimpleNamespace(create=write, replace=write)
+    store = InventoryStore(client, InventoryOwner("lab", "app", "u", OwnerId("c", "lab", "source", "app")))
+    record = stored(assign_shards(InventoryRecord(), entries(range(4000))))
+    saved = await store.save(record, entries(range(4000), file="f" * 150))
+    assert events == ["start 2", "end 2", "start 0", "start 1", "end 0", "end 1"]
+    assert [shard.version for shard in saved.shards] == ["2"] * 3
