@@ -1,5 +1,6 @@
 """Render a Sync from an accepted revision, and gather the evidence for who may change its objects (ADR 27)."""
 
+import posixpath
 import stat
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
@@ -286,6 +287,9 @@ def _read_inputs(reader: InputHistoryReader, inputs: RenderInputs) -> Iterator[I
         for directories in (inputs.directories, inputs.scanned)
     )
     former = {path for path in reader.paths if path.startswith(charts)} if charts else set()
+    # The missing target of a symlink may have been a directory.
+    gone = tuple(f"{path}/" for path in inputs.lists - inputs.files - set(map(posixpath.dirname, inputs.lists)))
+    former |= {path for path in reader.paths if path.startswith(gone)} if gone else set()
     beside = (path for path in reader.paths if path.startswith(scanned)) if scanned else ()
     lists = inputs.lists.union(path for path in beside if is_renderer_file(path) or reader.was_symlink(path))
     for path in sorted(inputs.files | lists | former):

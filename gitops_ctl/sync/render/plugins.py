@@ -17,9 +17,11 @@ from typing import Final
 from gitops_ctl.api.gitops.render import PluginOptions
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import ENV_RENDER_PLUGINS
+from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
+from gitops_ctl.core.redact import redact_object, redact_text
 from gitops_ctl.core.sandbox.child import ChildOutput
 from gitops_ctl.core.sandbox.commands import Commands, run_commands
 from gitops_ctl.core.sandbox.confinement import can_isolate
@@ -33,7 +35,10 @@ UNSET_VARIABLE: Final = re.compile(r"ARGOCD_APP_(?:REVISION|PROJECT_NAME|SOURCE_
 """What Argo CD sets and a Sync does not. With the commit as an input, every signer could change the objects."""
 _KUBE_VERSION: Final = "1.36.0"
 _SYSTEM_PATH: Final = "/usr/local/bin:/usr/bin:/bin"
-_LIMITS_HINT: Final = "a plugin has no network and no credentials, and sees only spec.path and render.plugin.inputs"
+LIMITS_HINT: Final = (
+    "a plugin has no network and no credentials, sees only spec.path and render.plugin.inputs, "
+    "writes only there and in $TMPDIR, and its programs must be executable"
+)
 
 
 class PluginMissing(Refused):
@@ -47,6 +52,11 @@ class Plugin:
     name: str
     spec: JsonObject
     directory: Path
+
+    def compute_digest(self) -> str:
+        """Return a value that changes with the definition and with the programs in `bin/`."""
+        found = ((file.name, file.stat()) for file in sorted(self.directory.glob("bin/*")) if file.is_file())
+        return digest([self.spec, [[name, status.st_size, str(status.st_mtime_ns)] for name, status in found]])
 
 
 def get_plugin_name(name: str, spec: JsonObject) -> str:
@@ -70,10 +80,11 @@ def find_plugin(name: str) -> Plugin:
     files = dict(_read_definitions(Path(directory))) if directory else {}
     found = [file for file, (own, _) in files.items() if own == name]
     if not found:
-        invalid = "".join(f"; {file} is not a valid {PLUGIN_KIND}" for file, (own, _) in files.items() if not own)
+        problem = f"is not a {PLUGIN_KIND} with a list in spec.generate.command"
+        others = "".join(f"; {file} {f'defines {own}' if own else problem}" for file, (own, _) in files.items())
         hint = "the operator puts its file where `gitops-ctl --render-plugins DIRECTORY` or the chart's render.plugins points"
         raise PluginMissing(
-            f"the render plugin {name} is not installed{invalid}", code=ErrorCode.RENDER_FAILED, hint=hint
+            f"the render plugin {name} is not installed{others}", code=ErrorCode.RENDER_FAILED, hint=hint
         )
     if len(found) > 1:
         raise build_render_error(f"the plugin {name} is defined in {' and '.join(found)}", hint="remove one of them")
@@ -140,13 +151,12 @@ class PluginRun:
                 copy = Path(scratch).resolve()
                 commands = self._prepare(copy, plugin, own)
                 output = run_commands(commands, root=copy, limits=programs.limits, report_memory=report)
-            return ChildOutput(output.returncode, output.stdout, output.stderr.replace(bytes(copy), bytes(root)))
+            shown = redact_object(self.environment)
+            hidden = tuple(value for name, value in self.environment.items() if shown[name] != value)
+            errors = output.stderr.replace(bytes(copy), bytes(root)).decode(errors="replace")
+            return ChildOutput(output.returncode, output.stdout, redact_text(errors, known=hidden).encode())
 
-        output = programs.supervise(f"the plugin {self.name}", attempt, root=root, hint=_LIMITS_HINT)
-        # A shell pipeline succeeds even if its first program failed.
-        if b"kind" not in output:
-            raise build_render_error(f"the plugin {self.name} printed no object", hint=_LIMITS_HINT)
-        return output
+        return programs.supervise(f"the plugin {self.name}", attempt, root=root, hint=LIMITS_HINT)
 
     def _prepare(self, root: Path, plugin: Plugin, own: Mapping[str, Path]) -> Commands:
         self.workspace.write(root, runs_scripts=plugin.spec.get("preserveFileMode") is True)

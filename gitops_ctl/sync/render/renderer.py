@@ -31,7 +31,7 @@ from gitops_ctl.sync.render.hooks import name_hooks
 from gitops_ctl.sync.render.jsonnet import JsonnetRun
 from gitops_ctl.sync.render.objects import build_document_set, mark_encrypted
 from gitops_ctl.sync.render.pins import PinResolver
-from gitops_ctl.sync.render.plugins import Plugin, PluginRun, add_plugin, find_plugin
+from gitops_ctl.sync.render.plugins import LIMITS_HINT, Plugin, PluginRun, add_plugin, find_plugin
 from gitops_ctl.sync.render.programs import KUSTOMIZE, Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
 from gitops_ctl.sync.render.substitute import Substituter
@@ -202,7 +202,7 @@ class Renderer:
         settings = sync.spec.render
         assert settings is not None
         plugin = self._find_plugin(job.plugin.name) if job.plugin else None
-        key = job.compute_key(sync) + (digest(plugin.spec) if plugin else "")
+        key = job.compute_key(sync) + (plugin.compute_digest() if plugin else "")
         decrypts = sync.spec.decryption is not None
         name = (sync.metadata.namespace, sync.metadata.name, slot)
         with self._lock:
@@ -230,9 +230,15 @@ class Renderer:
             first = run()
             second = run() if plugin or (job.runs and may_be_random(root)) else first
         output = self._parse_output(first, job, settings, path=path)
+        # A shell pipeline succeeds even if its first program failed, and what is missing would be pruned.
+        if plugin and not output.documents and not output.problems:
+            raise build_render_error(f"the plugin {plugin.name} printed no object", hint=LIMITS_HINT)
         unstable: set[ObjectId] = set()
         if second != first:
             again = {item.id: item.digest for item in self._parse_output(second, job, settings, path=path).documents}
+            if plugin and again.keys() != {item.id for item in output.documents}:
+                hint = "make it fail if one of its programs does, and give its objects fixed names"
+                raise build_render_error(f"two runs of the plugin {plugin.name} printed different objects", hint=hint)
             unstable = {item.id for item in output.documents if again.get(item.id) != item.digest}
         mount = job.workspace.repository
         files = [mount.files[name] for name in sorted(mount.resources) if is_document_name(name)]
@@ -263,10 +269,13 @@ class Renderer:
         loaded = load(data, file=get_rendered_file(path), limits=LoadLimits(file_bytes=limit), allow_encrypted=True)
         if loaded.is_data:
             raise build_render_error("the output is Network as Code data, not Kubernetes objects")
+        hint = "a plugin must print only objects; send its log to stderr" if job.plugin else ""
         for problem in loaded.problems:
             # An unreadable document may be any object, so none of the output can be relied on for pruning.
             if problem.is_error and problem.object is None:
-                raise build_render_error(f"document {problem.document} of the output is invalid: {problem.message}")
+                raise build_render_error(
+                    f"document {problem.document} of the output is invalid: {problem.message}", hint=hint
+                )
         return loaded
 
 

@@ -8,6 +8,7 @@ import posixpath
 import stat
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from itertools import accumulate
 from pathlib import Path
 from typing import Final
 
@@ -78,7 +79,10 @@ class Mount:
             raise build_render_error(f"the symlink {link.path} {problem}", hint="replace it with the files themselves")
         self.files[link.path], self.links[link.path] = link, target
         self.lists.add(link.path)
-        return self.find(target, hops=hops)
+        if (found := self.find(target, hops=hops)) is None:
+            # Whoever deleted the target, or a link on the way to it, decided what is read in its place.
+            self.lists.update(accumulate(target.split("/"), posixpath.join))
+        return found
 
     def add(self, entry: TreeFile) -> None:
         """Collect a regular file."""

@@ -165,6 +165,17 @@ def test_every_file_that_a_plugin_can_read_is_an_input(tmp_path: Path, monkeypat
     assert site.commit("ann", delete=["lib/a"]) == {"role": DENIED}
 
 
+@pytest.mark.parametrize(("target", "read"), [("../lib/a", "override"), ("../lib", "override/a")])
+def test_to_delete_the_target_of_a_symlink_is_to_change_an_input(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, target: str, read: str
+) -> None:
+    monkeypatch.setenv(ENV_RENDER_PLUGINS, str(install_plugin(tmp_path / "plugins", f"cat {read} || cat default")))
+    site = begin(tmp_path / "site", {"app/default": role(verb="*"), "lib/a": role()}, {"plugin": {"name": "tool"}})
+    (tmp_path / "site/app/override").symlink_to(target)
+    assert site.commit("adm") == {}
+    assert site.commit("ann", delete=["lib/a"]) == {"role": DENIED}
+
+
 def test_a_later_edit_or_a_restart_does_not_approve_the_patch(tmp_path: Path) -> None:
     site = begin(tmp_path, APP)
     text = kustomization("role.yaml", "map.yaml", patches=[WIDEN])

@@ -165,6 +165,8 @@ def test_no_process_outlives_a_plugin(bench: Bench) -> None:
         ("for i in $(seq 40); do sleep 600 & done; wait", {"memory_bytes": 96 * MIB}, "96 MiB"),
         ("for i in 1 2 3; do head -c 900000 /dev/urandom > $i; done; sleep 600", {"disk_bytes": MIB}, "1 MiB"),
         ("missing | cat", {}, "no object"),
+        ("echo '# no kind here'", {}, "no object"),
+        ("sed s/map/$(od -An -N8 -tx8 /dev/urandom | tr -d ' ')/ map.yaml", {}, "different objects"),
         ("cat map.yaml; exit 3", {}, "code 3"),
     ],
 )
@@ -180,6 +182,12 @@ def test_an_error_does_not_quote_a_secret_that_the_plugin_removed(bench: Bench) 
     bench.install("cat secret.yaml >&2; rm secret.yaml; exit 1")
     message = bench.fail({"app/secret.yaml": manifest("Secret", "login", stringData={"a": "correct-horse"})}).message
     assert ("login" in message, "correct-horse" in message) == (True, False)
+
+
+def test_an_error_does_not_quote_a_secret_variable(bench: Bench) -> None:
+    bench.install('echo "$ARGOCD_ENV_STAGE $ARGOCD_ENV_DB_PASSWORD" >&2; exit 1')
+    message = bench.fail(env={"STAGE": "staging", "DB_PASSWORD": "correct-horse"}).message
+    assert ("staging" in message, "correct-horse" in message) == (True, False)
 
 
 def test_an_object_that_differs_between_runs_is_held(bench: Bench) -> None:
