@@ -111,7 +111,7 @@ class ConfigStore:
 
     def defer(self, status: IOSXEConfigStatus) -> None:
         """Leave a status to the next `update`, or write it after DEFER_S if none comes."""
-        self.status = status
+        self.status = status.model_copy(update={"grant": self._stored.grant})
         if self._timer is None:
             self._timer = asyncio.create_task(self._write_late())
 
