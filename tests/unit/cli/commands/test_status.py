@@ -193,9 +193,11 @@ def test_a_name_needs_a_namespace() -> None:
 def test_explain_knows_every_code_by_number_and_by_slug(what: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert main.run(["explain", what]) == 0
     code = ErrorCode.DUPLICATE_KEY
-    assert capsys.readouterr().out == (
-        f"FACT     VALUE\ncode     GC1003\nslug     duplicate-key\nreason   {code.reason}\nfix      {code.fix}\n"
+    facts, explanation = capsys.readouterr().out.split("\n\n")
+    assert (
+        facts == f"FACT     VALUE\ncode     GC1003\nslug     duplicate-key\nreason   {code.reason}\nfix      {code.fix}"
     )
+    assert explanation.split()[-1] == "docs/errors/GC1003.md"
 
 
 def test_explain_reports_when_a_status_lists_a_part_of_what_is_held_and_how_many_fields_differ() -> None:
