@@ -168,7 +168,9 @@ def test_a_killed_worker_finishes_the_change_from_its_record(subject, point):
         await enforce(rig, subject.sample.old)
         rig.on_point = lambda reached: rig.kill() if reached == point else None
         await rig.declare(subject.sample.new)
-        await rig.wait_for(lambda status: rig.is_killed and "attempt" in status)
+        await rig.clock.sleep(2)
+        records = ("attempt" in await rig.read_status(), any(rig.directory.glob("steps/*")))
+        assert (rig.is_killed, records) == (True, (point == "after commit", point == "after edit-config"))
         rig.on_point = lambda _point: None
         await rig.restart()
         status = await rig.wait_for_reason("InSync", within_s=400)
