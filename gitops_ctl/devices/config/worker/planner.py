@@ -16,7 +16,6 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     ConsentType,
     PlanBlocker,
     PublishedPlan,
-    ResendCause,
 )
 from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes
 from gitops_ctl.core.errors import Refused
@@ -206,10 +205,6 @@ class ConfigPlanner:
             saves_startup=bool(is_written and self._store.spec.write_startup) or None,
             blockers=self._list_blockers(comparison)[:MAX_BLOCKERS] or None,
         )
-
-    async def list_resends(self, comparison: Comparison) -> list[tuple[ResendCause, Change]]:
-        """Return what a write sends besides the changes."""
-        return comparison.plan.resends
 
     def _list_blockers(self, comparison: Comparison) -> tuple[PlanBlocker, ...]:
         grant = self._store.status.grant

@@ -1,7 +1,7 @@
 """Reads IOSXEConfigs from what the watch delivered, if that is known to have the worker's own last write.
 
 Ownership and the record of a write must be the ones that were stored last, and only the worker writes them. A grant or
-a spec may be late, which is harmless: nothing changes a device before a write that fails on an outdated version.
+a spec may be late, which is harmless: running is changed only after a write that fails on an outdated version.
 """
 
 import zlib

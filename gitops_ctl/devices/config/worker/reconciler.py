@@ -330,7 +330,7 @@ class _Reconcile:
             comparison.unverified,
             comparison.plan.rewritten,
             store.inline,
-            await planner.list_resends(comparison),
+            comparison.plan.resends,
         )
         if decision.action is ConfigAction.BLOCK:
             status = statuses.set_unsent_outcome(status, "Blocked", decision.readiness, store.generation, now)
