@@ -3,7 +3,7 @@
 A restricted Pod cannot create a cgroup, so each program's memory is sampled, and the largest has to give way.
 
 The programs of a pull request check are started by a child process, which alone can stop them. So the child sends its
-samples over a socket and gets the decision back: one line to enter (the priority), one per sample, an empty one to leave.
+samples over a socket and gets a reply to each line: one to enter (the priority), one per sample, an empty one to leave.
 """
 
 import socket
@@ -72,6 +72,7 @@ class MemoryBudget:
                             connection.sendall(_GIVE_WAY)
                         else:
                             connection.sendall(_CONTINUE)
+                connection.sendall(_CONTINUE)
 
 
 class RemoteBudget:
@@ -88,6 +89,7 @@ class RemoteBudget:
             yield self._send
         finally:
             self._connection.sendall(b"\n")
+            self._connection.recv(1)  # until this reply, the program that has ended still counts
 
     def _send(self, number: int) -> None:
         self._connection.sendall(b"%d\n" % number)
