@@ -59,7 +59,10 @@ from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_protection
 START_TIMEOUT: Final = timedelta(minutes=10)
 """A slot that the worker has not used within this time goes to another device."""
 UNPLANNED_TIMEOUT: Final = timedelta(seconds=30)
-"""The same for a device without a plan, whose worker may not be running."""
+"""The same for a device without a plan, whose worker may not be running.
+
+It counts from the last success of the commit, because a worker that makes progress may have many slots in its queue.
+"""
 
 _MESSAGE_LIMIT: Final = 1000
 _UNKNOWN_DEVICE: Final = DeviceState()
@@ -98,12 +101,14 @@ class _Wave:
     Attributes:
         is_proven_after_halt: the commit succeeded on a device that an earlier commit left halted.
         retried: the failed object to retry: the first that has a grant, or else the first.
+        progressed_at: the time of the last success.
     """
 
     is_proven: bool = False
     is_proven_after_halt: bool = False
     has_active_write: bool = False
     retried: ConfigState | None = None
+    progressed_at: str = ""
 
 
 def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
@@ -222,6 +227,8 @@ class _Planner:
         if config.outcome is None or commit is None:
             return
         wave = self._waves.setdefault(commit, _Wave())
+        if config.is_settled:
+            wave.progressed_at = max(wave.progressed_at, config.outcome.at)
         if config.outcome.result == "Applied":
             wave.is_proven = True
             wave.is_proven_after_halt |= self._halts.was_halted(config, commit)
@@ -336,9 +343,10 @@ class _Planner:
         if self._get_device(config).is_upgrading or decide_restore_state(config, declaration) == "Held":
             return False
         grant = config.current_grant
-        return grant is None or (
-            grant.reason in SLOT_REASONS and not _has_expired(grant, self._fleet.now, UNPLANNED_TIMEOUT)
-        )
+        if grant is None or grant.reason not in SLOT_REASONS:
+            return grant is None
+        since = max(grant.since or "", self._get_wave(config).progressed_at)
+        return not _has_expired(since, self._fleet.now, UNPLANNED_TIMEOUT)
 
     def _await_plan(self) -> _Decision:
         hint = "" if self._fleet.policy is not None else "; workers are started once there is a valid fleet policy"
@@ -359,7 +367,7 @@ class _Planner:
         grant = config.current_grant
         if grant is None:
             return None
-        if grant.reason in SLOT_REASONS and not _has_expired(grant, self._fleet.now, START_TIMEOUT):
+        if grant.reason in SLOT_REASONS and not _has_expired(grant.since, self._fleet.now, START_TIMEOUT):
             return _Decision("Granted", grant.reason, grant.message)
         if grant.reason in SLOT_REASONS or (
             grant.reason == GrantReason.NOT_STARTED and not config.is_checked_since_grant
@@ -472,5 +480,5 @@ def _is_writing_under_grant(config: ConfigState) -> bool:
     return config.is_writing and config.grant is not None and config.grant.state == "Granted"
 
 
-def _has_expired(grant: Grant, now: datetime, timeout: timedelta) -> bool:
-    return grant.since is not None and now - from_rfc3339(grant.since) >= timeout
+def _has_expired(since: str | None, now: datetime, timeout: timedelta) -> bool:
+    return now - from_rfc3339(since) >= timeout if since else False

@@ -12,7 +12,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.model import LARGE_CHANGE, SLOT_REASONS, ConfigState, GrantReason
 
 PERIOD_S: Final = 10.0
-_FAST_STEPS: Final = 64
+_FAST_STEPS: Final = 24
 """With this many new specs and other grants in one period, the notices wait for another."""
 _WAITS: Final = frozenset(
     {GrantReason.PLAN_PENDING, GrantReason.CANARY_PENDING, GrantReason.BUDGET_EXHAUSTED, GrantReason.SUPERSEDED}

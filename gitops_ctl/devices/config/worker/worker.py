@@ -10,6 +10,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from typing import Final
 
 from gitops_ctl.api.predicates import reconcile_triggers
@@ -28,6 +29,7 @@ from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
 
 MAX_CONCURRENT_RECONCILES: Final = 64
 _GRANT_WAIT_S: Final = 30.0
+"""The manager grants a large change without plans. They are made only if it has decided nothing for this long."""
 _PAGE_SIZE: Final = 20
 _FLUSH_S: Final = 2.0
 _DEVICE_INDEX: Final = "device"
@@ -38,6 +40,7 @@ class ConfigSummary:
     """The informer's summary of an IOSXEConfig. A change of `inputs` calls for a reconcile."""
 
     device: str
+    generation: object
     phase: str
     is_current: bool
     awaits_grant: bool
@@ -52,6 +55,8 @@ class ConfigWorker:
         worker = deps.worker
         self._deps = deps
         self._undecided: set[NamespacedName] = set()
+        self._postponed: set[NamespacedName] = set()
+        self._postponed_until_s = 0.0
         self._reader = ConfigReader(worker.client, is_watched=self._is_watched)
         self._informer = Informer(
             worker.client, IOSXE_CONFIG, trim=self._trim, namespace=worker.namespace, page_size=_PAGE_SIZE
@@ -78,7 +83,7 @@ class ConfigWorker:
         controller = Controller(
             "iosxeconfig",
             self.queue,
-            reconciler.reconcile,
+            partial(self._reconcile, reconciler),
             # The queue sets the limit. Idle tasks, one for each place, would all wake at each of its events.
             workers=ONE_PER_KEY,
             intervals=RetryIntervals(blocked_s=poll_s, terminal_s=20 * poll_s),
@@ -103,6 +108,12 @@ class ConfigWorker:
             if (config := cache.get(key)) is not None and (config.phase != "InSync" or not config.is_current):
                 self.queue.add(key)
 
+    async def _reconcile(self, reconciler: ConfigReconciler, key: NamespacedName) -> float | None:
+        if key in self._postponed and (left_s := self._postponed_until_s - self._deps.worker.clock.boot_s()) > 0:
+            return left_s
+        self._postponed.discard(key)
+        return await reconciler.reconcile(key)
+
     def _is_watched(self, key: NamespacedName) -> bool:
         config = self._informer.cache.get(key)
         return self._informer.usable and config is not None and self._deps.worker.share.has(config.device)
@@ -117,17 +128,21 @@ class ConfigWorker:
         old, new = change.values
         if new is not None and not self._deps.worker.share.has(new.device):
             return
+        was_undecided = change.key in self._undecided
         (self._undecided.add if new is not None and new.awaits_grant else self._undecided.discard)(change.key)
+        if was_undecided != (change.key in self._undecided):
+            self._postponed_until_s = self._deps.worker.clock.boot_s() + _GRANT_WAIT_S
         if old is None and new is not None and new.is_current:
             # After a restart, unfinished work comes first and routine checks are spread out.
             worker = self._deps.worker
             self.queue.add_after(change.key, worker.intervals.spread_s * worker.client.draw())
         elif old is None or new is None or old.inputs != new.inputs:
-            is_large = old is not None and change.key in self._undecided and len(self._undecided) > LARGE_CHANGE
+            self._postponed.discard(change.key)
+            is_large = change.key in self._undecided and len(self._undecided) > LARGE_CHANGE
             if new is not None and new.may_write:
                 self.queue.add(change.key)
-            elif new is not None and is_large and not new.is_current:
-                # The manager grants a large change without plans, so a plan now would be stored for nothing.
+            elif old is not None and new is not None and is_large and old.generation != new.generation:
+                self._postponed.add(change.key)
                 self.queue.add_after(change.key, _GRANT_WAIT_S, lane=Lane.RETRY)
             else:
                 self.queue.add(change.key, lane=Lane.RETRY)
@@ -139,6 +154,7 @@ def _summarize(obj: JsonObject) -> ConfigSummary:
     has_slot = (grant.get("generation"), grant.get("state")) == (generation, "Granted") and not grant.get("needsSlot")
     return ConfigSummary(
         device=get_str(obj, "spec", "deviceRef", "name"),
+        generation=generation,
         phase=get_str(status, "phase"),
         is_current=status.get("observedGeneration") == generation and "attempt" not in status,
         awaits_grant=generation != grant.get("generation"),

@@ -43,6 +43,18 @@ def test_a_slot_without_a_plan_is_offered_once_and_not_for_long():
     assert set(fleet.reconcile()) == set(fleet.reconcile()) == {"PlanPending"}
 
 
+def test_slots_without_plans_stay_while_other_devices_of_the_commit_succeed():
+    fleet = build_fleet()
+    fleet.reconcile(lost=NAMES[1:])
+    fleet.report("sw000", "Applied")
+    fleet.reconcile(lost=NAMES[4:])
+    fleet.now += UNPLANNED_TIMEOUT
+    fleet.finish("sw001", "Applied")
+    assert fleet.reconcile(lost=NAMES[4:])[1:4] == ["Completed", "Admitted", "Admitted"]
+    fleet.now += UNPLANNED_TIMEOUT
+    assert fleet.reconcile(lost=NAMES[4:])[2:4] == ["PlanPending", "PlanPending"]
+
+
 def test_a_plan_that_needs_a_consent_returns_its_slot():
     fleet = build_fleet()
     fleet.reconcile()

@@ -173,6 +173,9 @@ def test_the_objects_of_a_large_change_are_read_when_they_get_a_grant_or_after_a
             await rig.declare(NTP, name=name, grant=False)
         await rig.grant(name=names[-1], state="Waiting", reason="PlanPending")
         await rig.wait_for_reason("PlanPending", name=names[-1], within_s=2)
+        for name in names[:3]:  # a manager that still decides is waited for
+            await rig.clock.sleep(20)
+            await rig.grant(name=name, state="Waiting", reason="PlanPending")
         assert (await rig.read_status(names[-2]))["observedGeneration"] == 1
         await rig.wait_for_reason("GrantPending", name=names[-2], within_s=60)
 
