@@ -51,6 +51,7 @@ from gitops_ctl.sync.apply.nulls import send_with_accepted_nulls
 from gitops_ctl.sync.apply.outage import OutageDetector
 from gitops_ctl.sync.apply.preview import ApplyPreview
 from gitops_ctl.sync.apply.unions import find_leftovers
+from gitops_ctl.sync.apply.width import APPLY_CONCURRENCY, compute_width
 from gitops_ctl.sync.desired.build import is_consented
 from gitops_ctl.sync.drift.diff import is_unchanged
 from gitops_ctl.sync.drift.ignored import keep_ignored_fields
@@ -67,9 +68,6 @@ from gitops_ctl.sync.model import (
     OwnerId,
 )
 from gitops_ctl.sync.prune.plan import get_propagation
-
-APPLY_CONCURRENCY: Final = 32
-"""Concurrent applies per wave: half of the client's limit, so that one slow Sync cannot starve the others."""
 
 NOT_SERVED_DELAYS_S: Final = (0.05, 0.1, 0.2, 0.4, 0.8)
 """Retry delays after a 404 for a discovered kind. Its endpoint appears some milliseconds after Established."""
@@ -126,9 +124,8 @@ async def apply_wave(
     target: ApplyTarget,
     on_result: Callable[[ApplyResult], None],
     outage: OutageDetector,
-    width: int = APPLY_CONCURRENCY,
 ) -> None:
-    """Apply a wave, `width` objects at a time, and pass each result to `on_result` as it completes.
+    """Apply a wave, several objects at a time, and pass each result to `on_result` as it completes.
 
     Once `target.should_continue` returns False, applies in flight finish and no more are started.
 
@@ -142,7 +139,7 @@ async def apply_wave(
             on_result(applied)
             await outage.record(transient=applied.transient)
 
-    await map_bounded(apply, actions, width=width)
+    await map_bounded(apply, actions, width=compute_width([action.desired.manifest for action in actions]))
 
 
 async def apply_one(action: ApplyAction, *, target: ApplyTarget) -> ApplyResult:

@@ -16,7 +16,8 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.documents.cel.health_sandbox import HealthSandbox
 from gitops_ctl.sync.apply.outage import OutageDetector
-from gitops_ctl.sync.apply.ssa import APPLY_CONCURRENCY, ApplyTarget, apply_wave, dry_run_wave
+from gitops_ctl.sync.apply.ssa import ApplyTarget, apply_wave, dry_run_wave
+from gitops_ctl.sync.apply.width import APPLY_CONCURRENCY
 from gitops_ctl.sync.desired.expiry import get_final_health, has_ttl
 from gitops_ctl.sync.desired.holds import evaluate_holds
 from gitops_ctl.sync.desired.order import CRD, order_applies

@@ -20,7 +20,7 @@ from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.resources import Resource
-from gitops_ctl.sync.apply.ssa import APPLY_CONCURRENCY
+from gitops_ctl.sync.apply.width import APPLY_CONCURRENCY
 from gitops_ctl.sync.desired.order import Deletion
 from gitops_ctl.sync.live.cluster import LiveCluster
 from gitops_ctl.sync.live.digest import build_view
