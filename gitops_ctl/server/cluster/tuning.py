@@ -1,13 +1,15 @@
 """Settings for a lasting control plane, which is idle most of the time.
 
 Memory: a Go program keeps about `GOGC` percent more than it uses, and the CPU time of its collections grows as that
-share shrinks. There is no `GOMEMLIMIT`, because a fleet that outgrew it would keep a program collecting.
+share shrinks. There is no `GOMEMLIMIT`, because a fleet that outgrew it would keep a program collecting. The
+API server spends half of its CPU on collections during a change of the fleet, so an operator's own `GOGC` is kept for it.
 
 CPU: an idle component spends it on waking up for hundreds of timers each second. On one core, the kernel may run them
 together (see `processes.ONE_CORE_ENVIRONMENT`). That is enough for the controller-manager. Every write waits for etcd
 and the API server, which are slower on one core of a busy machine, so they keep all cores.
 """
 
+import os
 from collections.abc import Mapping
 from typing import Final
 
@@ -32,4 +34,6 @@ They are still served, from etcd; their watches get no bookmarks, so a client li
 
 def get_lasting_environment(component: str) -> Mapping[str, str]:
     """Return the environment of a component."""
+    if component == "kube-apiserver" and "GOGC" in os.environ:
+        return {}
     return _ENVIRONMENTS.get(component, {"GOGC": "30"})
