@@ -193,6 +193,8 @@ async def scaling(what: str, report: Report, sizes: Sizes, directory: Path) -> N
 SCALING = {f"scaling-{what.lower().replace(' ', '-')}": partial(scaling, what) for what in USUAL_SIZES}
 SCALING["scaling-fleet-change"] = fleet_growth
 BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
+    # The longest comes first, so that a failure in it shows early.
+    "scaling-fleet-change": fleet_growth,
     "cold-configmaps": cold_maps,
     "cold-applications": cold_apps,
     "unit": large_sync,

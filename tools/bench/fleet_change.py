@@ -185,6 +185,7 @@ class Product:
     def _wait_until_in_sync(self) -> None:
         began = time.time()
         while sum(map(_is_enforced, self.server.list_objects(IOSXE_CONFIG.path()))) < len(self._ports):
+            time.sleep(len(self._ports) / 100)  # the list of a large fleet takes the API server seconds
             self._wait_until_idle(began)
 
 
