@@ -10,7 +10,7 @@ from typing import Final
 
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import BlockedError, Conflict, NotFound
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device, LeaseRef, MaintenanceSession, OperationRef, decode_device
@@ -77,7 +77,7 @@ async def release_for_upgrade(deps: NetworkWorkerDependencies, context: DeviceCo
 async def release_if_orphaned(deps: NetworkWorkerDependencies, context: DeviceContext) -> float | None:
     """Release the Lease if its holder is gone; otherwise the Node would stay guarded.
 
-    Nothing is read while the manager reports maintenance as ready.
+    Nothing is read while the manager reports maintenance as ready, or before it has reached the device.
 
     Returns:
         The seconds until the hold of a configuration write expires, if there is one.
@@ -88,7 +88,7 @@ async def release_if_orphaned(deps: NetworkWorkerDependencies, context: DeviceCo
     device = context.device
     if device is None or device.lock is not None or device.retired is not None or deps.read_only:
         return None
-    if is_true(device.status, names.MAINTENANCE_READY):
+    if is_true(device.status, names.MAINTENANCE_READY) or not get_objects(device.status, "conditions"):
         return None
     lease = await _fetch_lease(deps, context)
     if await lease.is_orphaned():

@@ -61,9 +61,12 @@ class WorkerReporter:
         return intervals.secrets_s if self._is_current(device, credentials) else intervals.worker_poll_s
 
     def _is_current(self, device: Device | None, credentials: DeviceCredentials) -> bool:
-        """Return True if the loaded revision is the desired one; if not, Secrets or Pods are changing."""
+        """Return False while Secrets or Pods are changing.
+
+        A device that the manager has not reached yet is no reason to poll: in a new fleet, that would hold it up.
+        """
         desired = device.network_worker_revision if device is not None else None
-        return desired is not None and desired.desired == credentials.revision and not credentials.problem
+        return (desired is None or desired.desired == credentials.revision) and not credentials.problem
 
     async def _write(self, device: Device, credentials: DeviceCredentials) -> None:
         stored = get_object(device.status, "workerReport")

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from tests.support.devices.access.workers import PASSWORD, WorkerHarness, in_planes
-from tests.support.devices.nodes.harness import SECRETS
+from tests.support.devices.nodes.harness import DEVICES, SECRETS
 
 
 def test_a_rotated_secret_is_loaded_immediately_and_proved_by_both_workers(tmp_path: Path) -> None:
@@ -42,6 +42,25 @@ def test_secrets_are_read_by_name_and_only_those_that_devices_name(tmp_path: Pat
         await planes.network()
         await planes.harness.ready()
         assert set(planes.secret_reads) == {"access-1-login", "access-2-login"}
+
+    in_planes(tmp_path, scenario)
+
+
+def test_a_device_that_the_manager_has_not_reached_causes_no_polling(tmp_path: Path) -> None:
+    async def scenario(planes: WorkerHarness) -> None:
+        await planes.switch()
+        await planes.network()
+        await planes.harness.stop()
+        await planes.switch("access-2", number=2)
+        await planes.harness.clock.sleep(30)
+        reads, calls = planes.secret_reads.count("access-2-login"), planes.equipment.client.calls
+        leases = {key: count for key, count in calls.items() if "leases" in str(key)}
+        await planes.harness.admin.patch_merge(f"{DEVICES}/access-2", {"metadata": {"annotations": {"rack": "7"}}})
+        await planes.harness.clock.sleep(120)
+        assert planes.secret_reads.count("access-2-login") == reads
+        assert {key: count for key, count in calls.items() if "leases" in str(key)} == leases
+        await planes.harness.start()
+        await planes.harness.until(lambda: planes.status("networkWorkerRevision", "access-2"), what="it is reached")
 
     in_planes(tmp_path, scenario)
 
