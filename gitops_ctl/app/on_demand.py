@@ -94,7 +94,13 @@ async def wait_for_object(
     exists = asyncio.Event()
     # The first object of a list is enough, so signal while it is trimmed and not when the whole list is cached.
     informer: Informer[None] = Informer(
-        client, resource, trim=lambda _obj: exists.set(), namespace=namespace, timing=timing, metadata_only=True
+        client,
+        resource,
+        trim=lambda _obj: exists.set(),
+        namespace=namespace,
+        timing=timing,
+        metadata_only=True,
+        page_size=10,  # one object is enough, and the server decodes each of a page whole
     )
     async with run_informers(informer):
         await exists.wait()

@@ -10,7 +10,7 @@ import re
 import socket
 from collections import Counter
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final, Self
@@ -28,6 +28,12 @@ from gitops_ctl.kube.errors import Gone, Unauthenticated, WebhookFailed, classif
 
 CONNECT_S: Final = 5.0
 CONCURRENCY: Final = 64
+FLEET_CONCURRENCY: Final = 8
+"""For a process that can keep the API server busy for minutes.
+
+The server shares its CPU equally among all requests and the one task that fills each watch cache. With more requests
+that cache falls behind. Then each write starts from an outdated object and is done twice, and watches expire.
+"""
 """Maximum number of concurrent requests per client, not counting watches."""
 REQUEST_S: Final = 30.0
 BODY_LIMIT_BYTES: Final = 4 * 1024 * 1024
@@ -239,10 +245,12 @@ class HttpTransport:
         return await self.config.credentials.renew(now_s=self.clock.boot_s(), used=used)
 
     async def _send_once(self, request: ApiRequest, authorization: str) -> bytes:
-        async with self._slots:
+        resource = parse_resource(request.path)
+        # Events are sent one at a time. If each waited for a slot, they would fall behind and be dropped.
+        async with nullcontext() if resource == "events" else self._slots:
             if request.method != "GET":
                 self._require_leader()  # check last: leadership may have been lost while waiting for a slot or a retry
-            self.calls[request.verb, parse_resource(request.path)] += 1
+            self.calls[request.verb, resource] += 1
             with self._translate_errors(request):
                 async with self._open(self._requests, request, authorization) as response:
                     data = await read_capped(response, limit_bytes=request.limit_bytes)

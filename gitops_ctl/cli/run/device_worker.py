@@ -26,6 +26,7 @@ from gitops_ctl.devices.model.identity import WorkerShare
 from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
+from gitops_ctl.kube.request import CONCURRENCY, FLEET_CONCURRENCY
 from gitops_ctl.kube.telemetry.device_worker_metrics import DeviceMetrics
 from gitops_ctl.kube.telemetry.endpoints import Endpoints, build_health_app, build_metrics_app
 from gitops_ctl.kube.telemetry.logs import get_logger
@@ -168,7 +169,8 @@ async def run_worker(settings: DeviceWorkerSettings) -> int:
     gc.set_threshold(_GC_THRESHOLD)
     shutdown = watch_shutdown_signals()
     config = await load_cluster(settings.kubeconfig, settings.context, allow_exec=False)
-    async with KubeClient(config, component=f"device-worker-{settings.plane}") as client:
+    concurrency = FLEET_CONCURRENCY if settings.plane == "network" else CONCURRENCY
+    async with KubeClient(config, component=f"device-worker-{settings.plane}", concurrency=concurrency) as client:
         metrics = DeviceMetrics(requests=lambda: client.calls)
         context = await run_unless_shutdown(
             shutdown, step=device_worker.build_worker_context(client, settings, counted=metrics.count)

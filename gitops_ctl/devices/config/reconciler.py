@@ -32,7 +32,8 @@ OVERDUE_AFTER_S: Final = 600.0
 _RESYNC_S: Final = 300.0
 _BUSY_RESYNC_S: Final = 30.0
 _RETRY_S: Final = 0.2
-_CONCURRENT_WRITES: Final = 16
+_CONCURRENT_WRITES: Final = 4
+"""See `kube.request.FLEET_CONCURRENCY`."""
 
 _Entries = Mapping[NamespacedName, CacheEntry[CachedConfig]]
 

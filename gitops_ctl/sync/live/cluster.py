@@ -144,6 +144,7 @@ class LiveCluster:
             trim=lambda obj: self._trim(group_kind, obj),
             selector=LABEL_OWNER,
             timing=self._timing,
+            page_size=100,  # a busy server cannot send 500 large objects within the time limit of a page
         )
         informer.add_handler(lambda change: self._on_cache_change(group_kind, change))
         informer.on_lost = lambda: self._on_informer_lost(resource.gvk)

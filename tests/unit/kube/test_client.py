@@ -287,18 +287,21 @@ async def test_find_tells_a_missing_object_from_a_missing_kind(server: KubeServe
         await client.find("/apis/example.net/v1/things/a")
 
 
-async def test_no_more_requests_than_the_limit_are_in_flight(server: KubeServer) -> None:
+async def test_no_more_requests_than_the_limit_are_in_flight_besides_events(server: KubeServer) -> None:
     released = asyncio.Event()
+    events = "/apis/events.k8s.io/v1/namespaces/default/events"
     server.on("GET", PATH, hang(released))
+    server.on("POST", events, reply(201, {}))
     async with KubeClient(server.config(), component="test", concurrency=3) as client:
         calls = [asyncio.create_task(client.get(PATH)) for _ in range(10)]
         async with asyncio.timeout(5):
             while len(server.requests) < 3:
                 await asyncio.sleep(0.001)
         assert client.calls["get", "configmaps"] == 3
+        await client.create(events, {})  # waits for none of them
         released.set()
         await asyncio.gather(*calls)
-    assert len(server.requests) == 10
+    assert len(server.requests) == 11
 
 
 @pytest.mark.parametrize(
