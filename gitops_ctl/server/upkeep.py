@@ -7,7 +7,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.server.certificates import is_renewal_due
 from gitops_ctl.server.cluster.control_plane import build_client
 from gitops_ctl.server.cluster.encryption import encrypt_stored_secrets
-from gitops_ctl.server.cluster.store import open_store
+from gitops_ctl.server.cluster.store import StoreStatus, open_store
 from gitops_ctl.server.processes import rotate_log
 from gitops_ctl.server.state import SystemDirectory
 
@@ -19,6 +19,7 @@ class Upkeep:
 
     def __init__(self, directory: SystemDirectory, *, url: str, clock: Clock, log: Callable[[str], None]) -> None:
         self._directory, self._url, self._clock, self._log = directory, url, clock, log
+        self._store_status: StoreStatus | None = None
 
     async def rotate_logs(self) -> None:
         """Run until cancelled. The API server rotates its audit log itself."""
@@ -48,7 +49,8 @@ class Upkeep:
         directory = self._directory
         async with open_store(directory) as store:
             status = await store.fetch_status()
-            if status.is_full or status.is_fragmented:
+            earlier, self._store_status = self._store_status, status
+            if status.needs_shrinking(earlier):
                 await store.shrink(drop_history=status.is_full)
                 self._log(f"etcd shrank from {status.size} to {(await store.fetch_status()).size} bytes")
             if not directory.encryption_marker.exists():

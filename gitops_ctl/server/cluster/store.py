@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 QUOTA_BYTES: Final = 8 * 1024**3
 SNAPSHOT_ENTRIES: Final = 1000
 _MIN_WASTE_BYTES: Final = 64 * 1024**2
+_QUIET_WRITES: Final = 300
 _PADDING_BYTES: Final = 512 * 1024
 _BATCH: Final = 50
 
@@ -41,6 +42,11 @@ class StoreStatus:
     def is_fragmented(self) -> bool:
         """True if most of the file is free pages, which compaction leaves and only a defragmentation returns."""
         return self.size - self.in_use > max(self.in_use, _MIN_WASTE_BYTES)
+
+    def needs_shrinking(self, minute_ago: "StoreStatus | None") -> bool:
+        """Free pages wait for a quiet minute: on a busy machine, etcd stops for so long that the manager's Lease ends."""
+        is_quiet = minute_ago is not None and int(self.revision) - int(minute_ago.revision) < _QUIET_WRITES
+        return self.is_full or (self.is_fragmented and is_quiet)
 
 
 class Store:

@@ -154,6 +154,12 @@ def test_etcd_is_defragmented_when_that_frees_much(size, in_use, is_due):
     assert StoreStatus(size * MIB, in_use * MIB, "1", ()).is_fragmented is is_due
 
 
+@pytest.mark.parametrize(("writes", "alarms", "is_due"), [(50, (), True), (800, (), False), (800, ({},), True)])
+def test_a_busy_etcd_is_defragmented_only_when_it_is_full(writes, alarms, is_due):
+    before = StoreStatus(100 * MIB, 10 * MIB, "1000", ())
+    assert replace(before, revision=str(1000 + writes), alarms=alarms).needs_shrinking(before) is is_due
+
+
 async def test_each_problem_is_found(tmp_path):
     directory = SystemDirectory(tmp_path)
     statuses = {
