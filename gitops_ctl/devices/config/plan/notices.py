@@ -12,6 +12,8 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.model import LARGE_CHANGE, SLOT_REASONS, ConfigState, GrantReason
 
 PERIOD_S: Final = 10.0
+BATCH: Final = 64
+"""The most notices in one reconcile. No slot is granted meanwhile, and a change that only paused need not pay for all."""
 _FAST_STEPS: Final = 24
 """With this many new specs and other grants in one period, the notices wait for another."""
 _WAITS: Final = frozenset(
@@ -43,12 +45,13 @@ class NoticeDelay:
             self.until_s, self._steps = now_s + PERIOD_S, 0
         elif is_over and not is_many:
             self.until_s = None
-        if self.until_s is None or now_s >= self.until_s:
+        if self.until_s is None:
             return grants
-        held = {(key, grant.generation) for key, grant in grants.items() if key not in others}
+        notices = [(key, grant) for key, grant in grants.items() if key not in others]
+        held = {(key, grant.generation) for key, grant in notices}
         self._steps += len(others) + len(held - self._held)
         self._held = held
-        return others
+        return others if now_s < self.until_s else others | dict(notices[:BATCH])
 
 
 def _is_notice(config: ConfigState, grant: Grant) -> bool:

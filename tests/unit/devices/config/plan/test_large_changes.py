@@ -7,7 +7,7 @@ import pytest
 from gitops_ctl.api.cisco.iosxe_config_status import Grant
 from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.plan.fleet import UNPLANNED_TIMEOUT
-from gitops_ctl.devices.config.plan.notices import PERIOD_S, NoticeDelay
+from gitops_ctl.devices.config.plan.notices import BATCH, PERIOD_S, NoticeDelay
 from tests.support.devices.config.fleet import SECOND, Fleet, a_plan, a_policy, key
 
 NAMES = [f"sw{number:03}" for number in range(100)]
@@ -83,6 +83,15 @@ def test_waits_are_announced_once_the_change_moves_slowly(admitted, periods):
     assert select(delay, fleet, waits, (periods - 1) * PERIOD_S) == set()
     assert select(delay, fleet, waits, periods * PERIOD_S) == set(waits)
     assert (select(delay, fleet, {}, periods * PERIOD_S), delay.until_s) == (set(), None)
+
+
+def test_waits_are_announced_in_batches_and_held_again_when_the_change_goes_on():
+    fleet, delay = build_fleet(100), NoticeDelay()
+    waits = dict.fromkeys(NAMES[30:], WAITING)
+    assert select(delay, fleet, waits, 0.0) == select(delay, fleet, waits, PERIOD_S) == set()
+    assert select(delay, fleet, waits, 2 * PERIOD_S) == set(NAMES[30 : 30 + BATCH])
+    select(delay, fleet, dict.fromkeys(NAMES[:30], ADMITTED) | waits, 2 * PERIOD_S)
+    assert select(delay, fleet, waits, 2 * PERIOD_S) == set()
 
 
 def test_a_withdrawal_a_halt_and_new_terms_are_never_held_back():
