@@ -125,8 +125,9 @@ class ConfigReconciler:
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Reconcile one object and return the seconds until its next check."""
-        if not self._deps.devices.is_ready:
-            return _STARTUP_POLL_S
+        # A requeue would put an interrupted write behind the routine checks of the whole fleet.
+        while not self._deps.devices.is_ready and not self._stopped.is_set():
+            await self._deps.worker.clock.sleep(_STARTUP_POLL_S)
         with ExitStack() as turn:
             await self._checks.acquire()
             turn.callback(self._checks.release)

@@ -10,6 +10,7 @@ from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.worker import planner
 from gitops_ctl.devices.config.worker.reconciler import MAX_CONCURRENT_CHECKS
 from gitops_ctl.devices.config.worker.status import FREE_REPAIRS
+from gitops_ctl.devices.worker.network.worker import NetworkWorker
 from gitops_ctl.lab.simulators.iosxe.state import new_device, new_member
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
 from tests.support.devices.config.worker import COMMIT, CONFIGS, build_vlans, find_condition, run_with_worker
@@ -178,6 +179,25 @@ def test_the_objects_of_a_large_change_are_read_when_they_get_a_grant_or_after_a
             await rig.grant(name=name, state="Waiting", reason="PlanPending")
         assert (await rig.read_status(names[-2]))["observedGeneration"] == 1
         await rig.wait_for_reason("GrantPending", name=names[-2], within_s=60)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_after_a_slow_start_a_granted_write_comes_before_the_routine_checks(tmp_path, monkeypatch):
+    async def scenario(rig):
+        names = [f"part-{number:02}" for number in range(3 * MAX_CONCURRENT_CHECKS)]
+        for name in names:
+            await rig.declare({}, name=name)
+        await rig.wait_for_reason("InSync", name=names[-1])
+        await rig.stop()
+        await rig.declare(NTP, name=names[-1])
+        ready_s = rig.clock.boot_s() + 20.01
+        monkeypatch.setattr(NetworkWorker, "is_ready", property(lambda _: rig.clock.boot_s() >= ready_s))
+        rig.points.clear()
+        rig.on_point = lambda _: rig.delays.update({"get-config": 0.1})
+        rig.start()
+        await rig.wait_for_reason("InSync", name=names[-1], within_s=60)
+        assert rig.points[: rig.points.index("before edit-config")].count("before connect") <= MAX_CONCURRENT_CHECKS + 2
 
     run_with_worker(tmp_path, scenario)
 
