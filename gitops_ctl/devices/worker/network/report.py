@@ -39,6 +39,8 @@ class WorkerReporter:
         self._deps = deps
         self._context = context
         self._cached = cached
+        # All devices are read at the start. Later bursts of that size would hold up writes under a rollback timer.
+        self._first_share = 0.5 + 0.5 * deps.client.draw()
 
     @property
     def _uid(self) -> str:
@@ -57,8 +59,10 @@ class WorkerReporter:
             await self._write(device, credentials)
         if unreadable is not None:
             raise unreadable
-        intervals = self._deps.intervals
-        return intervals.secrets_s if self._is_current(device, credentials) else intervals.worker_poll_s
+        if not self._is_current(device, credentials):
+            return self._deps.intervals.worker_poll_s
+        share, self._first_share = self._first_share, 1.0
+        return self._deps.intervals.secrets_s * share
 
     def _is_current(self, device: Device | None, credentials: DeviceCredentials) -> bool:
         """Return False while Secrets or Pods are changing.

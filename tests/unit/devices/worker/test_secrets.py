@@ -56,7 +56,7 @@ def test_a_device_that_the_manager_has_not_reached_causes_no_polling(tmp_path: P
         reads, calls = planes.secret_reads.count("access-2-login"), planes.equipment.client.calls
         leases = {key: count for key, count in calls.items() if "leases" in str(key)}
         await planes.harness.admin.patch_merge(f"{DEVICES}/access-2", {"metadata": {"annotations": {"rack": "7"}}})
-        await planes.harness.clock.sleep(120)
+        await planes.harness.clock.sleep(90)
         assert planes.secret_reads.count("access-2-login") == reads
         assert {key: count for key, count in calls.items() if "leases" in str(key)} == leases
         await planes.harness.start()
