@@ -12,6 +12,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, get_condition
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.devices.model.names import ROLLOUT_ENDED_PHASES
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade, find_unused
 from gitops_ctl.devices.upgrades.drain.model import TIMED_OUT
 from gitops_ctl.devices.upgrades.evaluate.activation import build_receipt_reference
@@ -102,7 +103,7 @@ def build_cancel(live: LiveRollout, declared: JsonObject, *, reason: str) -> Jso
 
 
 def _require_open(live: LiveRollout) -> None:
-    if live.phase in ("Succeeded", "Failed", "Cancelled"):
+    if live.phase in ROLLOUT_ENDED_PHASES:
         raise live.state_error(f"is {live.phase} and cannot be paused or resumed")
 
 

@@ -7,6 +7,7 @@ from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.model.names import ROLLOUT_ENDED_PHASES
 
 _PARTS: Final = {
     "startTime": ("prepares", "#8c959f"),
@@ -20,7 +21,6 @@ _FAILED: Final = ("failed", "#82071e")
 _CANCELLED: Final = ("cancelled", "#57606a")
 _FAILED_STEPS: Final = frozenset({"Failed", "PreflightFailed", "ValidationFailed", "RolledBack", "RebootTimeout"})
 _END: Final = "completionTime"
-_OVER: Final = frozenset({"Succeeded", "Failed", "Cancelled"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,7 +117,7 @@ def _bars(device: JsonObject, now: datetime | None) -> Iterator[_Bar]:
 def _soak_bar(device: JsonObject, ended: datetime | None, now: datetime | None) -> _Bar | None:
     """Return the bar from the upgrade's end to the target's end. It is green only if nothing failed."""
     phase = get_str(device, "phase")
-    until = _parse_time(get_str(device, "since")) if phase in _OVER else now
+    until = _parse_time(get_str(device, "since")) if phase in ROLLOUT_ENDED_PHASES else now
     if ended is None or until is None or until <= ended:
         return None
     if phase in ("Failed", "Blocked") or get_str(device, "step") in _FAILED_STEPS:

@@ -193,6 +193,7 @@ ACTIVATION_FIELDS: Final = (
     *("protocol", "campaignUID", "planHash", "receipts", "notBefore", "notAfter", "approvedBy", "approvedAt"),
 )  # hash input of an activation approval, in this order
 ACTIVATION_RECEIPT_FIELDS: Final = ("deviceUID", "upgradeUID", "receiptHash")  # hash input, in this order
+ROLLOUT_ENDED_PHASES: Final = ("Succeeded", "Failed", "Cancelled")  # a rollout starts nothing more in these
 
 
 def service_account_username(namespace: str, service_account: str) -> str:

@@ -29,7 +29,7 @@ def find_upgrade_blocker(upgrade: JsonObject) -> str:
 
 def find_rollout_blocker(rollout: JsonObject) -> str:
     """Return a message if the rollout may still start an upgrade."""
-    has_ended = get_str(rollout, "status", "phase") in ("Succeeded", "Failed", "Cancelled")
+    has_ended = get_str(rollout, "status", "phase") in names.ROLLOUT_ENDED_PHASES
     return "" if has_ended else f"{format_object('IOSXESoftwareRollout', rollout)} has not ended"
 
 

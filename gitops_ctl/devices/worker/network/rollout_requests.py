@@ -13,8 +13,6 @@ from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S, freshness
 from gitops_ctl.devices.model.network_gate import NetworkRules
 from gitops_ctl.devices.model.upgrade import INSTALL_S, PREPARE_ONLY, TERMINAL, Upgrade, decode_upgrade
 
-ENDED_PHASES: Final = ("Succeeded", "Failed", "Cancelled")
-"""Phases in which a rollout starts nothing more."""
 SETTLED_PHASES: Final = ("Succeeded", "Cancelled")
 """Phases with nothing left to settle. A failed rollout still needs samples to settle its claims."""
 
@@ -134,7 +132,7 @@ def _build_request(
         return None
     activates = "activationApproval" in get_object(rollout, "spec")
     phase = get_str(rollout, "status", "phase")
-    has_ended = phase in ENDED_PHASES and not (activates and phase == "Succeeded")
+    has_ended = phase in names.ROLLOUT_ENDED_PHASES and not (activates and phase == "Succeeded")
     if has_ended or (uid, device_uid, activates) in started:
         return None
     source, spec_plan = get_object(targets[0], "source"), get_object(rollout, "spec", "plan")
@@ -181,7 +179,7 @@ def find_unsupported_call(device_uid: str, running: str, upgrades: Iterable[Json
 
 def list_sources_in_use(rollouts: Iterable[JsonObject]) -> frozenset[tuple[str, str, str]]:
     """Return the URL, SHA-256 and Secret UID of each image source of an unfinished rollout."""
-    running = [rollout for rollout in rollouts if get_str(rollout, "status", "phase") not in ENDED_PHASES]
+    running = [rollout for rollout in rollouts if get_str(rollout, "status", "phase") not in names.ROLLOUT_ENDED_PHASES]
     targets = (target for rollout in running for target in get_objects(rollout, "status", "frozenPlan", "targets"))
     return frozenset(_get_source_key(get_object(target, "source")) for target in targets)
 
@@ -195,7 +193,7 @@ def list_ended_rollouts(rollouts: Iterable[JsonObject]) -> frozenset[str]:
     return frozenset(
         get_str(rollout, "metadata", "uid")
         for rollout in rollouts
-        if get_str(rollout, "status", "phase") in ENDED_PHASES
+        if get_str(rollout, "status", "phase") in names.ROLLOUT_ENDED_PHASES
     )
 
 
