@@ -41,6 +41,7 @@ class WorkerReporter:
         self._cached = cached
         # All devices are read at the start. Later bursts of that size would hold up writes under a rollback timer.
         self._first_share = 0.5 + 0.5 * deps.client.draw()
+        self._unreported_s = 0.0
 
     @property
     def _uid(self) -> str:
@@ -59,18 +60,19 @@ class WorkerReporter:
             await self._write(device, credentials)
         if unreadable is not None:
             raise unreadable
-        if not self._is_current(device, credentials):
-            return self._deps.intervals.worker_poll_s
-        share, self._first_share = self._first_share, 1.0
-        return self._deps.intervals.secrets_s * share
+        return self._plan_next_run(device, credentials)
 
-    def _is_current(self, device: Device | None, credentials: DeviceCredentials) -> bool:
-        """Return False while Secrets or Pods are changing.
-
-        A device that the manager has not reached yet is no reason to poll: in a new fleet, that would hold it up.
-        """
+    def _plan_next_run(self, device: Device | None, credentials: DeviceCredentials) -> float:
+        intervals = self._deps.intervals
         desired = device.network_worker_revision if device is not None else None
-        return (desired is None or desired.desired == credentials.revision) and not credentials.problem
+        if credentials.problem or (desired is not None and desired.desired != credentials.revision):
+            return intervals.worker_poll_s  # Secrets or Pods are changing
+        if desired is None:
+            # Nobody reports a changed Secret yet, but a new fleet that polled at full rate would hold up the manager.
+            self._unreported_s = min(4 * self._unreported_s or intervals.worker_poll_s, intervals.secrets_s)
+            return self._unreported_s
+        share, self._first_share = self._first_share, 1.0
+        return intervals.secrets_s * share
 
     async def _write(self, device: Device, credentials: DeviceCredentials) -> None:
         stored = get_object(device.status, "workerReport")

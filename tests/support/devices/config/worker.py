@@ -141,6 +141,10 @@ class ConfigRig:
         spec["credentialSecretRef"] = {"name": "login"}
         await self.admin.create(DEVICES, _build("cisco.vk/v1alpha1", "CiscoDevice", DEVICE, spec=spec))
         await self.admin.create(LEASES, _build("coordination.k8s.io/v1", "Lease", LEASE.rpartition("/")[2], spec={}))
+        # Whoever creates the Lease has also written conditions.
+        bound = {"type": "NodeIdentityReady", "status": "True", "reason": "UIDBound", "message": ""}
+        status = {"conditions": [{**bound, "lastTransitionTime": "2026-01-01T00:00:00Z"}]}
+        await self.admin.patch_merge(f"{DEVICES}/{DEVICE}", {"status": status}, subresource="status")
 
     # The worker
 

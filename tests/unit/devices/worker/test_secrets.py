@@ -46,7 +46,7 @@ def test_secrets_are_read_by_name_and_only_those_that_devices_name(tmp_path: Pat
     in_planes(tmp_path, scenario)
 
 
-def test_a_device_that_the_manager_has_not_reached_causes_no_polling(tmp_path: Path) -> None:
+def test_a_device_that_the_manager_has_not_reached_causes_few_requests(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
         await planes.network()
@@ -57,7 +57,7 @@ def test_a_device_that_the_manager_has_not_reached_causes_no_polling(tmp_path: P
         leases = {key: count for key, count in calls.items() if "leases" in str(key)}
         await planes.harness.admin.patch_merge(f"{DEVICES}/access-2", {"metadata": {"annotations": {"rack": "7"}}})
         await planes.harness.clock.sleep(90)
-        assert planes.secret_reads.count("access-2-login") == reads
+        assert planes.secret_reads.count("access-2-login") == reads + 1
         assert {key: count for key, count in calls.items() if "leases" in str(key)} == leases
         await planes.harness.start()
         await planes.harness.until(lambda: planes.status("networkWorkerRevision", "access-2"), what="it is reached")
