@@ -32,7 +32,7 @@ FLEET_CONCURRENCY: Final = 8
 """For a process that can keep the API server busy for minutes.
 
 The server shares its CPU equally among all requests and the one task that fills each watch cache. With more requests
-that cache falls behind. Then each write starts from an outdated object and is done twice, and watches expire.
+that cache falls behind, watches expire, and the lists that replace them add to the load.
 """
 """Maximum number of concurrent requests per client, not counting watches."""
 REQUEST_S: Final = 30.0
