@@ -28,13 +28,13 @@ from gitops_ctl.kube.errors import Gone, Unauthenticated, WebhookFailed, classif
 
 CONNECT_S: Final = 5.0
 CONCURRENCY: Final = 64
+"""Maximum number of concurrent requests per client, not counting watches and Events."""
 FLEET_CONCURRENCY: Final = 8
 """For a process that can keep the API server busy for minutes.
 
 The server shares its CPU equally among all requests and the one task that fills each watch cache. With more requests
 that cache falls behind, watches expire, and the lists that replace them add to the load.
 """
-"""Maximum number of concurrent requests per client, not counting watches."""
 REQUEST_S: Final = 30.0
 BODY_LIMIT_BYTES: Final = 4 * 1024 * 1024
 ATTEMPTS: Final = 5
