@@ -100,7 +100,7 @@ faults: test-tools .venv/.synced
 	@$(BIN)/python -m tools.peers --beside $(BIN)/python -m tools.faults
 
 bench: .venv/.synced
-	@$(BIN)/python -m tools.peers
+	@$(BIN)/python -m tools.peers --quick
 	@$(BIN)/python -m tools.bench
 
 soak: test-tools .venv/.synced
