@@ -12,11 +12,11 @@ from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.device import Device, decode_device
+from gitops_ctl.devices.model.graph import GRAPH_KEY, DeclaredGraph, parse_graph
 from gitops_ctl.devices.model.health import is_in_fleet
 from gitops_ctl.devices.model.names import POLICY_KEY
 from gitops_ctl.devices.model.policy.evaluate import parse_policy
 from gitops_ctl.devices.upgrades.graph.compare import GraphReport, Severity, compare_graph
-from gitops_ctl.devices.upgrades.graph.declared import GRAPH_KEY, DeclaredGraph, parse_graph
 from gitops_ctl.kube.resources import DEVICE
 
 EXIT_UNKNOWN: Final = 1

@@ -14,7 +14,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_objects, get_str
 from gitops_ctl.devices.model.device import Device
-from gitops_ctl.devices.upgrades.graph.declared import DeclaredGraph, DeclaredLink, PeerMapping
+from gitops_ctl.devices.model.graph import DeclaredGraph, DeclaredLink, PeerMapping
 
 _INTERFACE: Final = re.compile(r"([a-z-]*)\s*(.*)", re.DOTALL)
 _CLOCK_SKEW_S: Final = 30

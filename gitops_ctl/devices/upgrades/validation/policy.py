@@ -11,7 +11,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.upgrades.graph.declared import GRAPH_KEY, parse_graph
+from gitops_ctl.devices.model.graph import GRAPH_KEY, parse_graph
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
