@@ -66,7 +66,12 @@ test: .venv/.synced
 	@$(BIN)/python -m tools.peers --quick --beside $(PYTEST) -n 3 $(SPREAD) -m 'not soak' --tier quick
 
 test-slow: test-tools .venv/.synced
+ifeq ($(shell id -u),0)
 	@$(BIN)/python -m tools.peers --beside $(PYTEST) -n 4 $(SPREAD) -m 'not soak' --tier slow
+else
+	@$(BIN)/python -m tools.peers --beside $(PYTEST) -n 4 $(SPREAD) -m 'not soak and not root' --tier slow
+	@echo 'not run: the test with FRR routers in network namespaces. It needs root'
+endif
 
 test-newest: test-tools .venv/.synced
 	@$(PYTEST) -n 4 $(SPREAD) -m 'not soak' --tier newest
@@ -124,7 +129,7 @@ ifneq ($(YANG)$(NAC)$(if $(CONTROLLERS),,required),)
 	@GITOPS_CTL_YANG="$$(realpath '$(YANG)')" GITOPS_CTL_NAC="$$(realpath '$(NAC)')" $(if $(YANG_OPER),GITOPS_CTL_YANG_OPER='$(abspath $(YANG_OPER))') \
 		$(if $(RELEASES),GITOPS_CTL_YANG_RELEASES='$(abspath $(RELEASES))') \
 		$(PYTEST) -n 2 $(SPREAD) tests/conformance -m 'not soak' --ignore tests/conformance/controllers $(if $(YANG_OPER),,--ignore tests/conformance/test_operational.py) \
-		$(if $(RELEASES),,--ignore tests/conformance/test_releases.py)
+		$(if $(RELEASES),,--ignore tests/conformance/test_releases.py --ignore tests/conformance/test_health.py)
 endif
 
 docs: .venv/.synced

@@ -47,6 +47,7 @@ nav:
       - howto/device-access.md
       - howto/onboard.md
       - howto/configure-devices.md
+      - howto/network-checks.md
       - howto/review-device-changes.md
       - howto/web-view.md
       - explanation/device-configuration.md

@@ -41,6 +41,7 @@ if [ "$MODE" = test-tools ]; then
     need ssh openssh-client openssh-clients openssh-client openssh
     need sshd openssh-server openssh-server openssh-server openssh
     need promtool prometheus golang-github-prometheus prometheus prometheus
+    [ "$(id -u)" != 0 ] || need vtysh frr frr frr frr
     need npm npm npm npm node
     command -v chromium-browser >/dev/null 2>&1 || need chromium chromium chromium chromium chromium
     need chromedriver chromium-driver chromedriver chromium-chromedriver chromedriver

@@ -37,6 +37,8 @@ ANNOTATION_ALLOW_MANAGEMENT_CHANGE: Final = f"{CONFIG_GROUP}/allow-management-ch
 
 The value is the digest of the plan.
 """
+ANNOTATION_ALLOW_OUTSIDE_WINDOW: Final = f"{CONFIG_GROUP}/allow-outside-window"
+"""On an IOSXEConfig: the digest of a spec that may be written while the windows of its Sync are closed."""
 ANNOTATION_ALLOW_HALTED_CHANGE: Final = f"{CONFIG_GROUP}/allow-halted-change"
 """On an IOSXEConfig: consent to write a change that failed on another device; the value is the digest of the halt."""
 
@@ -118,6 +120,7 @@ CONSENT_ANNOTATIONS: Final = frozenset(
         ANNOTATION_ALLOW_MASS_REMOVAL,
         ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
         ANNOTATION_ALLOW_HALTED_CHANGE,
+        ANNOTATION_ALLOW_OUTSIDE_WINDOW,
     }
 )
 """Annotations that carry a consent."""

@@ -6,6 +6,7 @@
 from collections.abc import Mapping
 from dataclasses import replace
 
+from gitops_ctl.api.names import ANNOTATION_ALLOW_OUTSIDE_WINDOW, CONFIG_GROUP
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -221,10 +222,18 @@ async def _plan(context: ReconcileContext) -> SyncPlan:
 
 
 def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan) -> SyncPlan:
-    """Drop the applies while the window is closed. The Sync's own document is exempt, so a commit can open it."""
+    """Drop the applies while the window is closed. The Sync's own document is exempt, so a commit can open it.
+
+    So is a device's configuration with a consent. Whether that is for this spec is checked when the write is granted.
+    """
     if not context.window.closed:
         return planned
-    own = tuple(action for action in planned.applies if action.id == get_sync_id(context.request.sync))
+    own = tuple(
+        action
+        for action in planned.applies
+        if action.id == get_sync_id(context.request.sync)
+        or (action.id.group == CONFIG_GROUP and ANNOTATION_ALLOW_OUTSIDE_WINDOW in action.desired.consents)
+    )
     # An existing object with the mode IfNotPresent is in no Inventory, so it is planned again and again.
     is_applied = context.request.sync.status.last_applied_revision == context.request.revision.commit
     due = [action for action in planned.applies if not (is_applied and action.desired.mode is ApplyMode.IF_NOT_PRESENT)]

@@ -669,7 +669,7 @@ spec:
                             routingDomain:
                               maxLength: 256
                               type: string
-                              description: Routing domain of the adjacency. Not set by gitops-ctl.
+                              description: VRF of a routing neighbor; absent for the global table.
                             state:
                               maxLength: 63
                               type: string
@@ -807,7 +807,7 @@ spec:
                             routingDomain:
                               maxLength: 256
                               type: string
-                              description: Routing domain of the adjacency. Not set by gitops-ctl.
+                              description: VRF of a routing neighbor; absent for the global table.
                             state:
                               maxLength: 63
                               type: string

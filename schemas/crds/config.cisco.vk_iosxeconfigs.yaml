@@ -167,10 +167,81 @@ spec:
                   rule: duration(self) >= duration('30s') && duration(self) <= duration('24h')
               confirmTimeoutSeconds:
                 default: 120
-                description: The device rolls back a commit that is not confirmed within this time.
+                description: The device rolls back a commit that is not confirmed within this time, plus the time of the checks.
                 maximum: 3600
                 minimum: 120
                 type: integer
+              checks:
+                description: How the device's neighbors and interfaces are compared before and after a write.
+                properties:
+                  mode:
+                    default: report
+                    description: '`undo` takes back a change that loses something, `report` only reports the loss, `skip`
+                      reads nothing.'
+                    enum:
+                    - undo
+                    - report
+                    - skip
+                    type: string
+                  settleSeconds:
+                    maximum: 480
+                    minimum: 1
+                    type: integer
+                    description: Time between the write and the comparison. Defaults to the longest hold time of the device's
+                      neighbors.
+                  ignore:
+                    description: Neighbors and interfaces that may be lost. An interface includes the neighbors that the device
+                      reports on it.
+                    items:
+                      maxLength: 100
+                      minLength: 1
+                      pattern: ^[^\x00-\x20\x7f]+$
+                      type: string
+                    maxItems: 256
+                    type: array
+                  expect:
+                    description: What must be up after a write, even if it was not before.
+                    items:
+                      description: Something that must be up after a write.
+                      properties:
+                        type:
+                          description: The protocol of a neighbor, `Interface` or `Route`.
+                          enum:
+                          - BGP
+                          - OSPF
+                          - ISIS
+                          - BFD
+                          - LACP
+                          - LLDP
+                          - CDP
+                          - Interface
+                          - Route
+                          type: string
+                        name:
+                          description: A neighbor by its address, its ID or the local interface; an interface; or a prefix
+                            such as `0.0.0.0/0`.
+                          maxLength: 100
+                          minLength: 1
+                          pattern: ^[^\x00-\x20\x7f]+$
+                          type: string
+                        vrf:
+                          maxLength: 100
+                          minLength: 1
+                          pattern: ^[^\x00-\x20\x7f]+$
+                          type: string
+                          description: VRF of a BGP neighbor or a route. Defaults to the global table.
+                        minPrefixes:
+                          maximum: 100000000
+                          minimum: 1
+                          type: integer
+                          description: Least number of prefixes that are accepted from a BGP neighbor, in one address family.
+                      required:
+                      - type
+                      - name
+                      type: object
+                    maxItems: 256
+                    type: array
+                type: object
               writeStartup:
                 default: true
                 description: Save the running configuration after a confirmed write.
@@ -855,6 +926,13 @@ spec:
                     type: boolean
                     description: The device is not counted in the budgets, so the worker asks for a slot before it changes
                       the device.
+                  notAfter:
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                    description: The Sync's window closes then. The worker starts no write whose rollback timer would end
+                      later.
                   halt:
                     description: The failure that halts this object, or that halted it before its last change.
                     properties:
@@ -961,6 +1039,58 @@ spec:
                     maxLength: 35
                     pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                     type: string
+                required:
+                - generation
+                - result
+                - at
+                type: object
+                x-kubernetes-map-type: atomic
+              networkCheck:
+                description: The last comparison of the network before and after a write.
+                properties:
+                  generation:
+                    description: Generation of the spec that was written.
+                    maximum: 9007199254740992
+                    minimum: 0
+                    type: integer
+                  result:
+                    description: '`Degraded` means that something was lost, or that an expectation is not met.'
+                    enum:
+                    - Passed
+                    - Degraded
+                    - Unreadable
+                    type: string
+                  at:
+                    description: Time of the comparison.
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  settleSeconds:
+                    description: Least time between the write and the comparison.
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  compared:
+                    description: Number of neighbors, interfaces and routes that were up before the write.
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  findings:
+                    description: The first 20 losses. With `Passed`, the expectations that were not met before the write either.
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 20
+                    type: array
+                  proven:
+                    description: The expectations that an earlier write has met. If one of them is down before a write, it
+                      does not block it.
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 256
+                    type: array
                 required:
                 - generation
                 - result

@@ -28,6 +28,7 @@ CAMPUS_STORY = (
     "CommitFailed",
     "ManagementPathLost",
     "network-author: Revert",
+    "NetworkDegraded: BGP 203.0.113.1: Established, now Idle",
     "PathNotAuthorised",
     "All steps passed.",
 )

@@ -106,7 +106,7 @@ class NeighborSample(CiscoModel):
     interface: Annotated[str, Field(max_length=256)] | None = None
     """Local interface of the adjacency."""
     routing_domain: Annotated[str, Field(max_length=256)] | None = None
-    """Routing domain of the adjacency. Not set by gitops-ctl."""
+    """VRF of a routing neighbor; absent for the global table."""
     state: Annotated[str, Field(max_length=63)] | None = None
     """State of the adjacency. The network gate counts only `full` as healthy."""
     source: Annotated[str, Field(max_length=63)] | None = None

@@ -15,6 +15,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     IOSXEConfigStatus,
     PathText,
 )
+from gitops_ctl.api.cisco.network_checks import NetworkChecks
 from gitops_ctl.api.custom_kind import AGE, Column, CustomKind, condition_column
 from gitops_ctl.api.fields import ATOMIC, IMMUTABLE, DataKey, DnsName, KeyedList, ObjectMeta, ShortText, SyncInterval
 from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL, CONFIG_GROUP
@@ -106,7 +107,8 @@ class IOSXEConfigSpec(Model):
     drift_detect_interval: SyncInterval = "5m"
     """Interval between comparisons with the device."""
     confirm_timeout_seconds: Annotated[int, Field(ge=120, le=3600)] = 120
-    """The device rolls back a commit that is not confirmed within this time."""
+    """The device rolls back a commit that is not confirmed within this time, plus the time of the checks."""
+    checks: NetworkChecks | None = None
     write_startup: bool = True
     """Save the running configuration after a confirmed write."""
     accept_unverified: Annotated[tuple[PathText, ...], Field(max_length=256)] = ()

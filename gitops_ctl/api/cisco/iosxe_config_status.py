@@ -10,6 +10,7 @@ from typing import Annotated, Final, Literal
 from pydantic import Field
 
 from gitops_ctl.api.base import Model
+from gitops_ctl.api.cisco.network_checks import NetworkCheckResult
 from gitops_ctl.api.fields import (
     ATOMIC,
     UNIQUE,
@@ -184,6 +185,8 @@ class Grant(Model):
     """Top-level keys that Git gives to other objects of the device. This one leaves them instead of removing them."""
     needs_slot: bool | None = None
     """The device is not counted in the budgets, so the worker asks for a slot before it changes the device."""
+    not_after: Timestamp | None = None
+    """The Sync's window closes then. The worker starts no write whose rollback timer would end later."""
     halt: Halt | None = None
     """The failure that halts this object, or that halted it before its last change."""
     restore: RestoreState | None = None
@@ -344,6 +347,7 @@ class IOSXEConfigStatus(Model):
     grant: Annotated[Grant, ATOMIC] | None = None
     """The manager's decision on whether the worker may write to the device. Only the manager sets it."""
     outcome: Annotated[Outcome, ATOMIC] | None = None
+    network_check: Annotated[NetworkCheckResult, ATOMIC] | None = None
     ownership: Annotated[str, Field(max_length=MAX_OWNERSHIP_LENGTH)] | None = None
     """The leaves and list entries that this object owns on the device, encoded by the worker."""
     attempt: Annotated[str, Field(max_length=MAX_ATTEMPT_LENGTH)] | None = None

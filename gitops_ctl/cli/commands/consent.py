@@ -11,6 +11,8 @@ import click
 import yaml
 
 from gitops_ctl.api import patterns
+from gitops_ctl.api.base import digest_spec
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.gitops.trust_policy import ConsentVerb, parse_consent
 from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_DRAIN,
@@ -18,6 +20,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
     ANNOTATION_ALLOW_MASS_REMOVAL,
     ANNOTATION_ALLOW_NODE_DROP,
+    ANNOTATION_ALLOW_OUTSIDE_WINDOW,
     ANNOTATION_ALLOW_PRUNE,
     ANNOTATION_CONFIRM_SWITCH,
     ANNOTATION_RECREATE,
@@ -186,6 +189,21 @@ _add_config_consent(
     risk="may repeat what was written after the backup was made",
     help_text=f"Consent to the first write after a backup was restored.{_PLAN_DIGEST}",
 )
+
+
+@consent.command("outside-window")
+@_document_options
+def allow_outside_window(file: Path, *, name: str, no_check: bool) -> int:
+    """Consent to writing a device's configuration while the windows of its Sync are closed.
+
+    The consent is for the spec that the IOSXEConfig in FILE has now, so resolve the data first.
+    """
+    document = find_document(file, kind="IOSXEConfig", name=name)
+    if not (digest := digest_spec(IOSXEConfigSpec, document.obj)):
+        message, hint = f"the spec of {document.id} is invalid", "run `gitops-ctl check`"
+        raise Refused(message, code=ErrorCode.SCHEMA, subject=str(document.file), hint=hint)
+    meaning = f"This consents to writing the spec {digest} of {document.id} outside the windows of its Sync."
+    return _annotate(document, ANNOTATION_ALLOW_OUTSIDE_WINDOW, digest, meaning, no_check=no_check)
 
 
 def _require_valid_for_scheduling(annotation: str, value: str, document: DocumentLocation) -> None:

@@ -59,6 +59,11 @@ _name_option: Final = partial(click.option, default="", callback=_check_name)
     type=click.Choice(["report", "revert", "pause"]),
     help="Set it in every file. Default: an existing file keeps its value, a new one gets report.",
 )
+@click.option(
+    "--checks",
+    type=click.Choice(["undo", "report", "skip"]),
+    help="What happens if a change loses a neighbor; set in every file. Default: that of the existing files, or report.",
+)
 @_name_option(
     "--secret-name",
     help="The Secret that holds !env and !vault values. Default: that of the existing files, or nac-secrets.",
@@ -88,12 +93,12 @@ def command(path: Path, product: str | None, **options: Any) -> None:
     --show, the data is validated and its devices or sections are listed.
     """
     request = _Request(path, product or _detect_product(path, options), **options)
-    foreign = _CONTROLLER_OPTIONS if request.product == IOSXE else ("device", "drift_policy", "secret_name")
+    foreign = _CONTROLLER_OPTIONS if request.product == IOSXE else ("device", "drift_policy", "checks", "secret_name")
     if given := [name for name in foreign if options[name]]:
         raise click.UsageError(f"--{given[0].replace('_', '-')} does not apply to {request.product} data")
     if request.directory is not None and (request.device is not None or request.show):
         raise click.UsageError("--write resolves the whole project, so it cannot be combined with --device or --show")
-    settings = ("namespace", "drift_policy", "secret_name", "controller", "name", "exit_code")
+    settings = ("namespace", "drift_policy", "checks", "secret_name", "controller", "name", "exit_code")
     if request.directory is None and (given := [name for name in settings if options[name]]):
         raise click.UsageError(f"--{given[0].replace('_', '-')} needs --write")
     (_resolve_devices if request.product == IOSXE else _resolve_controller)(request)
@@ -110,6 +115,7 @@ class _Request:
     output: str | None
     namespace: str
     drift_policy: str | None
+    checks: str | None
     secret_name: str
     controller: str
     name: str
@@ -138,7 +144,9 @@ def _resolve_devices(request: _Request) -> None:
     elif directory is None:
         write_result(_list_devices(project, find_checkout(path)), form=OutputFormat(output or "table"))
     else:
-        options = ExportOptions(request.namespace, request.drift_policy or "", request.secret_name)
+        options = ExportOptions(
+            request.namespace, request.drift_policy or "", request.secret_name, request.checks or ""
+        )
         keys = {secret.key for device in project.devices for secret in device.secrets}
         _write(plan_resolved_files(project, path, directory, options), request, directory, keys)
 

@@ -62,7 +62,7 @@ def write_device_files(
     # An import is valid already. Only data that was there before can add something to it.
     is_only_imported = repository.contents.root is None
     report_problems(project.problems if is_only_imported else validate_project(project), repository.checkout)
-    options = ExportOptions(namespace=layout.namespace)
+    options = ExportOptions(namespace=layout.namespace, first_check_mode="undo")
     plan = write_resolved_files(project, repository.draft / root, repository.draft / layout.configs, options)
     report_problems(plan.problems, repository.checkout)
     _require_no_write(repository, plan, added={device.listed.object_name for device in added})

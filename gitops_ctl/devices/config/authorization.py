@@ -8,7 +8,13 @@ from typing import Final
 from gitops_ctl.api.base import digest_spec, parse
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE, IOSXEConfigSpec
 from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
-from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_APPLY, CISCO_GROUP, CONFIG_GROUP
+from gitops_ctl.api.names import (
+    ANNOTATION_ALLOW_HALTED_CHANGE,
+    ANNOTATION_ALLOW_OUTSIDE_WINDOW,
+    ANNOTATION_APPLY,
+    CISCO_GROUP,
+    CONFIG_GROUP,
+)
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_bool, get_object, get_objects, get_str
@@ -24,6 +30,7 @@ from gitops_ctl.trust.changes.model import SPEC
 from gitops_ctl.trust.provenance import Provenance
 
 _HALT_CONSENT: Final = ("metadata", "annotations", ANNOTATION_ALLOW_HALTED_CHANGE)
+_WINDOW_CONSENT: Final = ("metadata", "annotations", ANNOTATION_ALLOW_OUTSIDE_WINDOW)
 
 
 class ConfigAuthorizer:
@@ -100,7 +107,12 @@ class ConfigAuthorizer:
         if refusal := check_spec(declared, live_digest=config.spec_digest, declared_digest=declared_digest):
             secrets = declaration.secrets if refusal.is_outdated else ()
             return replace(declaration, problem=refusal.message, is_outdated=refusal.is_outdated, secrets=secrets)
-        return replace(declaration, predates_restore=await predates_restore(revision, declaration.commit))
+        is_signed = revision.provenance.get(document.place, format_pointer(_WINDOW_CONSENT)) is not None
+        return replace(
+            declaration,
+            ignores_window=is_signed and get_str(document.tree, *_WINDOW_CONSENT) == declared_digest,
+            predates_restore=await predates_restore(revision, declaration.commit),
+        )
 
     async def _digest_declared_spec(self, config: CachedConfig, document: Document) -> str:
         key, known = config.state.key, self._spec_digests.get(config.state.key)

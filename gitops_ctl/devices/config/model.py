@@ -3,7 +3,8 @@
 import enum
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Final
+from datetime import datetime
+from typing import Final, NamedTuple
 
 from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Grant, GrantedConsent, Outcome, PublishedPlan
 from gitops_ctl.core.ids import NamespacedName
@@ -33,6 +34,7 @@ class GrantReason(enum.StrEnum):
     BUDGET_EXHAUSTED = "BudgetExhausted"
     CONSENT_REQUIRED = "ConsentRequired"
     RESTORED = "Restored"
+    WINDOW_CLOSED = "WindowClosed"
     CONFLICT = "Conflict"
     DEVICE_NOT_FOUND = "DeviceNotFound"
     DEVICE_NOT_MANAGED = "DeviceNotManaged"
@@ -114,6 +116,11 @@ class ConfigState:
         return self.outcome is not None and self.outcome.result in ("Applied", "Unchanged")
 
     @property
+    def may_need_slot(self) -> bool:
+        """True if a change, a repair or a retry may be waiting."""
+        return self.drift_policy == "revert" and (self.outcome is None or self.wants_slot)
+
+    @property
     def has_failed(self) -> bool:
         """True if the current generation failed or rolled back."""
         return self.outcome is not None and self.outcome.result in ("Failed", "RolledBack")
@@ -129,6 +136,7 @@ class Declaration:
         file: the document's file; empty if no accepted revision declares the object.
         commit, signer: introduced the declared spec.
         allowed_halt: digest in a signed consent to write this object: of a halt, or of the plan after a restore.
+        ignores_window: a signed consent lets this spec be written while the windows of its Sync are closed.
         predates_restore: the installation of a restored backup may have written this spec.
         device, drift_policy, keys, secrets: of the declared spec.
         device_access: the `access` of each CiscoDevice in Git that may be its device; empty if Git does not decide.
@@ -147,6 +155,7 @@ class Declaration:
     secrets: tuple[str, ...] = ()
     consents: tuple[GrantedConsent, ...] = ()
     allowed_halt: str = ""
+    ignores_window: bool = False
     predates_restore: bool = False
     void_consents: Mapping[str, str] = field(default_factory=dict)
 
@@ -165,6 +174,13 @@ class DeviceState:
     is_upgrading: bool = False
     allows_unconfirmed_writes: bool = False
     access: str = ""
+
+
+class WriteWindow(NamedTuple):
+    """Why the windows of a Sync forbid writes now, if they do; or else when they will, if that is soon."""
+
+    closed: str = ""
+    closes_at: datetime | None = None
 
 
 def get_rollback_advice() -> str:

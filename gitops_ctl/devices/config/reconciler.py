@@ -19,6 +19,7 @@ from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, DeviceSta
 from gitops_ctl.devices.config.plan.fleet import FleetState, holds_slot, list_reserved_devices, plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
 from gitops_ctl.devices.config.plan.notices import NoticeDelay
+from gitops_ctl.devices.config.windows import WindowReader
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.cache import CacheEntry
 from gitops_ctl.kube.runtime.expectations import Expectations, ExpectedWrite
@@ -47,6 +48,7 @@ class GrantReconciler:
         self.authorizer = ConfigAuthorizer(DeclarationReader(deps.client, revisions=deps.revisions, read=deps.read))
         self._expectations: Expectations[NamespacedName] = Expectations()
         self._notices = NoticeDelay()
+        self._windows = WindowReader(deps.client)
         self._is_crd_checked = False
         self._authorized_at_s = 0.0
         self._has_denials = False
@@ -99,7 +101,8 @@ class GrantReconciler:
         self._deleted -= {halt for halt in fleet.deleted if halt.commit not in unread}
         if self._notices.until_s is not None:
             return max(self._notices.until_s - now_s, _RETRY_S)
-        return _BUSY_RESYNC_S if self._has_denials or any(map(holds_slot, fleet.configs)) else _RESYNC_S
+        is_waiting = self._has_denials or any(window.closed for window in fleet.windows.values())
+        return _BUSY_RESYNC_S if is_waiting or any(map(holds_slot, fleet.configs)) else _RESYNC_S
 
     def _get_entry(self, key: Hashable) -> CacheEntry[object] | None:
         assert isinstance(key, NamespacedName)
@@ -118,6 +121,7 @@ class GrantReconciler:
             configs=[config.state for config in configs.values()],
             declarations=await self.authorizer.read_declarations(configs),
             devices=await self._read_devices(),
+            windows=await self._windows.read(configs.values()),
             policy=self._deps.inventory.get_policy(),
             now=self._deps.client.clock.wall(),
             overdue=[key for key, since_s in self._writing_since_s.items() if now_s - since_s >= OVERDUE_AFTER_S],

@@ -4,13 +4,15 @@ A session offers single requests, and no `apply`: the transaction must store a r
 device, and a driver that ordered them itself could break that rule.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractAsyncContextManager
 from typing import TYPE_CHECKING, Final, Protocol, runtime_checkable
 
 from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
 from gitops_ctl.devices.access.netconf.editor import Datastore
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
+from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry, RouteQuery
+from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.drivers.model import Payload, SyncState, TransactionMode
 from gitops_ctl.devices.drivers.registry import Capability
 from gitops_ctl.devices.yang.plan.model import Change, EditNode, EditStages, Plan
@@ -76,6 +78,14 @@ class CliSession(Protocol):
     """Optional for a session: CLI blocks. Without it, a change that has one is not written."""
 
     async def send_cli(self, text: str) -> None: ...
+
+
+@runtime_checkable
+class HealthSession(Protocol):
+    """Optional for a session: the state of the network. Without it, nothing is written in the check mode `undo`."""
+
+    async def read_health(self, routes: Sequence[RouteQuery]) -> DeviceReading[list[HealthEntry]]:
+        """Return all neighbors and interfaces, and those of the routes that exist. What is unreadable is a gap."""
 
 
 class ManagementPath(Protocol):
@@ -149,6 +159,8 @@ class ConfigDriver(Protocol):
 
     def list_unwritable(self, edit: EditNode, profile: DeviceProfile) -> Iterable[str]:
         """Return a message for each part of an edit that the device would accept without any effect."""
+
+    def assess_impact(self, changes: Iterable[Change]) -> ChangeImpact: ...
 
     def is_login_change(self, change: Change) -> bool:
         """Return True if a change may concern a login. A confirmed commit proves only that of the worker."""

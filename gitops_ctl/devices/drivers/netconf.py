@@ -11,6 +11,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
 from gitops_ctl.devices.access.netconf.editor import NetconfEditor, has_capability
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.access.netconf.unreadable import drop_unreadable
+from gitops_ctl.devices.access.operational.health import ChangeImpact
 from gitops_ctl.devices.drivers.base import ManagementPath
 from gitops_ctl.devices.drivers.model import SyncState, TransactionMode
 from gitops_ctl.devices.yang.encoding.compare import compute_digest, list_differences
@@ -128,6 +129,9 @@ class NetconfDriver(ABC):
 
     def list_unwritable(self, edit: EditNode, profile: DeviceProfile) -> Iterable[str]:
         return ()
+
+    def assess_impact(self, changes: Iterable[Change]) -> ChangeImpact:
+        return ChangeImpact()
 
     @abstractmethod
     def is_login_change(self, change: Change) -> bool: ...

@@ -8,10 +8,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.devices.model.identity import canonical_identity
+from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES
 from gitops_ctl.devices.model.strict_json import MalformedError, StrictReader, decode_object
 
 GRAPH_KEY: Final = "graph.json"
-_SOURCES: Final = ("cdp", "lldp")
 _MAX_BYTES: Final = 256 * 1024
 _MAX_ENTRIES: Final = 1024
 _MAX_LENGTH: Final = 256
@@ -101,10 +101,10 @@ def _read_link(entry: JsonValue, pointer: str) -> tuple[DeclaredLink, str]:
 
 def _read_source(reader: StrictReader, *, required: bool) -> str:
     source = reader.read_str("source", default=None if required else "")
-    if source not in _SOURCES and (required or source):
+    if source not in DISCOVERY_SOURCES and (required or source):
         raise MalformedError(reader.pointer_for("source"), "source must be cdp or lldp")
     if reader.read_str("routingDomain", default=""):
-        message = "routingDomain is not supported: workers report no routing adjacencies"
+        message = "routingDomain is not supported: links are compared with CDP and LLDP neighbors only"
         raise MalformedError(reader.pointer_for("routingDomain"), message)
     return source
 

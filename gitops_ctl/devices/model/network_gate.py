@@ -26,6 +26,8 @@ MAX_ENTRIES: Final = 64
 SKEW_S: Final = 30
 SLOW_S: Final = 60
 FULL: Final = "full"
+DISCOVERY_SOURCES: Final = ("cdp", "lldp")
+"""These protocols show a cable, and have no state."""
 
 
 def _read_headroom(interface: JsonObject, name: str) -> int | None:
@@ -46,6 +48,7 @@ class Neighbor(Record, frozen=True):
     identity: str
     id: str
     state: str
+    source: str
 
 
 class NetworkSample(Record, frozen=True):
@@ -69,7 +72,7 @@ class NetworkSample(Record, frozen=True):
 class NetworkRules:
     """The `health.network` rules of a plan.
 
-    Without a list of names, an interface or neighbor rule applies to all observed entries and fails if there are none.
+    Without a list of names, a rule applies to all interfaces or routing neighbors, and fails if there are none.
     """
 
     require_complete: bool = True
@@ -219,13 +222,12 @@ def _check_neighbors(sample: NetworkSample, rules: NetworkRules) -> Iterator[str
     matches = [
         [item for item in sample.neighbors if name in (item.id, item.identity)] for name in rules.required_neighbors
     ]
-    if not all(matches) or (rules.neighbors_full and not sample.neighbors):
+    routing = [item for item in sample.neighbors if item.source not in DISCOVERY_SOURCES]
+    checked = [item for candidates in matches for item in candidates] if rules.required_neighbors else routing
+    if not all(matches) or (rules.neighbors_full and not checked):
         yield "AlternatePathUnavailable"
     if any(len(candidates) > 1 for candidates in matches):
         yield "EvidenceAmbiguous"
-    checked = (
-        [item for candidates in matches for item in candidates] if rules.required_neighbors else list(sample.neighbors)
-    )
     if rules.neighbors_full and any(item.state.casefold() != FULL for item in checked):
         yield "NeighborUnhealthy"
 

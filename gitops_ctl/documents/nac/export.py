@@ -43,11 +43,14 @@ class ExportOptions:
 
     Attributes:
         enforces: given an object's name and the drift policy that it would have, returns True to make that `revert`.
+        first_check_mode: the `check_mode` of a new file, if the other files have none in common.
     """
 
     namespace: str = ""
     drift_policy: str = ""
     secret_name: str = ""
+    check_mode: str = ""
+    first_check_mode: str = ""
     enforces: Callable[[str, str], bool] = lambda _name, _policy: False
 
 
@@ -116,10 +119,12 @@ def build_document(
     _check_limits(device, len(encoded))
     metadata = build_metadata(device.object_name, namespace=options.namespace, source=source, existing=existing)
     policy = options.drift_policy or get_str(existing, "spec", "driftPolicy", default="report")
+    checks = {"checks": {**get_object(existing, "spec", "checks"), "mode": options.check_mode}}
     spec = {
         "deviceRef": {"name": device.object_name},
         "driftPolicy": "revert" if options.enforces(device.object_name, policy) else policy,
         **{key: value for key, value in get_object(existing, "spec").items() if key not in _GENERATED_FIELDS},
+        **(checks if options.check_mode else {}),
         # No release number and no digest of other inputs: a changed spec starts a rollout on this device.
         "modelSource": {
             "format": "netascode-iosxe",
@@ -277,10 +282,11 @@ class _Target:
 
 
 def _plan_devices(plan: ExportPlan, project: ResolvedProject, target: _Target, options: ExportOptions) -> None:
-    # A new device joins the namespace and the Secret of the others, so that no option has to be repeated.
+    # A new device joins the namespace, the Secret and the check mode of the others, so that no option has to be repeated.
     namespace = _find_shared_value(get_str(obj, "metadata", "namespace") for _, obj in target.own.values())
     secret_name = _find_shared_value(_find_secret_name(obj) for _, obj in target.own.values())
-    shared = replace(options, namespace=namespace, secret_name=secret_name)
+    check_mode = _find_shared_value(get_str(obj, "spec", "checks", "mode") for _, obj in target.own.values())
+    shared = ExportOptions(namespace, secret_name=secret_name, check_mode=check_mode or options.first_check_mode)
 
     def build_files(devices: Sequence[ResolvedDevice]) -> list[_DeviceFile]:
         return [_build_file(device, project.model_version, target, options, shared) for device in devices]
@@ -315,6 +321,7 @@ def _build_file(
         options,
         namespace=options.namespace or ("" if existing else shared.namespace),
         secret_name=options.secret_name or _find_secret_name(existing) or shared.secret_name,
+        check_mode=options.check_mode or ("" if existing else shared.check_mode),
     )
     document: JsonObject = {}
     try:

@@ -74,6 +74,16 @@ def evaluate_windows(windows: Sequence[JsonObject], *, now: datetime) -> WindowS
     return WindowState(f"{cause}, and no opening is in sight", changes_at)
 
 
+def find_closing(windows: Sequence[JsonObject], start: datetime, end: datetime) -> datetime | None:
+    """Return the first time between two others at which the windows are closed. One window may continue another."""
+    moment: datetime | None = start
+    while moment is not None and moment < end:
+        if (state := evaluate_windows(windows, now=moment)).closed:
+            return moment
+        moment = state.changes_at
+    return None
+
+
 def _find_next_change(windows: Sequence[_Window], now: datetime) -> tuple[str, datetime]:
     """Return why the Sync is closed at a moment, if it is, and the earliest time at which that can change."""
     allow, deny = ([window for window in windows if window.allows is allows] for allows in (True, False))

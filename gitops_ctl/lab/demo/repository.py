@@ -86,7 +86,9 @@ class DemoRepository:
     def copy(self, *directories: str) -> None:
         """Copy directories of the example repository into the checkout."""
         for directory in directories:
-            shutil.copytree(find_manifest("examples-repo") / directory, self.git.checkout / directory)
+            shutil.copytree(
+                find_manifest("examples-repo") / directory, self.git.checkout / directory, dirs_exist_ok=True
+            )
 
     def write(self, file: str, text: str) -> None:
         """Write a file in the checkout."""

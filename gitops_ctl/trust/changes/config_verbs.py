@@ -12,6 +12,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_HALTED_CHANGE,
     ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
     ANNOTATION_ALLOW_MASS_REMOVAL,
+    ANNOTATION_ALLOW_OUTSIDE_WINDOW,
     CONFIG_GROUP,
 )
 from gitops_ctl.core.canonical import canonical_json
@@ -29,6 +30,7 @@ _CONSENTS: Final = (
     ("mass-removal", format_pointer(("metadata", "annotations", ANNOTATION_ALLOW_MASS_REMOVAL))),
     ("management-change", format_pointer(("metadata", "annotations", ANNOTATION_ALLOW_MANAGEMENT_CHANGE))),
     ("consent", format_pointer(("metadata", "annotations", ANNOTATION_ALLOW_HALTED_CHANGE))),
+    ("consent", format_pointer(("metadata", "annotations", ANNOTATION_ALLOW_OUTSIDE_WINDOW))),
 )
 _DRIFT_POLICY: Final = "/spec/driftPolicy"
 _DEVICE_REF: Final = "/spec/deviceRef"
@@ -53,7 +55,7 @@ def find_config_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFie
         verbs["secret"] = (_SECRET_REFS,)
     for verb, pointer in _CONSENTS:
         if get_value(new, pointer) is not None and not is_same_json(get_value(old, pointer), get_value(new, pointer)):
-            verbs[verb] = (pointer,)
+            verbs[verb] = (*verbs.get(verb, ()), pointer)
     return verbs
 
 

@@ -5,14 +5,17 @@ import json
 from contextlib import asynccontextmanager
 
 import pytest
+import yaml
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, POLICY_PATH
 from gitops_ctl.app.controllers import build_controllers, run_controllers
 from gitops_ctl.app.metrics import measure_configs
 from gitops_ctl.cli.commands.report import fetch_report_state, render_report
+from gitops_ctl.cli.main import run
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model.identity import mutation_lease_name
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
+from gitops_ctl.kube.resources import SYNC
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.telemetry.metrics import Metrics
 from tests.support.api.documents import a_condition
@@ -258,3 +261,28 @@ async def test_guarantee_10_a_broken_document_for_its_namespace_does_not_stop_a_
     site.harness.commit({"site/namespace.yaml": json.dumps(namespace), **site.config_files(a)})
     async with site.running():
         await site.until_grant(a, reason="PlanPending")
+
+
+async def test_a_freeze_holds_an_applied_change_and_a_signed_consent_takes_a_new_one_through(site, tmp_path):
+    a, b, _ = site.names
+    site.harness.commit(site.config_files(a, b))
+    async with site.running():
+        await site.until_grant(b, reason="PlanPending")
+        freeze = {"spec": {"windows": [{"kind": "Deny", "schedule": "0 * * * *", "duration": "2h"}]}}
+        await site.admin.patch_merge(SYNC.path(site.namespace, "site"), freeze)
+    async with site.running():
+        await site.report(a, plan=a_plan())
+        await site.until_grant(a, state="Waiting", reason="WindowClosed")
+
+        ((path, text),) = site.config_files(b, vlan=20).items()
+        (file := tmp_path / "urgent.yaml").write_text(yaml.safe_dump(json.loads(text)))
+        assert await asyncio.to_thread(run, ["consent", "outside-window", str(file)]) == 2
+        site.harness.push({path: text})
+        site.harness.push({path: file.read_text()}, by=ADMIN)
+        await site.until_grant(b, generation=2, reason="PlanPending")
+        await site.report(b, plan=a_plan(2))
+        await site.until_grant(b, state="Granted", reason="Canary")
+
+        site.harness.push({path: file.read_text().replace("id: 20", "id: 30")})
+        await site.until_grant(b, generation=2, reason="Superseded")
+        await site.until_grant(a, reason="WindowClosed")

@@ -72,7 +72,7 @@ LONGEST = (
         "tests/cluster/app/test_rbac_manager.py",
         "tests/peers/git/test_proposals_gitea.py",
     ),
-    *("tests/e2e/test_rollout_demo.py", "tests/e2e/test_up_controllers.py"),
+    *("tests/e2e/test_rollout_demo.py", "tests/e2e/test_up_controllers.py", "tests/e2e/test_routing_health.py"),
     *("tests/e2e/test_ui.py", "tests/e2e/test_ui_rollout.py", "tests/e2e/test_worker_identities.py"),
     "tests/cluster/controllers/test_network_sdwan.py",
     *("tests/cluster/server/test_local_up_down.py", "tests/e2e/test_cni_demo.py", "tests/e2e/test_topology_demo.py"),

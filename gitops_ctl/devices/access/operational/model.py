@@ -43,12 +43,13 @@ class Interface:
 
 @dataclass(frozen=True, slots=True)
 class Neighbor:
-    """One neighbour on one interface; `source` is `cdp` or `lldp`."""
+    """One neighbour on one interface; `source` is its protocol in lower case, such as `cdp` or `ospf`."""
 
     source: str
     id: str
     interface: str
     state: str = "discovered"
+    vrf: str = ""
 
 
 @dataclass(frozen=True, slots=True)

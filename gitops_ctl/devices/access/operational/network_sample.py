@@ -4,13 +4,15 @@ The field order is fixed, because the sample is hashed as written. A sample is i
 has a gap, failed, or exceeds the size limits.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.access.operational.health import HealthEntry
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Interface, Neighbor
+from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES, FULL
 
 _MAX_ENTRIES: Final = 64
 _MAX_NAME_LENGTH: Final = 256
@@ -61,11 +63,26 @@ def build_sample(reading: DeviceReading[Connectivity], *, collector: SampleColle
     return sample
 
 
+def add_routing_neighbors(
+    reading: DeviceReading[Connectivity], health: DeviceReading[list[HealthEntry]]
+) -> DeviceReading[Connectivity]:
+    """Add the BGP, OSPF and IS-IS neighbours. Each is `full` if all its sessions are up by the rules of its protocol."""
+    found: dict[tuple[str, ...], Neighbor] = {}
+    for entry in sorted(health.value, key=lambda entry: not entry.is_up):
+        if entry.type in ("BGP", "OSPF", "ISIS"):
+            state = FULL if entry.is_up else entry.state.lower()
+            neighbor = Neighbor(entry.type.lower(), entry.name, entry.interface, state, entry.vrf)
+            found[entry.type, entry.name, entry.interface, entry.vrf] = neighbor
+    neighbors = (*reading.value.neighbors, *(found[key] for key in sorted(found)))
+    return DeviceReading(replace(reading.value, neighbors=neighbors), (*reading.gaps, *health.gaps))
+
+
 def _deduplicate_neighbors(neighbors: tuple[Neighbor, ...]) -> tuple[Neighbor, ...]:
     """Keep one entry per device and interface, preferring CDP; two protocols are not two paths."""
-    unique: dict[tuple[str, str], Neighbor] = {}
+    unique: dict[object, Neighbor] = {}
     for neighbor in neighbors:
-        unique.setdefault((neighbor.id.casefold(), neighbor.interface), neighbor)
+        is_discovered = neighbor.source in DISCOVERY_SOURCES
+        unique.setdefault((neighbor.id.casefold(), neighbor.interface) if is_discovered else neighbor, neighbor)
     return tuple(unique.values())
 
 
@@ -102,9 +119,10 @@ def _compute_headroom(interface: Interface) -> int | None:
 
 def _encode_neighbor(neighbor: Neighbor) -> JsonObject:
     return {
-        "identity": f"{neighbor.source}|{neighbor.id}|{neighbor.interface}|"[:512],
+        "identity": f"{neighbor.source}|{neighbor.id}|{neighbor.interface}|{neighbor.vrf}"[:512],
         "id": neighbor.id[:_MAX_NAME_LENGTH],
         "interface": neighbor.interface[:_MAX_NAME_LENGTH],
+        **({"routingDomain": neighbor.vrf[:_MAX_NAME_LENGTH]} if neighbor.vrf else {}),
         "state": neighbor.state,
         "source": neighbor.source,
     }

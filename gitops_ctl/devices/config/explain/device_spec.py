@@ -8,9 +8,10 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_HALTED_CHANGE,
     ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
     ANNOTATION_ALLOW_MASS_REMOVAL,
+    ANNOTATION_ALLOW_OUTSIDE_WINDOW,
     CONFIG_GROUP,
 )
-from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.config.driver import build_profile, read_profile
@@ -22,7 +23,12 @@ from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
 from gitops_ctl.documents.nac.model import ResolvedDevice
 
 _SETTINGS: Final = ("driftPolicy", "driftDetectInterval", "confirmTimeoutSeconds", "writeStartup")
-_CONSENTS: Final = (ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL)
+_CONSENTS: Final = (
+    ANNOTATION_ALLOW_HALTED_CHANGE,
+    ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+    ANNOTATION_ALLOW_MASS_REMOVAL,
+    ANNOTATION_ALLOW_OUTSIDE_WINDOW,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,6 +74,8 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
     values |= {name: str(spec[name]).lower() for name in _SETTINGS if name in spec}
     if accepted := get_list(spec, "acceptUnverified"):
         values["acceptUnverified"] = ", ".join(map(str, accepted))
+    for name, value in get_object(spec, "checks").items():
+        values[f"checks.{name}"] = value if isinstance(value, str) else canonical_json(value).decode()
     values |= {name: get_str(annotations, name) for name in _CONSENTS if name in annotations}
     return DeviceSpec(
         id=ObjectId(CONFIG_GROUP, CONFIG_KIND, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")),

@@ -20,7 +20,7 @@ written to, because every step would then rewrite the status of all the others.
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
@@ -43,11 +43,13 @@ from gitops_ctl.devices.config.model import (
     Declaration,
     DeviceState,
     GrantReason,
+    WriteWindow,
 )
 from gitops_ctl.devices.config.plan.budgets import Budgets
 from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.halts import Halts, build_halt
 from gitops_ctl.devices.config.plan.messages import (
+    describe_closed_window,
     describe_missing_consents,
     describe_overdue,
     format_consent,
@@ -77,6 +79,7 @@ class FleetState:
         declarations: an object without an entry keeps its grant, because its source has not been read yet.
         overdue: objects whose write has been in progress for too long.
         deleted: the halts of objects that were deleted since the grants were last written.
+        windows: by object. One without an entry may be written at any time.
     """
 
     configs: Collection[ConfigState]
@@ -86,6 +89,12 @@ class FleetState:
     now: datetime
     overdue: Collection[NamespacedName] = ()
     deleted: Collection[Halt] = ()
+    windows: Mapping[NamespacedName, WriteWindow] = field(default_factory=dict)
+
+    def get_window(self, config: ConfigState) -> WriteWindow:
+        """A consent is for writing one spec, and not for repairing it ever after."""
+        is_allowed = self.declarations[config.key].ignores_window and not config.is_settled
+        return WriteWindow() if is_allowed else self.windows.get(config.key, WriteWindow())
 
 
 class _Decision(NamedTuple):
@@ -264,7 +273,10 @@ class _Planner:
         if config.outcome is None:
             return self._decide_by_plan(config, declaration)
         decision = self._decide_by_outcome(config, config.outcome, declaration)
-        return self._decide_by_slot(config) if config.wants_slot and decision.state == "Granted" else decision
+        if not config.wants_slot or decision.state != "Granted":
+            return decision
+        closed = self._fleet.get_window(config).closed
+        return decision._replace(message=closed) if closed else self._decide_by_slot(config)
 
     def _check_declaration(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
         if declaration.is_outdated and self._find_origin(config)[0] is not None:
@@ -359,6 +371,8 @@ class _Planner:
             return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
         if consent := describe_missing_consents(config, declaration):
             return _Decision("Waiting", GrantReason.CONSENT_REQUIRED, consent)
+        if closed := self._fleet.get_window(config).closed:
+            return _Decision("Waiting", GrantReason.WINDOW_CLOSED, describe_closed_window(closed, config, declaration))
         if self._get_device(config).is_upgrading:
             return _Decision("Waiting", GrantReason.UPGRADE_IN_PROGRESS, "a software rollout holds the device")
         return None
@@ -449,6 +463,7 @@ class _Planner:
         if commit is None and declaration.is_outdated:
             # Git moved on before a grant recorded the commit of this spec, which may be one that has failed.
             halt = halt or self._halts.get_newest()
+        closes_at = self._fleet.get_window(config).closes_at if _has_slot(decision) else None
         return Grant(
             generation=config.generation,
             state=decision.state,
@@ -462,6 +477,7 @@ class _Planner:
             allow_unconfirmed_writes=self._get_device(config).allows_unconfirmed_writes,
             sibling_keys=self._claims.list_sibling_keys(config) or None,
             needs_slot=(decision.state == "Granted" and not _has_slot(decision)) or None,
+            not_after=to_rfc3339(closes_at) if closes_at else None,
             halt=halt,
             restore=decide_restore_state(config, declaration),
         )

@@ -43,6 +43,12 @@ def format_consent(consent: str, digest: str, config: ConfigState, declaration: 
     return f"run `{command} --name {config.key.name}` and sign the change{note}"
 
 
+def describe_closed_window(closed: str, config: ConfigState, declaration: Declaration) -> str:
+    """Say why a change waits for a window, and how to write it anyway."""
+    command = f"gitops-ctl consent outside-window {shlex.quote(declaration.file)} --name {config.key.name}"
+    return f"{closed}. To write it now, run `{command}` and sign the change"
+
+
 def format_retry(config: ConfigState) -> str:
     """Return the command that sends a failed change again."""
     return f"`gitops-ctl reconcile iosxeconfig/{config.key.name} -n {config.key.namespace}`"

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from ipaddress import ip_address, ip_network
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
@@ -38,6 +39,7 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     diagnostics = diagnostics or _prefix_pointers(
         check_mapping(configuration, secret_pointers=secrets, profile=profile, mistyped="warning", validator=_VALIDATOR)
     )
+    diagnostics += _check_expectations(document.tree)
     errors = [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]
     # The warnings about a resolved file are reported at the raw data, where they can be fixed.
     if errors or ANNOTATION_NAC_SOURCE in get_object(document.tree, "metadata", "annotations"):
@@ -62,6 +64,26 @@ def _find_nulls(document: Document) -> Iterator[ObjectDiagnostic]:
         if pointer.startswith(f"{_INLINE}/"):
             yield ObjectDiagnostic(
                 ErrorCode.NOT_RESOLVED, "this key has no value", pointer, "give it a value or remove it"
+            )
+
+
+def _check_expectations(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
+    for position, expected in enumerate(get_objects(obj, "spec", "checks", "expect")):
+        kind, name = get_str(expected, "type"), get_str(expected, "name")
+        pointer = f"/spec/checks/expect/{position}"
+        for key, kinds in (("minPrefixes", ("BGP",)), ("vrf", ("BGP", "Route"))):
+            if key in expected and kind not in kinds:
+                message = f"{key} is only for the type {' or '.join(kinds)}"
+                yield ObjectDiagnostic(ErrorCode.RULE, message, f"{pointer}/{key}", f"remove {key}")
+        try:
+            if name and kind == "BGP":
+                ip_address(name)
+            elif name and kind == "Route":
+                ip_network(name if "/" in name else "")
+        except ValueError:
+            form = "an address, such as 10.0.0.2" if kind == "BGP" else "a prefix with its length, such as 10.1.0.0/16"
+            yield ObjectDiagnostic(
+                ErrorCode.RULE, f"{name[:60]!r} cannot name a {kind} entry", f"{pointer}/name", f"write {form}"
             )
 
 

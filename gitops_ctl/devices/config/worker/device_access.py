@@ -1,10 +1,10 @@
 """Find the device of an IOSXEConfig, check that it may be contacted, and read from it."""
 
 import asyncio
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
-from typing import Final
+from typing import Final, TypeVar
 
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.errors import GitopsError, TransientError
@@ -18,12 +18,14 @@ from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependenci
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
 from gitops_ctl.devices.config.worker.transaction.model import RunningConfig, TransactionReason
 from gitops_ctl.devices.config.worker.transaction.run import read_running
-from gitops_ctl.devices.drivers.base import CONFIG, ConfigDriver, ManagementPath
+from gitops_ctl.devices.drivers.base import CONFIG, ConfigDriver, ConfigSession, ManagementPath
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.drivers.operations import STATE, require_capability
 from gitops_ctl.devices.drivers.registry import find_driver
 from gitops_ctl.devices.model.identity import canonical_identity
 from gitops_ctl.devices.worker.device_context import DeviceContext
+
+T = TypeVar("T")
 
 RECHECK_S: Final = 1800.0
 
@@ -72,6 +74,16 @@ class DeviceAccess:
         """Read a part of the running configuration; raises ConfigBlocked."""
         async with self._report_errors():
             return await self.keeper.read(lambda client: read_running(self.driver, client, self.endpoint, subtree))
+
+    async def read_state(self, read: Callable[[ConfigSession], Awaitable[T]]) -> T:
+        """Run requests that change nothing; raises ConfigBlocked."""
+
+        async def run(client: NetconfSessionFactory) -> T:
+            async with self.driver.connect(client, self.endpoint) as session:
+                return await read(session)
+
+        async with self._report_errors():
+            return await self.keeper.read(run)
 
     async def read_management_path(self) -> ManagementPath:
         """Read the whole configuration, because a reference can lead anywhere; raises ConfigBlocked."""

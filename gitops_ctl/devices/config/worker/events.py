@@ -7,6 +7,7 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, IOSXEConfigStatus
 from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.core.conditions import format_list
+from gitops_ctl.devices.config.worker.status import describe_loss
 from gitops_ctl.kube.runtime.events import EventKind
 
 _SUCCESS_REASONS: Final = {"Change": "Applied", "Drift": "DriftRepaired", "SecretRotation": "SecretRotated"}
@@ -30,6 +31,9 @@ def list_events(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> Iterator[Conf
     if new.history and new.history != old.history:
         yield _describe_write(new.history[0], new)
         return
+    if new.network_check != old.network_check and (loss := describe_loss(new, new.observed_generation)):
+        is_degraded = new.network_check is not None and new.network_check.result == "Degraded"
+        yield ConfigEvent("Warning", "NetworkDegraded" if is_degraded else "NetworkStateUnreadable", loss)
     if new.phase == "Drifted" and new.drift is not None and new.drift.total and _has_new_drift(old, new):
         paths = [entry.pointer or entry.path for entry in new.drift.entries]
         yield ConfigEvent("Warning", "DriftDetected", f"{new.drift.total} different from Git: {format_list(paths)}")

@@ -45,6 +45,7 @@ from gitops_ctl.devices.config.worker.model import (
     WriteRecord,
     decode_record,
 )
+from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.plan_memo import PlanMemo
 from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.reader import ConfigReader
@@ -82,6 +83,7 @@ class _Schedule:
         awaits_grant: the last reconcile could not go on without another grant.
         lacks_rollback, opt_in: the last plan needs the device's opt-in, and what the grant said about it then.
         unusable_secrets: the state of the Secrets that blocked the last plan, and the time of the next comparison.
+        open_check: the check that is to report on the last write, and the earliest time for that.
     """
 
     inputs: _Inputs
@@ -91,6 +93,7 @@ class _Schedule:
     lacks_rollback: bool = False
     opt_in: bool | None = None
     unusable_secrets: tuple[object, float] = (None, 0.0)
+    open_check: tuple[NetworkCheck, float] | None = None
     chassis: ChassisCheck = field(default_factory=ChassisCheck)
     memo: PlanMemo = field(default_factory=PlanMemo)
 
@@ -152,7 +155,9 @@ class ConfigReconciler:
         inputs = _Inputs(store.uid, store.generation, store.request, store.sibling_keys, login_changes)
         schedule = self._schedules.get(key)
         if schedule is None or schedule.inputs != inputs:
-            schedule = self._schedules[key] = _Schedule(inputs)
+            is_same_spec = schedule is not None and schedule.inputs[:2] == inputs[:2]
+            open_check = schedule.open_check if schedule is not None and is_same_spec else None
+            schedule = self._schedules[key] = _Schedule(inputs, open_check=open_check)
         if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):
             return left_s
         schedule.due_s, schedule.awaits_grant, schedule.lacks_rollback = 0.0, False, False
@@ -249,6 +254,7 @@ class _Reconcile:
 
     async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         store, check = self._store, await self._compare(device, planner)
+        await self._finish_open_check(device)
         await self._record_check(planner, check)
         if check.decision.action is not ConfigAction.WRITE:
             return self._plan_next_check(planner, check.decision)
@@ -256,7 +262,20 @@ class _Reconcile:
             await self._deps.events.flush()  # drift is announced before it is gone
         writer = DeviceWriter(store, device, check.record, mask_key=planner.mask_key, secrets=planner.mask.values)
         self._schedule.chassis.note_write()
-        return await writer.write(planner, check.plan, check.comparison) or await self._verify(device, planner)
+        delay_s = await writer.write(planner, check.plan, check.comparison)
+        if (open_check := writer.open_check) is not None:
+            self._schedule.open_check = open_check, self._worker.clock.boot_s() + open_check.settle_s
+        return delay_s or await self._verify(device, planner)
+
+    async def _finish_open_check(self, device: DeviceAccess) -> None:
+        """A success gets no status write of its own, unless it replaces an earlier result."""
+        store, schedule = self._store, self._schedule
+        if schedule.open_check is None or self._worker.clock.boot_s() < schedule.open_check[1]:
+            return
+        (check, _), schedule.open_check = schedule.open_check, None
+        with suppress(ConfigBlocked):
+            if await device.read_state(check.judge) or store.status.network_check is not None:
+                store.defer(store.status.model_copy(update={"network_check": check.result}))
 
     async def _verify(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         """Store the outcome of a write together with the read after it, if that finds the device in sync."""

@@ -22,9 +22,10 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     OutcomeResult,
     ResendCause,
 )
+from gitops_ctl.api.cisco.network_checks import NetworkCheckResult
 from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.core.backoff import compute_backoff_s
-from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
+from gitops_ctl.core.conditions import Condition, format_list, merge_conditions, truncate
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.driver import build_profile
@@ -44,6 +45,7 @@ QUIET_PERIOD_S: Final = 3600.0
 """The count of repairs restarts once the device is in sync this long after the last repair and its backoff."""
 MAX_PATH_LENGTH: Final = 1024
 _MAX_MESSAGE_LENGTH: Final = 1000
+_MAX_LOSS_LENGTH: Final = 500
 _FAMILY_STATES: Final[dict[str, FamilyState]] = {"Drifted": "Drifted", "Failed": "ApplyError"}
 
 
@@ -54,12 +56,14 @@ class FinishedWrite:
     Attributes:
         ownership: the settled ownership. None keeps the one that was recorded before the write, which holds either way.
         pointer: the value that the device refused, if it is known.
+        checked: the result of the check of the network, if the transaction made one.
     """
 
     record: WriteRecord
     outcome: model.TransactionOutcome
     ownership: str | None = None
     pointer: str = ""
+    checked: NetworkCheckResult | None = None
 
     @property
     def result(self) -> OutcomeResult:
@@ -67,7 +71,9 @@ class FinishedWrite:
         match self.outcome.result:
             case TransactionResult.APPLIED:
                 # Someone may have rescued a device that the change cut off, so its return must not pass a canary.
-                return "Failed" if self.outcome.cli_failed or self.record.reported == "Failed" else "Applied"
+                is_unproven = self.outcome.reason is TransactionReason.NETWORK_UNCHECKED
+                is_failed = is_unproven or self.outcome.cli_failed or self.record.reported == "Failed"
+                return "Failed" if is_failed else "Applied"
             case TransactionResult.REJECTED | TransactionResult.FAILED:
                 return "Failed"
             case TransactionResult.ROLLED_BACK:
@@ -80,6 +86,8 @@ def set_readiness(status: IOSXEConfigStatus, readiness: Readiness, generation: i
     """Set the phase and all conditions."""
     note = build_profile(status.device_release).release_note if status.device_release else ""
     reason, message = readiness.reason, f"{readiness.message} ({note})" if note else readiness.message
+    if readiness.state == "Ready" and (loss := describe_loss(status, generation)):
+        message += f"; {loss}"
     desired = [Condition("Ready", "True" if readiness.state == "Ready" else "False", reason, message)]
     if readiness.state != "Ready":
         desired.append(Condition(readiness.state, "True", reason, message))
@@ -91,6 +99,20 @@ def set_readiness(status: IOSXEConfigStatus, readiness: Readiness, generation: i
     return status.model_copy(
         update={"phase": readiness.phase, "conditions": conditions, "observed_generation": generation}
     )
+
+
+def describe_loss(status: IOSXEConfigStatus, generation: int) -> str:
+    """Say what the check found that only reported on the last write of this generation; "" if nothing."""
+    check = status.network_check
+    if (
+        check is None
+        or check.generation != generation
+        or check.result == "Passed"
+        or not is_settled(status, generation)
+    ):
+        return ""
+    what = "the network was worse" if check.result == "Degraded" else "the network's state was unknown"
+    return truncate(f"{what} after the write, at {check.at}: {format_list(check.findings)}", limit=_MAX_LOSS_LENGTH)
 
 
 def set_differences(
@@ -177,6 +199,8 @@ def record_write(
         update["unsaved"] = None if outcome.saved else True
     if write.ownership is not None:
         update["ownership"] = write.ownership or None
+    if outcome.saved and not any(record.counts.values()) and find_failure(status, record.generation):
+        update["outcome"] = None  # someone has asked to go on with what the device has
     if write.result in ("Blocked", record.reported) or not any(record.counts.values()):
         return status.model_copy(update=update)
     earlier = status.history[1:] if record.reported not in ("", "Blocked") else status.history

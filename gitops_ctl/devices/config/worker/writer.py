@@ -6,18 +6,21 @@ import math
 import zlib
 from collections.abc import Awaitable, Iterable
 from contextlib import suppress
+from dataclasses import replace
 from typing import Final
 
 import msgspec
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
+from gitops_ctl.api.cisco.network_checks import NetworkChecks
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
-from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.worker.cli_blocks import mark_blocks
 from gitops_ctl.devices.config.worker.decision import describe_failure, find_failure, permits_plan
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked, Readiness, WriteRecord, encode_record
+from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec, PreparedWrite
 from gitops_ctl.devices.config.worker.refusal import locate_refusal
 from gitops_ctl.devices.config.worker.status import FinishedWrite, record_write
@@ -29,6 +32,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
     RunningConfig,
     TransactionOptions,
     TransactionOutcome,
+    TransactionReason,
     TransactionResult,
     TransactionStep,
     decode_attempt,
@@ -58,6 +62,9 @@ class DeviceWriter:
     `write` and `recover` return the seconds until the object must be reconciled again. Both raise ConfigBlocked if
     the device is as before and another try is worthwhile. The outcome of a success is only deferred, so that the
     caller can store it together with its next read.
+
+    Attributes:
+        open_check: after a success in the check mode `report`, the check that the caller is to finish later.
     """
 
     def __init__(
@@ -74,6 +81,7 @@ class DeviceWriter:
         self._lease_lock = asyncio.Lock()
         self._mask_key = mask_key
         self._secrets = secrets
+        self.open_check: NetworkCheck | None = None
 
     def _build_context(self) -> TransactionContext:
         """Not an attribute: that cycle would keep the trees of every write until a full garbage collection."""
@@ -110,10 +118,13 @@ class DeviceWriter:
             if (comparison.digest, comparison.mode) != (planned.digest, planned.mode):
                 raise PlanOutdated
             self._locked = await planner.prepare(comparison, is_repair=self._record.trigger != "Change")
-            return self._locked.change
+            return replace(self._locked.change, check=enforced)
 
         self._published = published
         await self._device.verify_chassis()
+        check = await self._start_check(planned)
+        enforced = check if check is not None and check.settings.mode == "undo" else None
+        self._require_window(enforced.settle_s + enforced.grace_s if enforced else 0)
         await self._hold_lease()
         outcome = await self._run(run_transaction(self._build_context(), prepare))
         ownership, pointer = None, ""
@@ -126,9 +137,42 @@ class DeviceWriter:
             pointer = locate_refusal(planned.changes, outcome.error_paths, outcome.message, planner.root_name)
         elif self._locked is not None and self._locked.steps.failed_value is not None:
             pointer = self._locked.steps.failed_value.pointer
+        if enforced is None and outcome.result is TransactionResult.APPLIED:
+            self.open_check = check
+        checked = enforced.result if enforced else None
         return await self._finish(
-            FinishedWrite(record=self._record, outcome=outcome, ownership=ownership, pointer=pointer)
+            FinishedWrite(record=self._record, outcome=outcome, ownership=ownership, pointer=pointer, checked=checked)
         )
+
+    async def _start_check(self, planned: Comparison) -> NetworkCheck | None:
+        """Read the network before the write. A check that only reports must never keep the write from being sent."""
+        store, impact = self._store, self._device.driver.assess_impact(planned.changes)
+        settings = store.spec.checks or NetworkChecks()
+        check = NetworkCheck(settings, impact, store.generation, self._worker.clock, store.status.network_check)
+        if not planned.changes or not check.is_needed:
+            return None
+        if settings.mode == "report":
+            with suppress(ConfigBlocked):
+                return None if await self._device.read_state(check.read_before) else check
+            return None
+        if problem := await self._device.read_state(check.read_before):
+            message = f"the network's state is unknown, so a change could not be checked: {problem}"
+            raise ConfigBlocked(TransactionReason.NETWORK_UNREADABLE.value, message)
+        check.on_wait = self._show_wait
+        return check
+
+    def _require_window(self, check_s: int) -> None:
+        """The end of the rollback timer is the latest time at which the device may still change."""
+        grant, needed_s = self._store.status.grant, self._record.confirm_timeout_s + check_s
+        if grant is None or grant.not_after is None:
+            return
+        if (from_rfc3339(grant.not_after) - self._worker.clock.wall()).total_seconds() < needed_s:
+            message = f"the write may take {needed_s} s with its rollback, and the window closes at {grant.not_after}"
+            raise ConfigBlocked("WindowTooShort", message)
+
+    def _show_wait(self, seconds: int) -> None:
+        message = f"waiting {seconds} s to see whether the device keeps its neighbors"
+        self._store.defer(self._store.apply_readiness(self._store.status, Readiness("Verifying", "Checking", message)))
 
     async def recover(self, is_applied: AppliedCheck | None) -> float:
         """Finish the recorded transaction. `is_applied` recognizes the change also where the device rewrote it."""
@@ -234,6 +278,8 @@ class DeviceWriter:
 
     async def _finish(self, write: FinishedWrite) -> float:
         store, outcome, now = self._store, write.outcome, self._worker.clock.wall()
+        if write.checked is not None:
+            store.defer(store.status.model_copy(update={"network_check": write.checked}))
         if outcome.result is TransactionResult.PENDING and outcome.attempt is not None:
             readiness = Readiness("Verifying", outcome.reason.value, outcome.message)
             await self._store_outcome(self._build_status(outcome.attempt, readiness), outcome)

@@ -1,12 +1,16 @@
 """A NETCONF session with the RPCs of IOS-XE: its sync, the save and CLI blocks."""
 
 import re
+from collections.abc import Sequence
 from typing import Final
 
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused, RpcError, redact_device_text
+from gitops_ctl.devices.access.operational.health import HealthEntry, RouteQuery
+from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.drivers.iosxe.config.profile import find_platform
+from gitops_ctl.devices.drivers.iosxe.operational.health import read_health
 from gitops_ctl.devices.drivers.model import SyncState
 from gitops_ctl.devices.drivers.netconf import NetconfConfigSession
 
@@ -31,6 +35,9 @@ class IosXeSession(NetconfConfigSession):
 
     async def read_release(self, running: etree._Element | None) -> str:
         return "" if running is None else running.findtext("{*}version", "")
+
+    async def read_health(self, routes: Sequence[RouteQuery]) -> DeviceReading[list[HealthEntry]]:
+        return await read_health(self.session, routes)
 
     async def read_sync_state(self) -> SyncState:
         if not self.session.offers(CISCO_IA):

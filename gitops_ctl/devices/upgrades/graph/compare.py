@@ -3,7 +3,6 @@
 Only a fresh and complete sample proves that a link is absent. Any other makes the result unknown, never healthy.
 """
 
-import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
@@ -15,8 +14,9 @@ from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_objects, get_str
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.graph import DeclaredGraph, DeclaredLink, PeerMapping
+from gitops_ctl.devices.model.interfaces import is_same_interface
+from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES
 
-_INTERFACE: Final = re.compile(r"([a-z-]*)\s*(.*)", re.DOTALL)
 _CLOCK_SKEW_S: Final = 30
 
 
@@ -67,13 +67,6 @@ def compare_graph(graph: DeclaredGraph, devices: Iterable[Device], *, now: datet
     return GraphReport(tuple(findings), len(graph.links), sum(map(fleet.is_observed, graph.links)))
 
 
-def is_same_interface(left: str, right: str) -> bool:
-    """Return True if two names are equal, or one abbreviates the other as `Gi1/0/1` does."""
-    first, second = (_INTERFACE.findall(name.casefold())[0] for name in (left, right))
-    short, long = sorted((first[0], second[0]), key=len)
-    return bool(first == second or (first[1] == second[1] and len(short) >= 2 and long.startswith(short)))
-
-
 class _Fleet:
     """The devices and what they report, by physical identity."""
 
@@ -98,7 +91,7 @@ class _Fleet:
         self._adjacencies[identity] = [
             _Adjacency(get_str(item, "interface"), peer, self._graph.find_mapping(get_str(item, "source"), peer))
             for item in get_objects(sample, "neighbors")
-            if (peer := get_str(item, "id"))
+            if (peer := get_str(item, "id")) and get_str(item, "source") in DISCOVERY_SOURCES
         ]
 
     def is_observed(self, link: DeclaredLink) -> bool:

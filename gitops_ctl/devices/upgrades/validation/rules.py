@@ -14,7 +14,7 @@ from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.drivers.registry import DRIVERS, find_driver
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
@@ -58,10 +58,6 @@ def validate_rollout(document: Document) -> Iterator[ObjectDiagnostic]:
     yield from _check_canaries(plan)
     yield from _check_endpoints(plan)
     yield from _check_source_priorities(plan)
-    if get_bool(plan, "health", "network", "requireNeighborsFull"):
-        message = "requireNeighborsFull never passes: workers report CDP and LLDP neighbors, not routing adjacencies"
-        pointer = f"{_PLAN}/health/network/requireNeighborsFull"
-        yield ObjectDiagnostic(ErrorCode.RULE, message, pointer, "list them in requiredNeighbors", severity="warning")
     try:
         warnings = list(plan_warnings(parse_plan(plan), policy_freshness_s=STRICTEST_FRESHNESS_S))
     except MalformedError:

@@ -24,10 +24,11 @@ _RESERVED_PHASES: Final = ("Admitted", "Running", "Soaking", "Cancelling")
 
 @dataclass(frozen=True, slots=True)
 class SampleRequirements:
-    """The maximum age of a sample in seconds, and the interfaces that it must include."""
+    """The maximum age of a sample in seconds, the interfaces that it must include, and whether routing neighbors too."""
 
     freshness_s: int
     interfaces: frozenset[str]
+    has_routing: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,6 +83,7 @@ def get_sample_requirements(
     A Ready device also meets a plan's default limit, because a new rollout checks the samples when it is planned.
     """
     freshness_s, interfaces = freshness_limit(policy_s) if is_ready else policy_s, set[str]()
+    has_routing = False
     for rollout in rollouts:
         targets = get_objects(rollout, "status", "frozenPlan", "targets")
         is_named = not targets or any(get_str(target, "deviceUID") == device_uid for target in targets)
@@ -91,8 +93,10 @@ def get_sample_requirements(
         freshness_s = min(
             freshness_s, freshness_limit(_get_policy_freshness_s(rollout), get_int(health, "maxObservationAgeSeconds"))
         )
-        interfaces.update(NetworkRules.from_json(get_object(health, "network")).required_interfaces)
-    return SampleRequirements(freshness_s, frozenset(interfaces))
+        rules = NetworkRules.from_json(get_object(health, "network"))
+        interfaces.update(rules.required_interfaces)
+        has_routing |= rules.neighbors_full
+    return SampleRequirements(freshness_s, frozenset(interfaces), has_routing)
 
 
 def _get_policy_freshness_s(rollout: JsonObject) -> int:

@@ -8,7 +8,12 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading
-from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
+from gitops_ctl.devices.access.operational.network_sample import (
+    SampleCollector,
+    SampleRun,
+    add_routing_neighbors,
+    build_sample,
+)
 from gitops_ctl.devices.drivers.operations import (
     STATE,
     require_capability,
@@ -35,6 +40,7 @@ class NetworkSampler:
         self._context = context
         self._cached = cached
         self._latest: JsonObject = {}
+        self._has_routing = False
 
     async def run_once(self) -> float | None:
         """Collect and write a sample if one is due, and return the seconds until the next one.
@@ -52,7 +58,7 @@ class NetworkSampler:
             return left_s
         sample = await self._collect(device, credentials, requirements)
         await self._write(device, sample)
-        self._latest = sample
+        self._latest, self._has_routing = sample, requirements.has_routing
         self._deps.count_result("sample", bool(sample["complete"]))
         return requirements.freshness_s / 3
 
@@ -66,7 +72,7 @@ class NetworkSampler:
         if (get_str(sample, "workerPodUID"), get_str(sample, "producerRevision")) != ours:
             return 0.0
         observed = get_time(sample, "observedAt")
-        if stored is None or observed is None:
+        if stored is None or observed is None or (requirements.has_routing and not self._has_routing):
             return 0.0
         age_s = (self._deps.clock.wall() - observed).total_seconds()
         return requirements.freshness_s / 3 - age_s if age_s >= 0 else 0.0
@@ -76,7 +82,7 @@ class NetworkSampler:
     ) -> JsonObject:
         chassis, started = canonical_identity(device.physical_identity), self._deps.clock.wall()
         try:
-            reading, serial = await self._context.run_until_rotated(self._read(credentials, chassis))
+            reading, serial = await self._context.run_until_rotated(self._read(credentials, chassis, requirements))
             if serial.value:
                 chassis = canonical_identity(serial.value)
             else:
@@ -88,14 +94,18 @@ class NetworkSampler:
         return build_sample(reading, collector=collector, run=run)
 
     async def _read(
-        self, credentials: DeviceCredentials, declared: str
+        self, credentials: DeviceCredentials, declared: str, requirements: SampleRequirements
     ) -> tuple[DeviceReading[Connectivity], DeviceReading[str]]:
         """Read the device's connectivity and the serial number of its chassis."""
         endpoint = require_endpoint(credentials, subject=str(self._context.key))
         state = require_capability(credentials.driver, STATE)
         async with self._context.lock, self._deps.netconf.session(endpoint) as session:
             serial = await state.read_chassis_serial(session, declared)
-            return await state.read_connectivity(session), serial
+            reading = await state.read_connectivity(session)
+            # Only on request: the peers of a large router would not fit into a sample.
+            if requirements.has_routing:
+                reading = add_routing_neighbors(reading, await state.read_health(session))
+            return reading, serial
 
     def _get_next_sequence(self, device: Device) -> int:
         """Sequence numbers increase across Pods too, so readers need not know which Pod is current."""

@@ -11,11 +11,24 @@ from gitops_ctl.lab.demo.campus.environment import CampusDriver
 from gitops_ctl.lab.demo.driver import require
 from gitops_ctl.lab.demo.repository import DEVICE_NAMESPACE, NETWORK, PLATFORM
 from gitops_ctl.lab.demo.runner import Step
+from gitops_ctl.lab.simulators.iosxe.network import BgpPeer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 
 _DATA: Final = "network"
 _ACCESS_FILE: Final = f"{_DATA}/data/access.nac.yaml"
 _GLOBAL_FILE: Final = f"{_DATA}/data/global.nac.yaml"
+_ROUTING_FILE: Final = f"{_DATA}/data/routing.nac.yaml"
+_CORE_ADDRESS: Final = "203.0.113.1"
+_CORE_AS: Final = 64500
+_ROUTING: Final = f"""iosxe:
+  global:
+    configuration:
+      routing:
+        bgp:
+          as_number: 64501
+          neighbors:
+            - {{ip: {_CORE_ADDRESS}, remote_as: {_CORE_AS}}}
+"""
 _RESOLVED: Final = "clusters/campus/configs"
 _VOICE_VLAN: Final = "            - {id: 20, name: voice}\n"
 _FIRST_VLANS: Final = {"10": "users", "20": "voice"}
@@ -38,13 +51,16 @@ class CampusScenario:
         yield "A manual change is reported and reverted", self.repair_drift
         yield "A commit that cuts management access rolls back, and the other switches stay untouched", self.roll_back
         yield "The author reverts that commit", self.revert
+        yield "Each switch gets a BGP session with the core", self.add_bgp
+        yield "A wrong AS number drops that session: the first switch undoes it, and no other gets it", self.undo
+        yield "The author reverts that commit too", self.revert
         yield "A commit by a person without the network role is rejected", self.reject_commit
 
     async def configure(self) -> None:
         self._demo.repository.copy(_DATA)
-        self._resolve("--namespace", DEVICE_NAMESPACE, "--drift-policy", "revert")
+        self.resolve("--namespace", DEVICE_NAMESPACE, "--drift-policy", "revert")
         await self._demo.commit("Configure the access switches", author=NETWORK)
-        await self._wait_until_in_sync()
+        await self.wait_until_in_sync()
         self._show_configs()
         self._require_vlans(_FIRST_VLANS)
         await self._require_trunks()
@@ -52,7 +68,7 @@ class CampusScenario:
     async def add_vlan(self) -> None:
         self._edit(_ACCESS_FILE, _VOICE_VLAN, _VOICE_VLAN + "            - {id: 30, name: printers}\n")
         await self._demo.commit("Add VLAN 30 for printers", author=NETWORK)
-        await self._wait_until_in_sync()
+        await self.wait_until_in_sync()
         self._require_vlans(_ALL_VLANS)
 
     async def repair_drift(self) -> None:
@@ -72,18 +88,43 @@ class CampusScenario:
         self._require_vlans(_ALL_VLANS)
 
     async def roll_back(self) -> None:
+        self._edit(_GLOBAL_FILE, "management_network: 203.0.113.0", "management_network: 198.51.100.0")
+        await self.commit_and_require_halt("Allow logins from the new management network only", "ManagementPathLost")
+
+    async def add_bgp(self) -> None:
+        demo = self._demo
+        for switch in demo.switches.values():
+            switch.network = BgpPeer(_CORE_ADDRESS, _CORE_AS)
+        demo.repository.write(_ROUTING_FILE, _ROUTING)
+        demo.show(f"$ cat {_ROUTING_FILE}\n{_ROUTING}")
+        self.resolve()
+        await demo.commit("Peer with the core", author=NETWORK)
+        await self.wait_until_in_sync()
+
+    async def undo(self) -> None:
+        demo = self._demo
+        self._edit(_ROUTING_FILE, f"remote_as: {_CORE_AS}", "remote_as: 64050", "--checks", "undo")
+        demo.show("A switch would wait out BGP's hold time of three minutes. `settleSeconds: 1` shortens that here.")
+        for name in demo.switches:
+            demo.repository.replace(f"{_RESOLVED}/{name}.yaml", {"mode: undo\n": "mode: undo\n    settleSeconds: 1\n"})
+        await self.commit_and_require_halt("Correct the AS of the core", "NetworkDegraded")
+
+    async def commit_and_require_halt(self, message: str, reason: str) -> None:
+        """Require that one switch gets the commit, and rolls it back for this reason."""
         demo, before = self._demo, self._read_running()
         for switch in demo.switches.values():
             switch.requests.clear()
-        self._edit(_GLOBAL_FILE, "management_network: 203.0.113.0", "management_network: 198.51.100.0")
-        await demo.commit("Allow logins from the new management network only", author=NETWORK)
+        await demo.commit(message, author=NETWORK)
 
         async def is_halted() -> bool:
             return sorted(map(_summarize, (await demo.list_configs()).values())) == ["Halted", "Halted", "RolledBack"]
 
         await demo.wait_until("the first switch has rolled back, and the commit is halted for the others", is_halted)
         self._show_configs()
-        await self._show_events("RolledBack")
+        outcomes = {name: get_object(item, "status", "outcome") for name, item in (await demo.list_configs()).items()}
+        ((name, outcome),) = (item for item in outcomes.items() if get_str(item[1], "result") == "RolledBack")
+        demo.show(f"{name}: {get_str(outcome, 'reason')}: {get_str(outcome, 'message')}")
+        require(get_str(outcome, "reason") == reason, f"{name} did not roll back with {reason}")
         edited = [name for name, switch in demo.switches.items() if "edit-config" in list(switch.requests)]
         require(len(edited) == 1, f"edit-config reached {len(edited)} switches, not one")
         require(self._read_running() == before, "a switch does not have its previous configuration")
@@ -93,7 +134,7 @@ class CampusScenario:
         self._demo.show("$ git revert -S HEAD && git push")
         self._demo.git.run_signed("revert", "--no-edit", "HEAD", author=NETWORK)
         await self._demo.push()
-        await self._wait_until_in_sync()
+        await self.wait_until_in_sync()
 
     async def reject_commit(self) -> None:
         demo, accepted, before = self._demo, self._demo.head(), self._read_running()
@@ -105,17 +146,17 @@ class CampusScenario:
         require(self._read_running() == before, "a rejected commit changed a switch")
         self._require_vlans(_ALL_VLANS)
 
-    def _edit(self, file: str, old: str, new: str) -> None:
+    def _edit(self, file: str, old: str, new: str, *options: str) -> None:
         """Change the raw data, show the changed lines, and resolve again."""
         demo = self._demo
         demo.repository.replace(file, {old: new})
         demo.show_diff(file, context=1)
-        self._resolve()
+        self.resolve(*options)
 
-    def _resolve(self, *options: str) -> None:
+    def resolve(self, *options: str) -> None:
         self._demo.run_cli("nac", "resolve", _DATA, "--write", _RESOLVED, *options, with_cluster=False)
 
-    async def _wait_until_in_sync(self) -> None:
+    async def wait_until_in_sync(self) -> None:
         demo = self._demo
 
         async def is_in_sync() -> bool:

@@ -7,10 +7,13 @@ sources:
   cisco-open/cisco-virtual-kubelet.
 - nautobot-upgrades: `jobs/iosxe_upgrade.py` of bforejt/nautobot-upgrades, which records what its authors saw on
   devices.
+- nautobot-testsuite: the `_lab` captures in `tests/fixtures` of bforejt/nautobot-testsuite.
 """
 
 from collections.abc import Callable, Collection
 from datetime import UTC, datetime
+from functools import partial
+from ipaddress import IPv4Address
 from typing import Any
 
 from lxml import etree
@@ -52,6 +55,8 @@ def build_operational_data(
         "device-hardware-data": lambda: _build_hardware(device, now),
         "app-hosting-oper-data": lambda: _build_apps(device),
     }
+    # A device omits the container of a protocol that it does not run.
+    builders |= {name: partial(build, device[key]) for name, (key, build) in _PROTOCOLS.items() if device.get(key)}
     return [build() for name, build in builders.items() if roots is None or name in roots]
 
 
@@ -64,8 +69,8 @@ def build_configuration(device: dict[str, Any], text: str) -> list[etree._Elemen
 class _XmlBuilder:
     """Builds elements of one namespace."""
 
-    def __init__(self, model: str, name: str) -> None:
-        self._namespace = CISCO + model
+    def __init__(self, model: str, name: str, *, prefix: str = CISCO) -> None:
+        self._namespace = prefix + model
         self.root = etree.fromstring(f'<{name} xmlns="{self._namespace}"/>')
 
     def add_child(self, parent: etree._Element, name: str, text: object = None) -> etree._Element:
@@ -73,6 +78,13 @@ class _XmlBuilder:
         if text is not None:
             element.text = str(text)
         return element
+
+    def add_path(self, parent: etree._Element, path: str, **fields: object) -> etree._Element:
+        """Add nested elements, and leaves to the innermost, which is returned."""
+        for name in path.split("/"):
+            parent = self.add_child(parent, name)
+        self.add_leaves(parent, **fields)
+        return parent
 
     def add_leaves(self, parent: etree._Element, **fields: object) -> None:
         for name, value in fields.items():
@@ -85,7 +97,8 @@ def _build_interfaces(device: dict[str, Any]) -> etree._Element:
         entry = xml.add_child(xml.root, "interface")
         state = "if-oper-state-ready" if record["oper"] == "up" else "if-oper-state-no-pass"
         xml.add_leaves(entry, name=record["name"], interface_type="iana-iftype-ethernet-csmacd", oper_status=state)
-        xml.add_leaves(entry, speed=record["speed"])
+        xml.add_leaves(entry, admin_status="if-state-down" if record["oper"] == "shut" else "if-state-up")
+        xml.add_leaves(entry, speed=record["speed"], ipv4=record.get("address", "0.0.0.0"))  # noqa: S104
         xml.add_leaves(xml.add_child(entry, "statistics"), rx_kbps=record["inKbps"], tx_kbps=record["outKbps"])
     return xml.root
 
@@ -95,6 +108,7 @@ def _build_cdp(device: dict[str, Any]) -> etree._Element:
     for number, record in enumerate(device["cdp"], start=1):
         entry = xml.add_child(xml.root, "cdp-neighbor-detail")
         xml.add_leaves(entry, device_id=number, device_name=record["id"], local_intf_name=record["interface"])
+        xml.add_leaves(entry, capability=record.get("capability", "Router Switch IGMP "))
     return xml.root
 
 
@@ -105,7 +119,97 @@ def _build_lldp(device: dict[str, Any]) -> etree._Element:
         xml.add_leaves(details, if_name=record["interface"])
         neighbor = xml.add_child(details, "lldp-neighbor-details")
         xml.add_leaves(neighbor, identifier=1, chassis_id="0200.0000.0001", port_id="1", system_name=record["id"])
+        xml.add_path(neighbor, "enabled-capabilities", **dict.fromkeys(record.get("roles", ("bridge",))))
     return xml.root
+
+
+def _build_bgp(records: list[dict[str, Any]]) -> etree._Element:
+    xml = _XmlBuilder("bgp-oper", "bgp-state-data")
+    neighbors = xml.add_child(xml.root, "neighbors")
+    for record in records:
+        keys = {"afi_safi": record.get("family", "ipv4-unicast"), "vrf_name": record.get("vrf", "default")}
+        entry = xml.add_path(neighbors, "neighbor", **keys, neighbor_id=record["id"])
+        xml.add_leaves(entry, session_state=f"fsm-{record['state']}")
+        xml.add_path(entry, "negotiated-keepalive-timers", hold_time=record["holdS"])
+        activity = xml.add_child(entry, "prefix-activity")
+        for direction in ("sent", "received"):
+            xml.add_path(activity, direction, current_prefixes=record[direction])
+    return xml.root
+
+
+def _build_ospf(records: list[dict[str, Any]]) -> etree._Element:
+    """Each record is the only neighbor of its interface. The global table has no name (nautobot-testsuite)."""
+    xml = _XmlBuilder("ospf-oper", "ospf-oper-data")
+    area = xml.add_path(xml.add_path(xml.root, "ospfv2-instance", instance_id=1, vrf_name=""), "ospfv2-area", area_id=0)
+    table = xml.add_path(
+        xml.add_path(xml.root, "ospfv3-router", process_id=1), "ospfv3-afi", af="ospfv3-address-family-ipv6", vrf=""
+    )
+    ipv6_area = xml.add_path(table, "ospfv3-area", area_id=0)
+    for record in records:
+        local = {"name": record["interface"], "dead_interval": record["holdS"]}
+        if ":" in record["address"]:
+            entry = xml.add_path(xml.add_path(ipv6_area, "ospfv3-intf", **local), "ospfv3-nbr", nbr_id=record["id"])
+            xml.add_leaves(entry, address=record["address"], nbr_state=record["state"])
+        else:
+            interface, number = xml.add_path(area, "ospfv2-interface", **local), int(IPv4Address(record["id"]))
+            entry = xml.add_path(interface, "ospfv2-neighbor", nbr_id=number)
+            xml.add_leaves(entry, address=record["address"], state=f"ospf-nbr-{record['state']}")
+    return xml.root
+
+
+def _build_isis(records: list[dict[str, Any]]) -> etree._Element:
+    xml = _XmlBuilder("isis-oper", "isis-oper-data")
+    instance = xml.add_path(xml.root, "isis-instance", tag="core")
+    for record in records:
+        keys = {"system_id": record["id"], "level": "isis-level-2", "if_name": record["interface"]}
+        entry = xml.add_path(instance, "isis-neighbor", **keys, ipv4_address=record["address"])
+        xml.add_leaves(entry, state=f"isis-adj-{record['state']}", holdtime=record["holdS"])
+    return xml.root
+
+
+def _build_bfd(records: list[dict[str, Any]]) -> etree._Element:
+    xml = _XmlBuilder("bfd-oper", "bfd-state")
+    sessions = xml.add_child(xml.root, "sessions")
+    direct, multihop = (xml.add_path(sessions, "session", type=kind) for kind in ("ipv4", "ipv4-multihop"))
+    parents = {"bfd-nbr": direct, "bfd-mhop-nbr": multihop, "bfd-mhop-vrf-nbr": multihop}
+    lists = {kind: xml.add_child(session, f"{kind}s") for kind, session in parents.items()}
+    for record in records:
+        keys = {name: record[name] for name in ("ip", "interface", "vrf", "src-ip") if name in record}
+        kind = "bfd-nbr" if "interface" in keys else "bfd-mhop-vrf-nbr" if "vrf" in keys else "bfd-mhop-nbr"
+        xml.add_path(lists[kind], kind, **keys, state=record["state"])
+    return xml.root
+
+
+def _build_lacp(records: list[dict[str, Any]]) -> etree._Element:
+    """A member that is down has a partner of zeros (nautobot-testsuite). Before 17.15 it has no `state`."""
+    xml = _XmlBuilder("lacp-oper", "lag-oper-data")
+    channel = xml.add_path(xml.root, "lacp-port-channel", channel_group=1)
+    for record in records:
+        entry = xml.add_path(channel, "lacp-member-state", if_name=record["interface"], partner_id=record["partner"])
+        if "state" in record:
+            xml.add_leaves(entry, state=f"lacp-{record['state']}")
+    return xml.root
+
+
+def _build_routes(prefixes: dict[str, list[str]]) -> etree._Element:
+    xml = _XmlBuilder("ietf-routing", "routing-state", prefix="urn:ietf:params:xml:ns:yang:")
+    for vrf, listed in prefixes.items():
+        instance = xml.add_path(xml.root, "routing-instance", name=vrf)
+        routes = xml.add_child(xml.add_path(instance, "ribs/rib", name="ipv4-default", address_family="ipv4"), "routes")
+        for prefix in listed:
+            route = xml.add_path(routes, "route", destination_prefix=prefix, source_protocol="static")
+            xml.add_path(route, "next-hop", next_hop_address="192.0.2.1")
+    return xml.root
+
+
+_PROTOCOLS: dict[str, tuple[str, Callable[[Any], etree._Element]]] = {
+    "bgp-state-data": ("bgp", _build_bgp),
+    "ospf-oper-data": ("ospf", _build_ospf),
+    "isis-oper-data": ("isis", _build_isis),
+    "bfd-state": ("bfd", _build_bfd),
+    "lag-oper-data": ("lacp", _build_lacp),
+    "routing-state": ("routes", _build_routes),
+}
 
 
 def _list_members(device: dict[str, Any]) -> list[dict[str, Any]]:

@@ -143,6 +143,7 @@ class SwitchSession:
         device = self._switch.operational | {
             "runningConfig": datastores.show_ios(),
             "startupConfig": datastores.startup,
+            **(self._switch.network.observe() if self._switch.network else {}),
         }
         trees = apply_filter(models.build_operational_data(device, now=now, roots=roots), subtree)
         state = "".join(etree.tostring(tree, encoding="unicode") for tree in trees)

@@ -21,6 +21,7 @@ from gitops_ctl.lab.simulators.iosxe.datastore import Tree, apply_edit, get_node
 from gitops_ctl.lab.simulators.iosxe.errors import REFUSED, RpcFailure
 from gitops_ctl.lab.simulators.iosxe.ios import IosState, check_commands, estimate_seconds, starts_sync
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
+from gitops_ctl.lab.simulators.iosxe.network import Network
 from gitops_ctl.lab.simulators.iosxe.state import new_device
 
 NATIVE: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-native"
@@ -243,6 +244,8 @@ class SimulatedSwitch:
             )
         self.operational = device | {"iox": None, "platform": _PART_NUMBERS.get(platform, device["platform"])}
         """The state behind `<get>`; see `state.new_device`."""
+        self.network: Network | None = None
+        """What the switch is cabled to. It overrides parts of `operational`."""
         self.is_syncing = False
         self.refuses_running_lock = False
         self.cuts_open_sessions = False
@@ -263,9 +266,14 @@ class SimulatedSwitch:
         """Yield the datastores as they are now, to one thread at a time."""
         with self._mutex:
             self._datastores.run_timer()
-            self._datastores.run_sync()
+            self._settle()
             yield self._datastores
-            self._datastores.run_sync()
+            self._settle()
+
+    def _settle(self) -> None:
+        self._datastores.run_sync()
+        if self.network is not None:
+            self.network.configure(self._datastores.running.get("native", {}))
 
     def read(self, subtree: etree._Element | None = None, *, source: str = "running") -> etree._Element | None:
         """Return `<native>` of a datastore, or the part that a subtree filter selects."""

@@ -61,6 +61,10 @@ def a_full_config() -> dict[str, Any]:
         driftDetectInterval="30s",
         confirmTimeoutSeconds=300,
         writeStartup=False,
+        checks={
+            **{"mode": "undo", "settleSeconds": 30, "ignore": ["Gi1/0/1"]},
+            "expect": [{"type": "BGP", "name": "10.0.0.2", "vrf": "guests", "minPrefixes": 1}],
+        },
         yangProfile={"release": "17.15", "platform": "C9000"},
         acceptUnverified=["/vlan"],
         secretRefs=[{"pointer": "/system/enable_secret", "name": "enable", "key": "secret"}],
@@ -96,6 +100,7 @@ def a_full_config() -> dict[str, Any]:
             "allowUnconfirmedWrites": True,
             "needsSlot": True,
             "restore": "Released",
+            "notAfter": MOMENT,
             "siblingKeys": ["ntp"],
             "halt": {
                 **{"digest": DIGEST, "commit": COMMIT, "config": "campus/access-2", "content": DIGEST},
@@ -103,6 +108,10 @@ def a_full_config() -> dict[str, Any]:
             },
         },
         "outcome": {**an_outcome("Applied"), **verdict, "pointer": "/vlan", "secretsVersion": "1"},
+        "networkCheck": {
+            **{"generation": 1, "result": "Degraded", "at": MOMENT, "settleSeconds": 30, "compared": 2},
+            **{"findings": ["BGP 10.0.0.2: Established, now Idle"], "proven": ["BGP 10.0.0.2"]},
+        },
         "ownership": "opaque",
         "attempt": "opaque",
     }

@@ -50,6 +50,7 @@ class Fleet:
         self.now = datetime(2026, 2, 1, tzinfo=UTC)
         self.configs, self.declarations, self.devices, self.overdue = {}, {}, {}, []
         self.writes, self.reserved, self.deleted = 0, frozenset(), []
+        self.windows = {}
         for name in objects:
             self.add(name)
 
@@ -112,6 +113,7 @@ class Fleet:
             now=self.now,
             overdue=self.overdue,
             deleted=self.deleted,
+            windows=self.windows,
         )
         grants = plan_grants(state)
         self.deleted = self.deleted if lost else []

@@ -90,6 +90,7 @@ def test_switches_become_a_valid_signed_repository_and_are_only_read(checkout, s
     assert git(checkout, "status", "--porcelain") == ""
     history = git(checkout, "log", "--patch")
     assert (history.count("driftPolicy: report"), PASSWORD in history, HASH in history) == (2, False, False)
+    assert history.count("mode: undo") == 2
 
 
 def test_the_policy_lets_its_user_enforce_and_remove_devices(checkout, switches):

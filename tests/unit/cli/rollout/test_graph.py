@@ -11,7 +11,7 @@ from gitops_ctl.cli.main import run
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Neighbor
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
 from gitops_ctl.devices.model.handoff import RECORD, RECORDED_BY
-from gitops_ctl.devices.upgrades.graph.compare import is_same_interface
+from gitops_ctl.devices.model.interfaces import is_same_interface
 from tests.support.devices.upgrades.admission_harness import ACCOUNTS
 from tests.support.devices.upgrades.cluster import rollout_server, talking_to
 from tests.support.devices.upgrades.planning import NAMESPACE, device, policy_map

@@ -7,6 +7,7 @@ import pytest
 
 from gitops_ctl.devices.access.images.download import MAX_IMAGE_BYTES
 from gitops_ctl.devices.model import names
+from gitops_ctl.devices.model.network_gate import ExpectedProducer, NetworkRules, check_sample
 from gitops_ctl.devices.worker.device_context import DeviceWorkerIntervals
 from gitops_ctl.devices.worker.network.preflight import MAX_ENTRIES, merge_entry
 from tests.support.api.rollouts import a_plan, an_upgrade
@@ -242,3 +243,29 @@ def test_of_too_many_entries_the_oldest_of_an_ended_rollout_goes_first() -> None
     assert {item["rolloutUID"] for item in kept} == {"r1", "r2", "r3", "r4", "r6", "r7", "r8", "new"}
     again = merge_entry(kept, {**fresh, "result": "Passed"}, ended=frozenset())
     assert [item for item in again if item["rolloutUID"] == "new"] == [{**fresh, "result": "Passed"}]
+
+
+@pytest.mark.parametrize(("adjacency", "reason"), [("full", ""), ("init", "NeighborUnhealthy")])
+def test_a_plan_that_needs_full_neighbors_gets_them_in_the_sample(tmp_path: Path, adjacency: str, reason: str) -> None:
+    rules: Any = {"enabled": True, "requireNeighborsFull": True}
+    ospf = {"id": "10.255.0.1", "address": "10.0.0.1", "interface": "Vlan10", "holdS": 40, "state": adjacency}
+
+    async def scenario(planes: WorkerHarness) -> None:
+        async def list_ospf() -> list[str]:
+            neighbors = (await planes.sample()).get("neighbors", ())
+            return [item["identity"] for item in neighbors if item["source"] == "ospf"]
+
+        with (await planes.switch()).change() as state:
+            state["ospf"] = [ospf]
+        await planes.network()
+        await planes.harness.until(planes.sample, what="there is a sample")
+        assert await list_ospf() == []
+        await planes.rollout(plan=a_plan(health={"network": rules}))
+        await planes.harness.until(list_ospf, what="the sample has the neighbor")
+        assert await list_ospf() == ["ospf|10.255.0.1|Vlan10|"]
+        sample = await planes.sample()
+        producer = ExpectedProducer(sample["producerRevision"], sample["workerPodUID"], sample["deviceIdentityHash"])
+        gate, now = NetworkRules.from_json(rules), planes.harness.clock.wall()
+        assert check_sample(sample, rules=gate, expected=producer, now=now, freshness_s=300) == reason
+
+    in_planes(tmp_path, scenario)

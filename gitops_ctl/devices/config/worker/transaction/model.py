@@ -30,7 +30,7 @@ class TransactionResult(StrEnum):
     UNCHANGED = "Unchanged"
     """`prepare` asked for no write."""
     APPLIED = "Applied"
-    """Running has the edit. A reason other than `Applied` names a CLI block or a save that failed afterwards."""
+    """Running has the edit. A reason other than `Applied` names a check, a CLI block or a save that did not succeed."""
     BLOCKED = "Blocked"
     """Running is as before, and the change is not at fault: try again.
 
@@ -65,6 +65,9 @@ class TransactionReason(StrEnum):
     VERIFICATION_FAILED = "VerificationFailed"
     MANAGEMENT_LOST = "ManagementPathLost"
     NOT_CONFIRMED = "NotConfirmed"
+    NETWORK_DEGRADED = "NetworkDegraded"
+    NETWORK_UNREADABLE = "NetworkStateUnreadable"
+    NETWORK_UNCHECKED = "NetworkUnchecked"
     CONFIRMATION_UNKNOWN = "ConfirmationUnknown"
     ROLLBACK_FAILED = "RollbackFailed"
     CLI_REFUSED = "CliRefused"
@@ -94,6 +97,10 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
     detail: str = ""
     cli_sent: tuple[str, ...] = ()
     cli_current: str = ""
+    unchecked: bool = False
+    """The check of the network has not passed yet. A recovery cannot make it: the first read is not stored."""
+    check_s: int = 0
+    """By how much that check extends the rollback timer."""
 
     def __repr__(self) -> str:
         return f"Attempt({self.mode}, {self.step})"
@@ -162,6 +169,23 @@ class ChangeSteps(Protocol):
         """Judge the whole configuration after the change. `is_locked`: nobody else could have changed it."""
 
 
+class ChangeCheck(Protocol):
+    """Decides whether the network still works with the change.
+
+    Attributes:
+        settle_s: how long `wait` takes.
+        grace_s: how long after that a failure may still clear.
+    """
+
+    settle_s: int
+    grace_s: int
+
+    async def wait(self) -> None: ...
+
+    async def judge(self, session: object) -> tuple[TransactionReason, str] | None:
+        """Return why the change cannot stay, if it cannot. Raises GitopsError if the driver's session is lost."""
+
+
 @dataclass(frozen=True, slots=True)
 class PreparedChange:
     """The change to write. With neither an edit nor CLI blocks, the transaction only saves."""
@@ -174,6 +198,8 @@ class PreparedChange:
     """Sent in order after the edit is confirmed and before the save."""
     steps: ChangeSteps | None = None
     """Without it, the change is one edit that must come back as it was sent."""
+    check: ChangeCheck | None = None
+    """Must pass before the edit is confirmed."""
 
 
 Prepare = Callable[[RunningConfig], Awaitable[PreparedChange | None]]

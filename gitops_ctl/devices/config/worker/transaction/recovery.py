@@ -120,6 +120,7 @@ async def _may_confirm(state: TransactionState, session: ConfigSession, running:
     """This session is the proof of the management path. A confirm also commits the candidate, so it must be clean."""
     return (
         state.attempt.mode is TransactionMode.CONFIRMED_COMMIT
+        and not state.attempt.unchecked
         and not state.is_old(running)
         and await state.is_new(running)
         and not await list_uncommitted(state, session, await state.read_all(session))
@@ -135,6 +136,8 @@ async def _explain_unconfirmed(state: TransactionState, running: Snapshot) -> tu
         return TransactionReason.NOT_CONFIRMED, "the rollback timer ended while the worker was down"
     if not state.is_comparable or not await state.is_new(running):
         return TransactionReason.INTERRUPTED, "the transaction was interrupted at the commit"
+    if state.attempt.unchecked:
+        return TransactionReason.NETWORK_UNCHECKED, "the check of the network was interrupted"
     return TransactionReason.NOT_CONFIRMED, "the commit could not be verified and confirmed after an interruption"
 
 
@@ -154,7 +157,13 @@ async def _settle_without_timer(state: TransactionState, running: Snapshot) -> T
     if state.is_old(running):
         return report_restored(state)
     if await state.is_new(running):
-        return running
+        if not state.attempt.unchecked:
+            return running
+        if state.attempt.cause is not TransactionReason.NETWORK_DEGRADED:
+            message = "the check of the network was interrupted; the device has the change, and has not saved it"
+            return state.build_outcome(
+                TransactionResult.APPLIED, TransactionReason.NETWORK_UNCHECKED, message, running=running.payload
+            )
     if state.attempt.step is TransactionStep.COMMITTING or state.attempt.cause in RETRIED_CAUSES:
         # The device has some of the stages, or a form that was not learned yet. The next plan sends the rest.
         return _report_unverifiable(state)

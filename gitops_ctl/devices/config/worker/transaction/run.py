@@ -7,7 +7,8 @@ two requests. The order of the steps makes each of them end in the old or the ne
 2. Write with a confirmed commit, which the device undoes by itself when its timer ends. A device without a timer is
    written only with an opt-in, and the session that is still open takes the change back.
 3. Log in again and read the change back. The first session proves nothing: it survives a change of passwords or ACLs.
-4. Confirm, send the CLI blocks, and save. The save is last, so that a reload is a way back until then.
+4. Wait out the timers of the device's neighbors, and check that it has lost none.
+5. Confirm, send the CLI blocks, and save. The save is last, so that a reload is a way back until then.
 
 An `Attempt` is stored before each request that changes the device. After an interruption it tells which request may have
 been sent, and its digests tell the old configuration from the new one. `recovery` then reads the device and decides,
@@ -18,15 +19,17 @@ device as a killed process would.
 """
 
 import asyncio
+from collections.abc import Awaitable, Callable
 from contextlib import AsyncExitStack, suppress
 from functools import partial
-from typing import Final
+from typing import Final, TypeVar
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSessionFactory, SshEndpoint
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
+    ChangeCheck,
     Prepare,
     PreparedChange,
     Review,
@@ -60,6 +63,9 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
 from gitops_ctl.devices.drivers.base import CliSession, ConfigDriver, ConfigSession
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 
+T = TypeVar("T")
+
+_CHECK_POLL_S: Final = 5.0
 _MISSING_TIMER: Final = {
     TransactionMode.CANDIDATE_WITHOUT_TIMER: (
         TransactionReason.NO_CONFIRMED_COMMIT,
@@ -171,6 +177,7 @@ class _Transaction:
                 running_locked=state.running_locked,
                 filter_digest=state.filter_digest,
                 before_digest=before.digest,
+                check_s=change.check.settle_s + change.check.grace_s if change.check else 0,
             )
         )
         if change.edit is None:
@@ -220,12 +227,13 @@ class _Transaction:
         """Write until running has the change and a new login works, then confirm. Returns None if the confirm failed."""
         state, options = self._state, self._state.options
         resend: Payload | None = edit
+        state.update(unchecked=change.check is not None)
         while resend is not None:
             await sender.send(resend)
             # The device started its timer between the request and the reply: confirm by the first, wait for the second.
             confirm_by_s = state.context.clock.boot_s() - state.compute_overdue_s() - options.margin_s
             latest_deadline = state.compute_deadline()
-            running = await self._read_through_new_login(confirm_by_s)
+            running = await self._read_through_new_login(confirm_by_s, state.read)
             review = Review()
             if not sender.is_verified or running.digest != state.attempt.after_digest:
                 review = await self._review(sender, change, running, is_locked=state.running_locked)
@@ -233,22 +241,39 @@ class _Transaction:
                 raise ChangeFailed(TransactionReason.VERIFICATION_FAILED, review.failure)
             resend = review.resend
         state.update(after_digest=running.digest)
+        if change.check is not None:
+            await self._check_network(change.check, confirm_by_s)
         if not self._mode.has_rollback_timer:
             return running
         if state.context.clock.boot_s() > confirm_by_s:
-            detail = f"the change was not verified within the confirm timeout of {options.confirm_timeout_s} s"
+            detail = f"the change was not verified within the confirm timeout of {state.timer_s} s"
             raise ChangeFailed(TransactionReason.NOT_CONFIRMED, detail)
         await state.record(TransactionStep.CONFIRMING, deadline=latest_deadline)
         is_confirmed = await confirm_commit(state, self._session)
         sender.note_confirmed()
         return running if is_confirmed else None
 
-    async def _read_through_new_login(self, until_s: float) -> Snapshot:
+    async def _check_network(self, check: ChangeCheck, until_s: float) -> None:
+        """Raise ChangeFailed unless the check passes. The login is new, because a lost route may carry it too."""
+        clock = self._state.context.clock
+
+        async def judge(probe: ConfigSession) -> tuple[TransactionReason, str] | None:
+            end_s = clock.boot_s() + check.grace_s
+            while (failure := await check.judge(probe)) and (left_s := end_s - clock.boot_s()) > 0:
+                await clock.sleep(min(left_s, _CHECK_POLL_S))
+            return failure
+
+        await check.wait()
+        if failure := await self._read_through_new_login(until_s, judge):
+            raise ChangeFailed(*failure)
+        self._state.update(unchecked=False)
+
+    async def _read_through_new_login(self, until_s: float, read: Callable[[ConfigSession], Awaitable[T]]) -> T:
         state = self._state
         try:
             async with asyncio.timeout(max(until_s - state.context.clock.boot_s(), state.options.margin_s)):
                 probe = await self._log_in()
-            return await state.read(probe)
+            return await read(probe)
         except (GitopsError, TimeoutError) as error:
             busy = find_busy_reason(state, error) if isinstance(error, NetconfRefused) else None
             why = error.message if isinstance(error, GitopsError) else "timed out"

@@ -97,7 +97,8 @@ class EditSender:
         """It is not known when the timer of a slow commit started, and the next stage may be as slow."""
         state = self._state
         if has_next_stage:
-            state.timer_s = state.options.confirm_timeout_s + min(2 * round(self._took_s), _MAX_EXTENSION_S)
+            extension_s = 2 * round(self._took_s) + state.attempt.check_s
+            state.timer_s = state.options.confirm_timeout_s + min(extension_s, _MAX_EXTENSION_S)
         await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
         with suppress(NetconfRefused):
             await self._commit()

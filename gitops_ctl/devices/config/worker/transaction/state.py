@@ -110,7 +110,7 @@ class TransactionState:
         """The filtered configuration before the change. It is not stored, so a recovery lacks it."""
         self.filter_digest = self.driver.compute_digest(context.filter, context.digest_key)
         self.is_recorded = attempt is not None
-        self.timer_s = self.options.confirm_timeout_s
+        self.timer_s = self.options.confirm_timeout_s + (attempt.check_s if attempt else 0)
         self._attempt = attempt
         self._has_waited = False
         self._digests: dict[bytes, str] = {}
@@ -128,6 +128,7 @@ class TransactionState:
     def begin(self, attempt: Attempt) -> None:
         """Set the fields that every record of this transaction has. Nothing is stored yet."""
         self._attempt = attempt
+        self.timer_s = self.options.confirm_timeout_s + attempt.check_s
 
     def update(self, **changes: Any) -> None:
         """Change the record in memory, for the next `record` or the outcome."""

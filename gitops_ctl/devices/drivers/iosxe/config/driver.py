@@ -7,8 +7,10 @@ from lxml import etree
 
 from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
+from gitops_ctl.devices.access.operational.health import ChangeImpact
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.iosxe.config.facts import NATIVE_TAG
+from gitops_ctl.devices.drivers.iosxe.config.impact import assess_impact
 from gitops_ctl.devices.drivers.iosxe.config.management import (
     NativeManagementPath,
     find_management_path,
@@ -66,6 +68,9 @@ class IosXeDriver(NetconfDriver):
 
     def list_unwritable(self, edit: EditNode, profile: DeviceProfile) -> Iterable[str]:
         return list_older_edits(edit, profile.release) if profile.is_older else ()
+
+    def assess_impact(self, changes: Iterable[Change]) -> ChangeImpact:
+        return assess_impact(changes)
 
     def is_login_change(self, change: Change) -> bool:
         return is_login_change(change)

@@ -19,6 +19,7 @@ from gitops_ctl.devices.access.operational.model import (
     Platform,
     SavedConfiguration,
 )
+from gitops_ctl.devices.drivers.iosxe.operational.health import read_health as read_health  # noqa: PLC0414
 from gitops_ctl.devices.drivers.iosxe.operational.install_history import parse_install_history
 from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     MODELS,

@@ -6,6 +6,7 @@ import subprocess
 import sys
 
 import pytest
+import yaml
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.config.validation import repository
@@ -153,3 +154,29 @@ def test_a_repository_without_raw_data_imports_neither_resolver_nor_engine(tmp_p
 def test_two_projects_are_told_apart(resolved):
     resolved.write({path.replace("nac/", "lab/"): text for path, text in PROJECT.items()})
     assert resolved.check() == [(STALE, "error", "lab/data/devices.yaml", 3)]
+
+
+@pytest.mark.parametrize(
+    "entry",
+    [
+        "{type: BGP, name: core-1}",
+        "{type: Route, name: 10.1.0.1/16}",
+        "{type: Route, name: 10.1.0.0}",
+        "{type: EIGRP, name: 10.0.0.2}",
+        "{type: OSPF, name: 10.0.0.2, minPrefixes: 1}",
+        "{type: BGP}",
+    ],
+)
+def test_a_malformed_expectation_gets_one_error_at_its_line(resolved, entry):
+    resolved.edit("site/sw2.yaml", "  modelSource:", f"  checks:\n    expect:\n      - {entry}\n  modelSource:")
+    line = resolved.read_files("site")["site/sw2.yaml"].splitlines().index(f"      - {entry}") + 1
+    assert [finding[1:] for finding in resolved.check()] == [("error", "site/sw2.yaml", line)]
+
+
+def test_the_check_mode_is_set_beside_the_expectations_and_a_new_device_gets_that_of_the_others(resolved):
+    resolved.edit("site/sw2.yaml", "  modelSource:", "  checks: {ignore: [Gi1/0/1]}\n  modelSource:")
+    resolved.resolve("--checks", "undo")
+    resolved.edit(DEVICES, "    - name: sw2", "    - name: sw2\n    - name: sw3")
+    resolved.resolve()
+    checks = [yaml.safe_load(text)["spec"]["checks"] for _, text in sorted(resolved.read_files("site").items())]
+    assert checks == [{"mode": "undo"}, {"ignore": ["Gi1/0/1"], "mode": "undo"}, {"mode": "undo"}]

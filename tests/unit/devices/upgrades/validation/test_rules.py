@@ -234,11 +234,6 @@ def test_no_reboot_passes_with_a_warning_that_a_switch_may_reload():
     assert (said(obj), pointer, "NoRebootMayReload" in message) == ([], "/spec/plan/strategy", True)
 
 
-def test_a_gate_that_no_worker_can_satisfy_is_a_warning():
-    result = said(plan(health={"network": {"enabled": True, "requireNeighborsFull": True}}), severity="warning")
-    assert "/spec/plan/health/network/requireNeighborsFull" in [item[1] for item in result]
-
-
 def test_two_sources_that_the_planner_cannot_choose_between_are_a_warning():
     scoped = an_https_source() | {"deviceSelector": {"matchLabels": {"site": "north"}}}
     sources = [an_https_source(), scoped | {"name": "one"}, scoped | {"name": "two"}]

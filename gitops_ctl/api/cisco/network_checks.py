@@ -1,0 +1,65 @@
+"""The checks of the network around a write of an IOSXEConfig, and their result."""
+
+from typing import Annotated, Final, Literal
+
+from pydantic import Field
+
+from gitops_ctl.api import patterns
+from gitops_ctl.api.base import Model
+from gitops_ctl.api.fields import Count, Generation, Timestamp
+
+MAX_SETTLE_S: Final = 480
+MAX_EXPECTATIONS: Final = 256
+MAX_FINDINGS: Final = 20
+MAX_FINDING_LENGTH: Final = 256
+
+CheckMode = Literal["undo", "report", "skip"]
+EntryType = Literal["BGP", "OSPF", "ISIS", "BFD", "LACP", "LLDP", "CDP", "Interface", "Route"]
+
+_Name = Annotated[str, Field(min_length=1, max_length=100, pattern=patterns.NO_SPACES)]
+_Finding = Annotated[str, Field(max_length=MAX_FINDING_LENGTH)]
+
+
+class Expectation(Model):
+    """Something that must be up after a write."""
+
+    type: EntryType
+    """The protocol of a neighbor, `Interface` or `Route`."""
+    name: _Name
+    """A neighbor by its address, its ID or the local interface; an interface; or a prefix such as `0.0.0.0/0`."""
+    vrf: _Name | None = None
+    """VRF of a BGP neighbor or a route. Defaults to the global table."""
+    min_prefixes: Annotated[int, Field(ge=1, le=100_000_000)] | None = None
+    """Least number of prefixes that are accepted from a BGP neighbor, in one address family."""
+
+
+class NetworkChecks(Model):
+    """How the device's neighbors and interfaces are compared before and after a write."""
+
+    mode: CheckMode = "report"
+    """`undo` takes back a change that loses something, `report` only reports the loss, `skip` reads nothing."""
+    settle_seconds: Annotated[int, Field(ge=1, le=MAX_SETTLE_S)] | None = None
+    """Time between the write and the comparison. Defaults to the longest hold time of the device's neighbors."""
+    ignore: Annotated[tuple[_Name, ...], Field(max_length=256)] = ()
+    """Neighbors and interfaces that may be lost. An interface includes the neighbors that the device reports on it."""
+    expect: Annotated[tuple[Expectation, ...], Field(max_length=MAX_EXPECTATIONS)] = ()
+    """What must be up after a write, even if it was not before."""
+
+
+class NetworkCheckResult(Model):
+    """The last comparison of the network before and after a write."""
+
+    generation: Generation
+    """Generation of the spec that was written."""
+    result: Literal["Passed", "Degraded", "Unreadable"]
+    """`Degraded` means that something was lost, or that an expectation is not met."""
+    at: Timestamp
+    """Time of the comparison."""
+    settle_seconds: Count = 0
+    """Least time between the write and the comparison."""
+    compared: Count = 0
+    """Number of neighbors, interfaces and routes that were up before the write."""
+    findings: Annotated[tuple[_Finding, ...], Field(max_length=MAX_FINDINGS)] = ()
+    """The first 20 losses. With `Passed`, the expectations that were not met before the write either."""
+    proven: Annotated[tuple[_Finding, ...], Field(max_length=MAX_EXPECTATIONS)] = ()
+    """The expectations that an earlier write has met. If one of them is down before a write, it does not block it."""

@@ -1,0 +1,49 @@
+"""Reads the windows of the Syncs whose IOSXEConfigs have something to write."""
+
+from collections.abc import Iterable
+from datetime import timedelta
+from typing import Final
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import EMPTY, get_objects
+from gitops_ctl.devices.config.cached import CachedConfig
+from gitops_ctl.devices.config.model import WriteWindow
+from gitops_ctl.documents.rules.windows import evaluate_windows, find_closing
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import SYNC
+
+_MAX_AGE_S: Final = 5.0
+"""Syncs are not watched here. A large change reads its Sync this often, and not once for each device."""
+_HORIZON: Final = timedelta(hours=2)
+"""More than the time to start a write plus its longest rollback timer."""
+
+
+class WindowReader:
+    """Keeps the window of each Sync for a few seconds."""
+
+    def __init__(self, client: KubeClient) -> None:
+        self._client = client
+        self._known: dict[NamespacedName, tuple[float, WriteWindow]] = {}
+
+    async def read(self, configs: Iterable[CachedConfig]) -> dict[NamespacedName, WriteWindow]:
+        """Return the windows by IOSXEConfig. An owner that is forged gets no grant anyway.
+
+        Raises:
+            TransientError, BlockedError: a Sync cannot be read.
+        """
+        syncs = {
+            config.state.key: NamespacedName(owner.namespace, owner.sync)
+            for config in configs
+            if config.state.may_need_slot and (owner := config.marked.owner) is not None
+        }
+        now_s = self._client.clock.boot_s()
+        self._known = {key: known for key, known in self._known.items() if now_s - known[0] < _MAX_AGE_S}
+        for key in set(syncs.values()) - self._known.keys():
+            windows = get_objects(await self._client.find(SYNC.path(*key)) or EMPTY, "spec", "windows")
+            now = self._client.clock.wall()
+            closed = evaluate_windows(windows, now=now).closed
+            self._known[key] = (
+                now_s,
+                WriteWindow(closed, None if closed else find_closing(windows, now, now + _HORIZON)),
+            )
+        return {key: self._known[sync][1] for key, sync in syncs.items()}

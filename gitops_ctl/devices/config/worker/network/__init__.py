@@ -1,0 +1,1 @@
+"""Checks that a write leaves the network working. Start with `check`; `compare` has the rules."""

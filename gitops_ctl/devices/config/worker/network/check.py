@@ -1,0 +1,114 @@
+"""The check of one write: a read before it, and one after the protocols' timers have run out.
+
+In the mode `undo` the transaction makes the second read before it confirms. In the mode `report` nothing waits, and the
+next periodic comparison with the device makes it.
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Final, Literal
+
+from gitops_ctl.api.cisco.network_checks import MAX_FINDING_LENGTH, MAX_FINDINGS, NetworkCheckResult, NetworkChecks
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.conditions import format_list, truncate
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry, RouteQuery, normalize_address
+from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.config.worker.network.compare import (
+    compute_settle_s,
+    describe_expectation,
+    find_unmet,
+    is_named,
+    list_losses,
+)
+from gitops_ctl.devices.config.worker.transaction.model import TransactionReason
+from gitops_ctl.devices.drivers.base import ConfigSession, HealthSession
+
+_RECOVERY_S: Final = 30
+"""A session that the change has reset may take this long to come back."""
+_FIRST_CONTACT_S: Final = 60
+"""The same for a neighbor that was not up before."""
+
+
+@dataclass(slots=True)
+class NetworkCheck:
+    """Implements the transaction's `ChangeCheck`. Call `read_before` first.
+
+    Attributes:
+        previous: the result that status has.
+        result: of the last `judge`.
+    """
+
+    settings: NetworkChecks
+    impact: ChangeImpact
+    generation: int
+    clock: Clock
+    previous: NetworkCheckResult | None = None
+    on_wait: Callable[[int], None] = lambda _seconds: None
+    settle_s: int = 0
+    grace_s: int = 0
+    result: NetworkCheckResult | None = None
+    _before: list[HealthEntry] = field(default_factory=list)
+    _tolerated: set[str] = field(default_factory=set)
+
+    @property
+    def is_needed(self) -> bool:
+        return self.settings.mode != "skip" and (bool(self.settings.expect) or not self.impact.is_harmless)
+
+    async def read_before(self, session: ConfigSession) -> str:
+        """Remember what is up. Return what could not be read, or ""."""
+        reading, settings = await self._read(session), self.settings
+        self._before = [
+            entry
+            for entry in reading.value
+            if entry.is_up and not any(is_named(entry, name) for name in settings.ignore)
+        ]
+        unmet = {describe_expectation(item) for item in settings.expect if find_unmet(item, reading.value)}
+        self._tolerated = unmet.intersection(self._get_proven())
+        self.settle_s = settings.settle_seconds or compute_settle_s(self._before, self.impact)
+        self.grace_s = _FIRST_CONTACT_S if unmet - self._tolerated else min(self.settle_s, _RECOVERY_S)
+        return reading.gap_summary
+
+    async def wait(self) -> None:
+        self.on_wait(self.settle_s)
+        await self.clock.sleep(self.settle_s)
+
+    async def judge(self, session: object) -> tuple[TransactionReason, str] | None:
+        reading = await self._read(session)
+        if not reading.is_complete:
+            self._record("Unreadable", list(reading.gaps))
+            return TransactionReason.NETWORK_UNREADABLE, f"the network's state is unknown: {reading.gap_summary}"
+        states = {describe_expectation(item): find_unmet(item, reading.value) for item in self.settings.expect}
+        unmet = {name: f"expected {name}, but it is {state}" for name, state in states.items() if state}
+        losses = list_losses(self._before, reading.value, self.impact)
+        losses += (text for name, text in unmet.items() if name not in self._tolerated)
+        if losses:
+            self._record("Degraded", losses)
+            return TransactionReason.NETWORK_DEGRADED, format_list(losses)
+        self._record("Passed", list(unmet.values()), proven=tuple(states))
+        return None
+
+    async def _read(self, session: object) -> DeviceReading[list[HealthEntry]]:
+        if not isinstance(session, HealthSession):
+            return DeviceReading([], ("the device's driver reads no neighbors",))
+        routes = (item for item in self.settings.expect if item.type == "Route")
+        return await session.read_health([RouteQuery(item.vrf or "", normalize_address(item.name)) for item in routes])
+
+    def _get_proven(self) -> tuple[str, ...]:
+        return self.previous.proven if self.previous is not None else ()
+
+    def _record(
+        self,
+        result: Literal["Passed", "Degraded", "Unreadable"],
+        findings: list[str],
+        proven: tuple[str, ...] | None = None,
+    ) -> None:
+        self.result = NetworkCheckResult(
+            generation=self.generation,
+            result=result,
+            at=to_rfc3339(self.clock.wall()),
+            settle_seconds=self.settle_s,
+            compared=len(self._before),
+            findings=tuple(truncate(text, limit=MAX_FINDING_LENGTH) for text in findings[:MAX_FINDINGS]),
+            proven=self._get_proven() if proven is None else proven,
+        )

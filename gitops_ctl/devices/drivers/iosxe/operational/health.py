@@ -1,0 +1,271 @@
+"""Reads the neighbors, interfaces and routes of an IOS-XE device in one request.
+
+The filters name single leaves, because the same containers hold the BGP table and the OSPF database. A device omits the
+container of a protocol that it does not run. Since 17.12 its hello does not list these models.
+"""
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from ipaddress import IPv4Address
+from typing import TYPE_CHECKING, Final
+
+from lxml import etree
+
+from gitops_ctl.devices.access.netconf.reply import NetconfRefused, UnusableResponse
+from gitops_ctl.devices.access.operational.health import SHUT, HealthEntry, RouteQuery, normalize_address
+from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.drivers.iosxe.operational.parser import MODELS, LeafReader, XmlTrees, get_leaf, iter_entries
+from gitops_ctl.devices.model.interfaces import split_interface
+
+if TYPE_CHECKING:
+    from gitops_ctl.devices.access.netconf.client import NetconfSession
+
+ROUTING: Final = "urn:ietf:params:xml:ns:yang:ietf-routing"
+_GLOBAL: Final = "default"
+_FILTERS: Final = {
+    "interfaces-oper": "<interfaces{ns}><interface><name/><admin-status/><oper-status/><ipv4/></interface></interfaces>",
+    "bgp-oper": "<bgp-state-data{ns}><neighbors><neighbor><afi-safi/><vrf-name/><neighbor-id/><session-state/>"
+    "<negotiated-keepalive-timers><hold-time/></negotiated-keepalive-timers><prefix-activity><sent><current-prefixes/>"
+    "</sent><received><current-prefixes/></received></prefix-activity></neighbor></neighbors></bgp-state-data>",
+    "ospf-oper": "<ospf-oper-data{ns}><ospfv2-instance><instance-id/><vrf-name/><ospfv2-area><area-id/>"
+    "<ospfv2-interface><name/><dead-interval/><ospfv2-neighbor><nbr-id/><address/><state/></ospfv2-neighbor>"
+    "</ospfv2-interface></ospfv2-area></ospfv2-instance>{ospfv3}</ospf-oper-data>",
+    "isis-oper": "<isis-oper-data{ns}><isis-instance><tag/><isis-neighbor><system-id/><level/><if-name/><ipv4-address/>"
+    "<state/><holdtime/></isis-neighbor></isis-instance></isis-oper-data>",
+    "bfd-oper": "<bfd-state{ns}><sessions><session><type/><bfd-nbrs/><bfd-mhop-nbrs/><bfd-mhop-vrf-nbrs/></session>"
+    "</sessions></bfd-state>",
+    "cdp-oper": "<cdp-neighbor-details{ns}><cdp-neighbor-detail><device-id/><device-name/><local-intf-name/>"
+    "<capability/></cdp-neighbor-detail></cdp-neighbor-details>",
+    "lldp-oper": "<lldp-entries{ns}><lldp-intf-details><if-name/><lldp-neighbor-details/></lldp-intf-details>"
+    "</lldp-entries>",
+    # Whole members, because only 17.15 and later have their `state`.
+    "lacp-oper": "<lag-oper-data{ns}><lacp-port-channel/></lag-oper-data>",
+}
+_OSPFV3: Final = (
+    "<ospfv3-router><process-id/><ospfv3-afi><af/><vrf/><ospfv3-area><area-id/><ospfv3-intf><name/><dead-interval/>"
+    "<ospfv3-nbr><nbr-id/><address/><nbr-state/></ospfv3-nbr></ospfv3-intf></ospfv3-area></ospfv3-afi></ospfv3-router>"
+)
+_OSPF_UP: Final = ("full", "two-way")
+"""Two routers on a segment of which neither is the designated router stay in two-way (RFC 2328, 10.4)."""
+_LACP_HOLD_S: Final = 90
+_LACP_STATES: Final = {"bndl": "bundled", "susp": "suspended", "hot-sby": "standby", "indiv": "individual"}
+_NO_PARTNER: Final = "00:00:00:00:00:00"
+
+
+async def read_health(session: "NetconfSession", routes: Sequence[RouteQuery] = ()) -> DeviceReading[list[HealthEntry]]:
+    """Read all entries, and those of the routes that exist. Raises only if the session is lost."""
+    try:
+        with suppress(NetconfRefused):
+            return parse_health((await session.get(*build_filters(routes))).data)
+        return parse_health((await session.get(*build_filters(routes, is_basic=True))).data)
+    except (NetconfRefused, UnusableResponse) as error:
+        return DeviceReading([], (error.message,))
+
+
+def build_filters(routes: Sequence[RouteQuery], *, is_basic: bool = False) -> list[etree._Element]:
+    """`is_basic` leaves out what some devices have no model for: LACP, as on a Catalyst 8000V with 17.12, and OSPFv3."""
+    filters = [
+        etree.fromstring(text.format(ns=f' xmlns="{MODELS}{model}"', ospfv3="" if is_basic else _OSPFV3))
+        for model, text in _FILTERS.items()
+        if not (is_basic and model == "lacp-oper")
+    ]
+    return [*filters, _build_route_filter(routes)] if routes else filters
+
+
+def _build_route_filter(routes: Sequence[RouteQuery]) -> etree._Element:
+    def add(parent: etree._Element, name: str) -> etree._Element:
+        return etree.SubElement(parent, f"{{{ROUTING}}}{name}")
+
+    root = etree.fromstring(f'<routing-state xmlns="{ROUTING}"/>')
+    for vrf in sorted({route.vrf for route in routes}):
+        instance = add(root, "routing-instance")
+        add(instance, "name").text = vrf or _GLOBAL
+        rib = add(add(instance, "ribs"), "rib")
+        add(rib, "name")
+        listed = add(rib, "routes")
+        for prefix in sorted({route.prefix for route in routes if route.vrf == vrf}):
+            add(add(listed, "route"), "destination-prefix").text = prefix
+    return root
+
+
+def parse_health(trees: XmlTrees) -> DeviceReading[list[HealthEntry]]:
+    """Parse a reply. Interfaces are required, because every device has some."""
+    reader = LeafReader()
+    interfaces = list(_parse_interfaces(reader, trees))
+    if not interfaces:
+        reader.add_gap("the device reports no interfaces")
+    # Some protocols abbreviate the name of an interface.
+    by_name = {entry.name: entry for entry in interfaces}
+    by_short_name = {_abbreviate(entry.name): entry for entry in interfaces}
+    entries = []
+    for parse in (
+        _parse_bgp,
+        _parse_ospfv2,
+        _parse_ospfv3,
+        _parse_isis,
+        _parse_bfd,
+        _parse_lacp,
+        _parse_cdp,
+        _parse_lldp,
+    ):
+        for entry in parse(reader, trees):
+            local = entry.interface and (
+                by_name.get(entry.interface) or by_short_name.get(_abbreviate(entry.interface))
+            )
+            entries.append(entry._replace(interface=local.name, local_address=local.local_address) if local else entry)
+    links = {entry.interface for entry in entries if entry.is_up and not entry.is_edge}
+    entries += (entry._replace(is_edge=False) if entry.name in links else entry for entry in interfaces)
+    return DeviceReading([*entries, *_parse_routes(trees)], tuple(reader.gaps))
+
+
+def _abbreviate(interface: str) -> tuple[str, str]:
+    kind, number = split_interface(interface)
+    return kind[:2], number
+
+
+def _walk(parent: etree._Element | None, path: str) -> Iterator[etree._Element]:
+    """Yield the entries at the end of a path of containers and lists."""
+    name, _, rest = path.partition("/")
+    for child in iter_entries(parent, name):
+        yield from _walk(child, rest) if rest else (child,)
+
+
+def _get_vrf(entry: etree._Element, leaf: str) -> str:
+    name = get_leaf(entry, leaf)
+    return "" if name == _GLOBAL else name
+
+
+def _parse_interfaces(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
+    for entry in _walk(reader.find_container(trees, "interfaces-oper", "interfaces"), "interface"):
+        name = reader.read_str(entry, "name", subject="an interface")
+        is_up = reader.read_str(entry, "oper-status", subject=name) == "if-oper-state-ready"
+        state = "up" if is_up else SHUT if get_leaf(entry, "admin-status") == "if-state-down" else "down"
+        kind, number = split_interface(name)
+        # Each dial-in session has a Virtual-Access interface.
+        is_port = (kind.endswith(("ethernet", "gige")) and "." not in number) or kind == "virtual-access"
+        yield HealthEntry("Interface", name, state, is_up, name, local_address=get_leaf(entry, "ipv4"), is_edge=is_port)
+
+
+def _parse_bgp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
+    for entry in _walk(reader.find_container(trees, "bgp-oper", "bgp-state-data"), "neighbors/neighbor"):
+        name = normalize_address(reader.read_str(entry, "neighbor-id", subject="a BGP neighbor"))
+        subject = f"BGP neighbor {name}"
+        state = reader.read_str(entry, "session-state", subject=subject).removeprefix("fsm-")
+        hold_s, received, sent = (
+            reader.read_int(entry, path, subject=subject, required=False)
+            for path in (
+                "negotiated-keepalive-timers/hold-time",
+                "prefix-activity/received/current-prefixes",
+                "prefix-activity/sent/current-prefixes",
+            )
+        )
+        yield HealthEntry(
+            "BGP",
+            name,
+            state.capitalize(),
+            state == "established",
+            vrf=_get_vrf(entry, "vrf-name"),
+            family=get_leaf(entry, "afi-safi"),
+            address=name,
+            hold_s=hold_s or 0,
+            received=received,
+            sent=sent,
+        )
+
+
+def _parse_ospfv2(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
+    for instance in _walk(reader.find_container(trees, "ospf-oper", "ospf-oper-data"), "ospfv2-instance"):
+        process, vrf = get_leaf(instance, "instance-id"), _get_vrf(instance, "vrf-name")
+        for interface in _walk(instance, "ospfv2-area/ospfv2-interface"):
+            for entry in _walk(interface, "ospfv2-neighbor"):
+                number = reader.read_int(entry, "nbr-id", subject="an OSPF neighbor") or 0
+                name = str(IPv4Address(number % 2**32))
+                state = reader.read_str(entry, "state", subject=f"OSPF neighbor {name}").removeprefix("ospf-nbr-")
+                yield _build_ospf(reader, interface, entry, name, state)._replace(process=process, vrf=vrf)
+
+
+def _parse_ospfv3(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
+    for table in _walk(reader.find_container(trees, "ospf-oper", "ospf-oper-data"), "ospfv3-router/ospfv3-afi"):
+        family, vrf = f"v3 {get_leaf(table, 'af')}", _get_vrf(table, "vrf")
+        for interface in _walk(table, "ospfv3-area/ospfv3-intf"):
+            for entry in _walk(interface, "ospfv3-nbr"):
+                name = reader.read_str(entry, "nbr-id", subject="an OSPFv3 neighbor")
+                state = reader.read_str(entry, "nbr-state", subject=f"OSPFv3 neighbor {name}").removeprefix("nbr-")
+                yield _build_ospf(reader, interface, entry, name, state)._replace(family=family, vrf=vrf)
+
+
+def _build_ospf(
+    reader: LeafReader, interface: etree._Element, entry: etree._Element, name: str, state: str
+) -> HealthEntry:
+    local = reader.read_str(interface, "name", subject="an OSPF interface")
+    hold_s = reader.read_int(interface, "dead-interval", subject=local, required=False) or 0
+    address = normalize_address(get_leaf(entry, "address"))
+    return HealthEntry("OSPF", name, state.capitalize(), state in _OSPF_UP, local, address=address, hold_s=hold_s)
+
+
+def _parse_isis(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
+    for instance in _walk(reader.find_container(trees, "isis-oper", "isis-oper-data"), "isis-instance"):
+        for entry in _walk(instance, "isis-neighbor"):
+            digits = reader.read_str(entry, "system-id", subject="an IS-IS neighbor").replace(":", "").lower()
+            name = ".".join(digits[start : start + 4] for start in range(0, len(digits), 4))
+            state = reader.read_str(entry, "state", subject=f"IS-IS neighbor {name}").removeprefix("isis-adj-")
+            left_s = reader.read_int(entry, "holdtime", subject=f"IS-IS neighbor {name}", required=False) or 0
+            yield HealthEntry(
+                "ISIS",
+                name,
+                state.capitalize(),
+                state == "up",
+                get_leaf(entry, "if-name"),
+                family=get_leaf(entry, "level").removeprefix("isis-"),
+                process=get_leaf(instance, "tag"),
+                address=get_leaf(entry, "ipv4-address"),
+                # The device reports what is left, and a hello renews it each third of the time.
+                hold_s=(left_s + 1) * 3 // 2,
+            )
+
+
+def _parse_bfd(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
+    container = reader.find_container(trees, "bfd-oper", "bfd-state")
+    for kind in ("bfd-nbr", "bfd-mhop-nbr", "bfd-mhop-vrf-nbr"):
+        for entry in _walk(container, f"sessions/session/{kind}s/{kind}"):
+            name = normalize_address(reader.read_str(entry, "ip", subject="a BFD neighbor"))
+            state = reader.read_str(entry, "state", subject=f"BFD neighbor {name}")
+            where = get_leaf(entry, "interface"), _get_vrf(entry, "vrf")
+            yield HealthEntry("BFD", name, state.capitalize(), state == "up", *where, address=name)
+
+
+def _parse_lacp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
+    for channel in _walk(reader.find_container(trees, "lacp-oper", "lag-oper-data"), "lacp-port-channel"):
+        name = f"Port-channel{reader.read_str(channel, 'channel-group', subject='a port channel')}"
+        for entry in _walk(channel, "lacp-member-state"):
+            member = reader.read_str(entry, "if-name", subject=f"a member of {name}")
+            has_partner = get_leaf(entry, "partner-id") not in ("", _NO_PARTNER)
+            state = get_leaf(entry, "state").removeprefix("lacp-") or ("bndl" if has_partner else "down")
+            yield HealthEntry(
+                "LACP", name, _LACP_STATES.get(state, state), state == "bndl", member, hold_s=_LACP_HOLD_S
+            )
+
+
+def _parse_cdp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
+    for entry in _walk(reader.find_container(trees, "cdp-oper", "cdp-neighbor-details"), "cdp-neighbor-detail"):
+        is_host = not {"Host", "Phone"}.isdisjoint(get_leaf(entry, "capability").split())
+        name, interface = get_leaf(entry, "device-name"), get_leaf(entry, "local-intf-name")
+        yield HealthEntry("CDP", name, "present", True, interface, is_edge=is_host)
+
+
+def _parse_lldp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
+    for port in _walk(reader.find_container(trees, "lldp-oper", "lldp-entries"), "lldp-intf-details"):
+        for entry in _walk(port, "lldp-neighbor-details"):
+            roles = {etree.QName(role).localname for listed in _walk(entry, "enabled-capabilities") for role in listed}
+            # A phone is a bridge too, for the computer behind it.
+            is_host = "telephone" in roles or roles.isdisjoint(("bridge", "router"))
+            name = get_leaf(entry, "system-name") or get_leaf(entry, "chassis-id")
+            yield HealthEntry("LLDP", name, "present", True, get_leaf(port, "if-name"), is_edge=is_host)
+
+
+def _parse_routes(trees: XmlTrees) -> Iterator[HealthEntry]:
+    container = next((tree for tree in trees if tree.tag == f"{{{ROUTING}}}routing-state"), None)
+    for instance in _walk(container, "routing-instance"):
+        for entry in _walk(instance, "ribs/rib/routes/route"):
+            prefix = normalize_address(get_leaf(entry, "destination-prefix"))
+            yield HealthEntry("Route", prefix, "present", True, vrf=_get_vrf(instance, "name"))

@@ -1,0 +1,19 @@
+"""Names of interfaces, which people and devices abbreviate."""
+
+import re
+from typing import Final
+
+_INTERFACE: Final = re.compile(r"([a-z-]*)\s*(.*)", re.DOTALL)
+
+
+def split_interface(name: str) -> tuple[str, str]:
+    """Return the type in lower case, and the number."""
+    kind, number = _INTERFACE.findall(name.casefold())[0]
+    return kind, number
+
+
+def is_same_interface(left: str, right: str) -> bool:
+    """Return True if two names are equal, or one abbreviates the other as `Gi1/0/1` does."""
+    first, second = split_interface(left), split_interface(right)
+    short, long = sorted((first[0], second[0]), key=len)
+    return first == second or (first[1] == second[1] and len(short) >= 2 and long.startswith(short))

@@ -1,0 +1,39 @@
+"""What a simulated switch is cabled to."""
+
+from dataclasses import dataclass, field
+from typing import Any, Protocol
+
+from gitops_ctl.lab.simulators.iosxe.datastore import Tree, get_node
+
+
+class Network(Protocol):
+    """Turns the configuration of a switch into the state of its neighbors."""
+
+    def configure(self, native: Tree) -> None:
+        """Take the running configuration. It is the same object for as long as it has not changed."""
+
+    def observe(self) -> dict[str, Any]:
+        """Return keys of the operational state, as `models` reads them."""
+
+
+@dataclass(slots=True)
+class BgpPeer:
+    """One router, which has a session with the switch while the switch names its address and its AS."""
+
+    address: str
+    as_number: int
+    hold_s: int = 180
+    prefixes: int = 12
+    _neighbor: Tree | None = field(default=None, init=False)
+
+    def configure(self, native: Tree) -> None:
+        process = next(iter((get_node(native, "router", "bgp") or {}).values()), None)
+        self._neighbor = get_node(process, "neighbor", (self.address,))
+
+    def observe(self) -> dict[str, Any]:
+        if self._neighbor is None:
+            return {}
+        if self._neighbor.get("remote-as") != str(self.as_number) or "shutdown" in self._neighbor:
+            return {"bgp": [{"id": self.address, "state": "idle", "holdS": 0, "sent": 0, "received": 0}]}
+        session = {"state": "established", "holdS": self.hold_s, "sent": 1, "received": self.prefixes}
+        return {"bgp": [{"id": self.address, **session}]}

@@ -1,0 +1,222 @@
+"""From the replies of a switch and the difference of two revisions to what counts as lost."""
+
+from copy import deepcopy
+
+import pytest
+
+from gitops_ctl.api.cisco.network_checks import MAX_SETTLE_S, Expectation
+from gitops_ctl.devices.config.worker.network.compare import LINK_SETTLE_S, compute_settle_s, find_unmet, list_losses
+from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
+from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
+from gitops_ctl.devices.drivers.iosxe.operational.health import parse_health
+from gitops_ctl.devices.yang.encoding.tree import build_xml
+from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.lab.simulators.iosxe.models import build_operational_data
+from gitops_ctl.lab.simulators.iosxe.state import new_device
+from tests.support.devices.config.engine import render_configuration
+from tests.support.devices.config.network import PEER, SECOND_UPLINK, UPLINK, build_bgp, build_routed_state
+from tests.support.devices.config.worker import build_vlans
+
+
+def read(edit=lambda _state: None, **options):
+    state = deepcopy(build_routed_state(**options))
+    edit(state)
+    reading = parse_health(tuple(build_operational_data(new_device("FOC-1") | state)))
+    assert reading.gaps == ()
+    return reading.value
+
+
+def assess(old, new):
+    """Plan `new` for a switch on which `old` was written."""
+    profile, first = Profile("17.18"), render_configuration(old, release="17.18")
+    observed = CONFIG_DRIVER.parse(build_xml(first), first.mask, profile)
+    owned = settle_ownership(compute_plan(first, CONFIG_DRIVER.parse(None, first.mask, profile), Ownership()), observed)
+    changes = compute_plan(render_configuration(new, release="17.18", mask=first.mask), observed, owned).changes
+    assert changes
+    return CONFIG_DRIVER.assess_impact(changes)
+
+
+def port(number="1/1/1", kind="TenGigabitEthernet", **settings):
+    return {"interfaces": {"ethernets": [{"type": kind, "id": number, **settings}]}}
+
+
+def ospf(**settings):
+    return {"routing": {"ospf_processes": [{"id": 1, **settings}]}}
+
+
+def bgp_families(**families):
+    return {"routing": {"bgp": {**build_bgp()["routing"]["bgp"], "address_family": families}}}
+
+
+def set_ports(*names, to):
+    return lambda state: [item.update(oper=to) for item in state["interfaces"] if item["name"] in names]
+
+
+UNRELATED = {}, {"system": {"ip_routing": True}}
+IN_OSPF = {"ospf": {"process_ids": [{"id": 1, "areas": [0]}]}}
+NETWORK = {"networks": [{"ip": "10.0.0.1", "wildcard": "0.0.0.0", "area": 0}]}
+GUESTS = {"vrfs": [{"vrf": "guests", "neighbors": [{"ip": PEER, "remote_as": 65002}]}]}
+OSPF_ON_UPLINK = f"OSPF 10.255.0.2 on {UPLINK}"
+
+
+def test_every_protocol_is_read_with_full_interface_names():
+    up = {entry.label for entry in read() if entry.is_up and not entry.is_edge and entry.type != "Interface"}
+    assert up == {
+        *(f"BGP {PEER}", "BGP 2001:db8::2", f"BGP {PEER} in VRF guests", OSPF_ON_UPLINK),
+        *(f"ISIS 0000.0000.000a on {UPLINK}", f"BFD {PEER} on {UPLINK}", "BFD 10.9.0.1"),
+        *(f"LACP Port-channel1 on {SECOND_UPLINK}", f"CDP core-1 on {UPLINK}", f"LLDP core-2 on {SECOND_UPLINK}"),
+        *("Route 0.0.0.0/0", "Route 10.1.0.0/16", "Route 10.2.0.0/16 in VRF guests"),
+    }
+
+
+@pytest.mark.parametrize(("partner", "is_up"), [("00:00:5e:00:53:01", True), ("00:00:00:00:00:00", False)])
+def test_a_release_without_the_state_of_a_member_shows_it_by_its_partner(partner, is_up):
+    entries = read(lambda state: state["lacp"][0].update(partner=partner), has_lacp_state=False)
+    assert [entry.is_up for entry in entries if entry.type == "LACP"] == [is_up]
+
+
+def test_a_reply_without_interfaces_or_without_a_state_is_incomplete():
+    trees = build_operational_data(new_device("FOC-1") | build_routed_state())
+    assert not parse_health(tuple(trees[1:])).is_complete
+    leaf = next(leaf for tree in trees for leaf in tree.iter("{*}session-state"))
+    leaf.getparent().remove(leaf)
+    assert not parse_health(tuple(trees)).is_complete
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "ended"),
+    [
+        (build_bgp(), build_bgp(65009), set()),
+        (build_bgp(), {"routing": {"bgp": {"as_number": 65001}}}, {f"BGP {PEER}"}),
+        (build_bgp(), build_bgp(shutdown=True), {f"BGP {PEER}"}),
+        (build_bgp(shutdown=True), build_bgp(), set()),
+        (build_bgp(), {}, {f"BGP {PEER}", "BGP 2001:db8::2", f"BGP {PEER} in VRF guests"}),
+        (bgp_families(ipv4_unicast={"neighbors": [{"ip": PEER}]}), build_bgp(), {f"BGP {PEER}"}),
+        (bgp_families(ipv6_unicast={"neighbors": [{"ip": PEER}]}), build_bgp(), set()),
+        (bgp_families(ipv4_unicast=GUESTS), build_bgp(), {f"BGP {PEER} in VRF guests"}),
+        (build_bgp(fall_over_bfd=True), build_bgp(), {f"BFD {PEER} on {UPLINK}"}),
+        (ospf(), {}, {OSPF_ON_UPLINK}),
+        (ospf(), ospf(shutdown=True), {OSPF_ON_UPLINK}),
+        (ospf(**NETWORK), ospf(), {OSPF_ON_UPLINK}),
+        (ospf(networks=[{"ip": "10.7.0.0", "wildcard": "0.0.0.255", "area": 0}]), ospf(), set()),
+        (
+            ospf(),
+            ospf(passive_interfaces=[{"interface_type": "TenGigabitEthernet", "interface_id": "1/1/1"}]),
+            {OSPF_ON_UPLINK},
+        ),
+        (port(**IN_OSPF), port(), {OSPF_ON_UPLINK}),
+        (port(**IN_OSPF), port(ospf={"process_ids": [{"id": 1, "areas": [1]}]}), set()),
+        (port(**IN_OSPF), port(**IN_OSPF, shutdown=True), set()),
+        (port(isis={"area_tag": "core"}), port(), {f"ISIS 0000.0000.000a on {UPLINK}"}),
+        (
+            port("1/1/2", port_channel_id=1, port_channel_mode="active"),
+            port("1/1/2"),
+            {f"LACP Port-channel1 on {SECOND_UPLINK}"},
+        ),
+        (
+            {"interfaces": {"port_channels": [{"id": 1}]}},
+            {},
+            {"Interface Port-channel1", f"LACP Port-channel1 on {SECOND_UPLINK}"},
+        ),
+        (port(), port(cdp=False), {f"CDP core-1 on {UPLINK}"}),
+        (build_vlans(10, 20), build_vlans(20), {"Interface Vlan10"}),
+    ],
+)
+def test_a_change_ends_only_what_it_names(old, new, ended):
+    impact = assess(old, new)
+    assert {entry.label for entry in read() if entry.is_up and impact.ends(entry)} == ended
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "settle_s"),
+    [
+        ({}, build_vlans(10), 0),
+        (build_vlans(10), build_vlans(10, name="staff"), 0),
+        (port(description="old"), port(description="new"), 0),
+        (build_vlans(10), {}, 185),
+        (*UNRELATED, 185),
+        (port(), port(ospf={"hello_interval": 60}), 245),
+        (port(), port(ospf={"dead_interval": 4000}), MAX_SETTLE_S),
+    ],
+)
+def test_the_wait_outlasts_the_longest_timer_before_and_after_the_change(old, new, settle_s):
+    assert compute_settle_s(read(), assess(old, new)) == settle_s
+
+
+def test_lacp_is_waited_for_only_if_its_port_changes():
+    switched = [entry for entry in read() if entry.type in ("Interface", "LACP")]
+    assert compute_settle_s(switched, assess(*UNRELATED)) == LINK_SETTLE_S
+    assert compute_settle_s(switched, assess(port("1/1/2"), port("1/1/2", mtu=9000))) == 95
+
+
+def list_lost(edit, change=UNRELATED):
+    return {text.partition(": ")[0] for text in list_losses(read(), read(edit), assess(*change))}
+
+
+def test_a_lost_session_is_described_by_both_states():
+    after = read(lambda state: state["bgp"][0].update(state="idle", received=0))
+    assert list_losses(read(), after, assess(*UNRELATED)) == [f"BGP {PEER}: Established, now Idle"]
+
+
+@pytest.mark.parametrize(
+    ("edit", "lost"),
+    [
+        (lambda state: state["bgp"].pop(), set()),
+        (lambda state: state["bgp"][0].update(received=1), set()),
+        (lambda state: state["bgp"][0].update(received=0), {f"BGP {PEER}"}),
+        (lambda state: state["bgp"][0].update(sent=0), {f"BGP {PEER}"}),
+        (lambda state: state["ospf"][0].update(state="two-way"), set()),
+        (lambda state: state["ospf"][0].update(state="exchange-start"), {OSPF_ON_UPLINK}),
+        (lambda state: state["lacp"][0].update(state="susp"), {f"LACP Port-channel1 on {SECOND_UPLINK}"}),
+        (lambda state: state["lldp"][0].update(id="core-2.example.net"), set()),
+        (lambda state: (state["cdp"].pop(), state["lldp"].pop()), set()),
+        (set_ports("Vlan10", to="down"), {"Interface Vlan10"}),
+        (set_ports(SECOND_UPLINK, to="down"), {f"Interface {SECOND_UPLINK}"}),
+        (set_ports("GigabitEthernet1/0/1", "GigabitEthernet1/0/2", to="down"), set()),
+    ],
+)
+def test_what_was_up_must_stay_up_but_hosts_may_leave(edit, lost):
+    assert list_lost(edit) == lost
+
+
+def test_host_ports_count_if_most_of_them_go_down_or_most_of_those_that_the_change_sets():
+    desks = [f"GigabitEthernet1/0/{number}" for number in (1, 2, 3)]
+    assert len(list_lost(set_ports(*desks, to="down"))) == 3
+    change = port("1/0/2", "GigabitEthernet"), port("1/0/2", "GigabitEthernet", speed=10)
+    assert list_lost(set_ports(desks[1], to="down"), change) == {f"Interface {desks[1]}"}
+
+
+def test_a_shut_uplink_may_lose_its_link_but_not_its_routing_neighbors():
+    def shut(state):
+        set_ports(UPLINK, to="shut")(state)
+        state.update(cdp=[], ospf=[])
+
+    assert list_lost(shut, (port(), port(shutdown=True))) == {OSPF_ON_UPLINK}
+
+
+def test_a_removed_peer_takes_its_bfd_session_and_the_prefixes_that_it_sent_along():
+    def remove(state):
+        del state["bgp"][0], state["bfd"][0]
+        state["bgp"][0].update(sent=0)
+
+    assert list_lost(remove, (build_bgp(), {"routing": {"bgp": {"as_number": 65001}}})) == set()
+
+
+@pytest.mark.parametrize(
+    ("expected", "state"),
+    [
+        ({"type": "BGP", "name": "2001:db8:0::2", "minPrefixes": 12}, ""),
+        ({"type": "BGP", "name": PEER, "minPrefixes": 13}, "up with 12"),
+        ({"type": "BGP", "name": PEER, "vrf": "staff"}, "missing"),
+        ({"type": "BGP", "name": "10.0.0.9"}, "Idle"),
+        ({"type": "OSPF", "name": PEER}, ""),
+        ({"type": "OSPF", "name": "Te1/1/1"}, ""),
+        ({"type": "CDP", "name": "CORE-1"}, ""),
+        ({"type": "Interface", "name": "Gi1/0/9"}, "missing"),
+        ({"type": "Route", "name": "10.2.0.0/16", "vrf": "guests"}, ""),
+        ({"type": "Route", "name": "10.2.0.0/16"}, "missing"),
+    ],
+)
+def test_an_expectation_is_met_by_any_spelling_of_its_name(expected, state):
+    assert find_unmet(Expectation.model_validate(expected), read()) == state
