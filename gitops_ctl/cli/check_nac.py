@@ -14,7 +14,7 @@ from gitops_ctl.documents.check.cache import CheckCache, compute_program_key, di
 from gitops_ctl.documents.check.file_report import ProblemRow, decode_problem, encode_problem
 from gitops_ctl.documents.check.repository import CheckReport
 from gitops_ctl.documents.diagnostic import Diagnostic
-from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS, is_data_file
+from gitops_ctl.documents.files.nac_data import CABLING_WORDS, RESOLVED_KINDS, is_data_file
 from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY, select_files
 from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
 from gitops_ctl.documents.nac.files import DirectoryFiles
@@ -78,7 +78,7 @@ class _RecordingFiles:
 
 
 def find_nac_files(target: CheckScope) -> tuple[list[str], list[str]]:
-    """Return the raw data files of the whole repository, and the files that may be resolved from them."""
+    """Return the raw data files of the whole repository, and those that may be resolved from them or have their cabling."""
     root = target.root
     chosen = select_files(
         scan_worktree(root, excluded=target.excluded), path="", read=lambda entry: read_entry(entry, root=root)
@@ -88,14 +88,14 @@ def find_nac_files(target: CheckScope) -> tuple[list[str], list[str]]:
         content = read_entry(entry, root=root)
         if is_data_file(entry.path, content):
             data_files.append(entry.path)
-        elif any(kind.encode() in content for kind in RESOLVED_KINDS):
+        elif any(kind.encode() in content for kind in (*RESOLVED_KINDS, *CABLING_WORDS)):
             config_files.append(entry.path)
     return data_files, config_files
 
 
 def check_raw_data(target: CheckScope, report: CheckReport, *, use_cache: bool) -> list[Diagnostic]:
     """Return all diagnostics of every project that has at least one file in scope."""
-    data_files, config_files = list(report.data_files), list(report.config_files)
+    data_files, config_files = list(report.data_files), sorted({*report.config_files, *report.cabling_files})
     if "" not in target.directories:
         # Raw data and its resolved files are in different directories.
         more_data, more_configs = find_nac_files(target)

@@ -63,6 +63,7 @@ class ErrorCode(enum.Enum):
     NAC_LIMIT = ErrorSpec(1042, "nac-limit", "DocumentInvalid", "reduce the data or the template to the limit that the message names")
     CONFIGURATION_INVALID = ErrorSpec(1043, "configuration-invalid", "DocumentInvalid", "correct the key or value that the message names")
     NAC_RESOLVED_STALE = ErrorSpec(1044, "nac-resolved-stale", "DocumentInvalid", "run gitops-ctl nac resolve again and commit the files that it writes")
+    DEVICES_DISAGREE = ErrorSpec(1045, "devices-disagree", "DocumentInvalid", "correct the setting on one of the devices that the message names")
     AUTHORITY_MISSING = ErrorSpec(1047, "authority-missing", "AuthorityMissing", "undo the change, or have an authorized person endorse it")
 
     # 105x: rendering

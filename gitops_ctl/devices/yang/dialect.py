@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.yang.facts import YangFacts
+from gitops_ctl.devices.yang.links import DeviceLinks
 from gitops_ctl.devices.yang.plan.model import Plan
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import Ownership, decode_ownership
@@ -58,6 +59,10 @@ class Dialect:
     ) -> "Iterable[ObjectDiagnostic]":
         """Return the problems of data that the tables accept."""
         return ()
+
+    def read_links(self, configuration: JsonObject) -> DeviceLinks:
+        """Return what `check` compares with the other devices."""
+        return DeviceLinks()
 
     def describe_type(self, path: str, leaf: YangNode) -> str:
         return ""

@@ -10,10 +10,13 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from typing import Final
 
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.diagnostic import Diagnostic
 
 RESOLVED_KINDS: Final = ("IOSXEConfig", "NetworkControllerConfig")
 """The kinds that `nac resolve` writes."""
+CABLING_WORDS: Final = ("CiscoDevice", "topology-policy")
+"""The kind, and the end of the ConfigMap's name, of the documents that tell how devices are cabled."""
 
 _DATA_SUFFIXES: Final = (".nac.yaml", ".nac.yml")
 _TERRAFORM_SUFFIXES: Final = (".tf.json", ".tfvars.json")
@@ -78,3 +81,9 @@ def _is_manifest(content: bytes) -> bool:
         return True  # not text: assume a manifest, so that the loader reports the encoding
     has_word = b"apiVersion" in content or b"kind" in content
     return has_word and _MANIFEST.search(content.removeprefix(_BOM)) is not None
+
+
+def is_cabling(document: ObjectId) -> bool:
+    """Return True for a CiscoDevice or a fleet policy."""
+    kind, policy = CABLING_WORDS
+    return document.kind == kind or (document.kind == "ConfigMap" and document.name.endswith(policy))

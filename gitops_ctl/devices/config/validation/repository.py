@@ -1,12 +1,13 @@
 """Checks the raw data of a repository, and that its resolved files are up to date."""
 
 import posixpath
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.config.validation.discovery import DiscoveredProject, Resolve, find_projects
+from gitops_ctl.devices.config.validation.links import Cable, check_links, list_cables
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
@@ -21,19 +22,19 @@ MAX_STALE_DIAGNOSTICS: Final = 10
 def check_projects(
     files: ProjectFiles,
     *,
-    documents: Iterable[Document],
+    documents: Sequence[Document],
     data_files: Collection[str],
     resolve: Resolve,
     needs_resolved_files: bool,
 ) -> list[ProjectReport]:
-    """Check every project.
+    """Check every project. Among `documents`, the CiscoDevices and the fleet policy tell how the devices are cabled.
 
     A project without any resolved file is an error if `needs_resolved_files`, and otherwise a warning: a repository
     that is still deployed by Terraform can be checked too.
     """
-    reports = []
+    reports, cables = [], list_cables(documents)
     for discovered in find_projects(files, documents=documents, data_files=data_files, resolve=resolve):
-        problems = tuple(_check_project(discovered, files, needs_resolved_files=needs_resolved_files))
+        problems = tuple(_check_project(discovered, files, cables, needs_resolved_files=needs_resolved_files))
         paths = (
             *discovered.project.input_files,
             *discovered.unread_files,
@@ -44,7 +45,7 @@ def check_projects(
 
 
 def _check_project(
-    discovered: DiscoveredProject, files: ProjectFiles, *, needs_resolved_files: bool
+    discovered: DiscoveredProject, files: ProjectFiles, cables: Sequence[Cable], *, needs_resolved_files: bool
 ) -> Iterator[Diagnostic]:
     project, root = discovered.project, discovered.project.root
     if lost := [problem for item in discovered.documents if (problem := report_lost_source(files, item.file, root))]:
@@ -58,6 +59,7 @@ def _check_project(
         yield Diagnostic(ErrorCode.NAC_DATA_INVALID, message, path, hint=hint, severity="warning")
     if any(problem.is_error for problem in problems):
         return
+    yield from check_links(project.devices, cables)
     for directory in sorted({posixpath.dirname(document.file) for document in discovered.documents}):
         yield from _fold(find_stale_files(project, files, directory))
     if project.devices and not discovered.documents:

@@ -19,7 +19,7 @@ _VALUE_SETS: Final = {
     "@ethernet": _ETHERNET_TYPES,
     "@interface": (*_ETHERNET_TYPES, "Loopback", "Vlan", "Port-channel", "Tunnel", "BDI"),
 }
-_ALIASES: Final = {
+ALIASES: Final = {
     "PortChannel": "Port-channel",
     "TwentyFiveGigabitEthernet": "TwentyFiveGigE",
     "HundredGigabitEthernet": "HundredGigE",
@@ -199,8 +199,7 @@ CONVERTERS: Final[dict[str, Converter]] = {
 VOCABULARY: Final = Vocabulary(
     CONVERTERS,
     {
-        name: {value: value for value in values}
-        | {alias: value for alias, value in _ALIASES.items() if value in values}
+        name: {value: value for value in values} | {alias: value for alias, value in ALIASES.items() if value in values}
         for name, values in _VALUE_SETS.items()
     },
 )

@@ -14,9 +14,11 @@ from gitops_ctl.devices.drivers.iosxe.config.secret_types import find_mistyped_s
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import group_priorities, split_vlan_entries
 from gitops_ctl.devices.drivers.iosxe.config.stages import list_unmanaged_addresses
 from gitops_ctl.devices.drivers.iosxe.config.validation.addresses import check_addresses, check_routed_ports
+from gitops_ctl.devices.drivers.iosxe.config.validation.links import read_links
 from gitops_ctl.devices.drivers.iosxe.config.validation.references import check_references
 from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff
 from gitops_ctl.devices.yang.dialect import Dialect
+from gitops_ctl.devices.yang.links import DeviceLinks
 from gitops_ctl.devices.yang.plan.model import Plan
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import Ownership
@@ -58,6 +60,9 @@ class _IosXeDialect(Dialect):
         yield from check_addresses(configuration)
         yield from check_routed_ports(configuration, profile)
         yield from check_references(configuration, secret_pointers=secret_pointers)
+
+    def read_links(self, configuration: JsonObject) -> DeviceLinks:
+        return read_links(configuration)
 
     def describe_type(self, path: str, leaf: YangNode) -> str:
         is_number = _is_interface_id(path) and any(member.patterns for member in leaf.type)

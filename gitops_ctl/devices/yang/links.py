@@ -1,0 +1,56 @@
+"""The settings of a device that must agree with those of other devices. A dialect reads them from its data."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from ipaddress import IPv4Interface, IPv6Interface
+from typing import NamedTuple
+
+
+class Setting(NamedTuple):
+    """A value in its normal form, and its place in the device's data."""
+
+    value: str
+    pointer: str
+
+
+class Address(NamedTuple):
+    """An address of an interface. `is_anycast`: several devices are meant to have it."""
+
+    value: IPv4Interface | IPv6Interface
+    pointer: str
+    is_anycast: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class LinkEnd:
+    """An interface that is not shut down.
+
+    Attributes:
+        channel: the port channel that has the settings of this port.
+        settings: what the other end must have too, by its name in messages.
+    """
+
+    name: str
+    vrf: str = ""
+    channel: str = ""
+    addresses: tuple[Address, ...] = ()
+    settings: Mapping[str, Setting] = field(default_factory=dict)
+
+
+class BgpNeighbor(NamedTuple):
+    """`local_as` is what the device calls itself in this session, if that is not its AS."""
+
+    address: str
+    vrf: str
+    remote_as: Setting
+    local_as: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceLinks:
+    """One device. `router_ids` is by the name of the protocol and VRF in messages."""
+
+    interfaces: tuple[LinkEnd, ...] = ()
+    router_ids: Mapping[str, Setting] = field(default_factory=dict)
+    as_number: str = ""
+    neighbors: tuple[BgpNeighbor, ...] = ()
