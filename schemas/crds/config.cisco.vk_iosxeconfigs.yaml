@@ -241,6 +241,31 @@ spec:
                       type: object
                     maxItems: 256
                     type: array
+                  group:
+                    description: IOSXEConfigs that are written at the same time, and confirmed on all their devices or on
+                      none.
+                    properties:
+                      name:
+                        description: Identifies the change. All members have the same name and list.
+                        maxLength: 100
+                        minLength: 1
+                        pattern: ^[^\x00-\x20\x7f]+$
+                        type: string
+                      members:
+                        description: Names of the IOSXEConfigs in this namespace, including this one.
+                        items:
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          type: string
+                        maxItems: 8
+                        minItems: 2
+                        type: array
+                        x-kubernetes-list-type: set
+                    required:
+                    - name
+                    - members
+                    type: object
                 type: object
               writeStartup:
                 default: true

@@ -44,6 +44,25 @@ DATA = """iosxe:
               neighbors:
                 - {ip: "10.0.${link}.1", route_maps: [{direction: in, name: FROM-CORE}]}
 """
+ENDS = ("access-a1", "access-b1")
+LINK = """iosxe:
+  devices:
+    - {name: access-a1, variables: {host: 1}}
+    - {name: access-b1, variables: {host: 2}}
+  device_groups:
+    - name: link
+      devices: [access-a1, access-b1]
+      configuration:
+        interfaces:
+          ethernets:
+            - type: TenGigabitEthernet
+              id: 1/1/2
+              switchport: {enable: false}
+              ipv4: {address: "10.0.0.${host}", address_mask: 255.255.255.0}
+              ospf: {hello_interval: 1, dead_interval: 6, process_ids: [{id: 1, areas: [0]}]}
+        routing:
+          ospf_processes: [{id: 1}]
+"""
 CORE_PEER = DATA[DATA.index('            - {ip: "10.0.${link}.1", remote_as') :]
 WAYS = ("received", "sent")
 """FRR sends a peer's prefixes back to it."""
@@ -78,6 +97,33 @@ def is_converged(switch):
         state = switch.network.observe()
     received = sorted(peer["received"] for peer in state["bgp"])
     return received == [0, 2] and [neighbor["state"] for neighbor in state["ospf"]] == ["full"]
+
+
+async def test_a_change_of_both_ends_of_a_link_passes_as_a_group(tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    with SwitchRouter() as first, SwitchRouter() as second:
+        async with create_environment("routing", write_line=print) as env:
+            demo = await start_campus(env)
+            scenario, ends = CampusScenario(demo), [demo.switches[name] for name in ENDS]
+            first.connect("uplink", second)
+            ends[0].network, ends[1].network = first, second
+
+            def list_neighbors():
+                with ends[0].access(), ends[1].access():
+                    return [(item["state"], item["holdS"]) for end in ends for item in end.network.observe()["ospf"]]
+
+            demo.repository.write(FILE, LINK)
+            await scenario.configure()
+            await demo.wait_until("converged", lambda: asyncio.to_thread(lambda: list_neighbors() == [("full", 6)] * 2))
+            demo.repository.replace(
+                FILE, {"hello_interval: 1, dead_interval: 6": "hello_interval: 2, dead_interval: 8"}
+            )
+            scenario.resolve("--group", ",".join(ENDS))
+            await demo.commit("Change the timers at both ends", author=NETWORK)
+            await scenario.wait_until_in_sync()
+            configs = await demo.list_configs()
+            assert [configs[name]["status"]["networkCheck"]["result"] for name in ENDS] == ["Passed"] * 2
+            assert list_neighbors() == [("full", 8)] * 2
 
 
 async def test_mistakes_are_undone_on_the_first_switch_and_sound_changes_reach_all(tmp_path, monkeypatch):

@@ -21,7 +21,7 @@ from gitops_ctl.cli.main import run
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.devices.config.cached import trim_config
-from gitops_ctl.devices.config.plan.fleet import holds_slot
+from gitops_ctl.devices.config.plan.state import holds_slot
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import choose_worker
 from gitops_ctl.devices.nodes.workers.plan import SHARE_LABEL

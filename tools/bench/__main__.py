@@ -36,6 +36,7 @@ from tools.bench.image_size import measure_image_size
 from tools.bench.many_syncs import measure_empty_manager, measure_many_syncs
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
 from tools.bench.netconf_apply import measure_apply
+from tools.bench.network_checks import measure_network_check
 from tools.bench.onboarding import measure_onboarding
 from tools.bench.proposal import measure_opening
 from tools.bench.render import measure_render
@@ -151,6 +152,10 @@ async def config_worker(report: Report, sizes: Sizes, directory: Path) -> None:
         await measure_config_worker(report, made, devices=sizes.of(200))
 
 
+async def network_check(report: Report, sizes: Sizes, _directory: Path) -> None:
+    await measure_network_check(report, peers=sizes.of(1000), rounds=sizes.rounds)
+
+
 async def fleet_change(report: Report, sizes: Sizes, directory: Path) -> None:
     await asyncio.to_thread(measure_fleet_change, directory, report, devices=sizes.of(200))
 
@@ -207,6 +212,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "nac-resolve": network_as_code,
     "render": rendering,
     "netconf-apply": netconf_apply,
+    "network-check": network_check,
     "onboard": onboarding,
     "server": idle_server,
     "config-worker": config_worker,

@@ -6,10 +6,11 @@ from pydantic import Field
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model
-from gitops_ctl.api.fields import Count, Generation, Timestamp
+from gitops_ctl.api.fields import UNIQUE, Count, DnsName, Generation, Timestamp
 
 MAX_SETTLE_S: Final = 480
 MAX_EXPECTATIONS: Final = 256
+MAX_GROUP_MEMBERS: Final = 8
 MAX_FINDINGS: Final = 20
 MAX_FINDING_LENGTH: Final = 256
 
@@ -33,6 +34,15 @@ class Expectation(Model):
     """Least number of prefixes that are accepted from a BGP neighbor, in one address family."""
 
 
+class ChangeGroup(Model):
+    """IOSXEConfigs that are written at the same time, and confirmed on all their devices or on none."""
+
+    name: _Name
+    """Identifies the change. All members have the same name and list."""
+    members: Annotated[tuple[DnsName, ...], Field(min_length=2, max_length=MAX_GROUP_MEMBERS), UNIQUE]
+    """Names of the IOSXEConfigs in this namespace, including this one."""
+
+
 class NetworkChecks(Model):
     """How the device's neighbors and interfaces are compared before and after a write."""
 
@@ -44,6 +54,7 @@ class NetworkChecks(Model):
     """Neighbors and interfaces that may be lost. An interface includes the neighbors that the device reports on it."""
     expect: Annotated[tuple[Expectation, ...], Field(max_length=MAX_EXPECTATIONS)] = ()
     """What must be up after a write, even if it was not before."""
+    group: ChangeGroup | None = None
 
 
 class NetworkCheckResult(Model):

@@ -10,6 +10,7 @@ from typing import Any, Final
 
 import click
 
+from gitops_ctl.api.cisco.network_checks import MAX_GROUP_MEMBERS
 from gitops_ctl.cli.nac.options import (
     find_checkout,
     find_root,
@@ -21,14 +22,15 @@ from gitops_ctl.cli.nac.options import (
 )
 from gitops_ctl.cli.nac.output_files import plan_resolved_files, write_plan
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_json, write_result
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.documents.nac.controllers.products import CONTROLLER_PRODUCTS, IOSXE, PRODUCTS, list_products
-from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, sort_keys
+from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, build_group, sort_keys
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.model import ResolvedProject
 from gitops_ctl.documents.nac.writer import format_yaml
 
 _CONTROLLER_OPTIONS: Final = ("controller", "name", "show")
+_DEVICE_SETTINGS: Final = ("drift_policy", "checks", "group", "secret_name")
 
 
 def _check_name(_context: click.Context, parameter: click.Parameter, value: str) -> str:
@@ -64,6 +66,11 @@ _name_option: Final = partial(click.option, default="", callback=_check_name)
     type=click.Choice(["undo", "report", "skip"]),
     help="What happens if a change loses a neighbor; set in every file. Default: that of the existing files, or report.",
 )
+@click.option(
+    "--group",
+    metavar="DEVICE,DEVICE",
+    help="Write this change to these devices at the same time, and confirm it on all or none.",
+)
 @_name_option(
     "--secret-name",
     help="The Secret that holds !env and !vault values. Default: that of the existing files, or nac-secrets.",
@@ -93,12 +100,12 @@ def command(path: Path, product: str | None, **options: Any) -> None:
     --show, the data is validated and its devices or sections are listed.
     """
     request = _Request(path, product or _detect_product(path, options), **options)
-    foreign = _CONTROLLER_OPTIONS if request.product == IOSXE else ("device", "drift_policy", "checks", "secret_name")
+    foreign = _CONTROLLER_OPTIONS if request.product == IOSXE else ("device", *_DEVICE_SETTINGS)
     if given := [name for name in foreign if options[name]]:
         raise click.UsageError(f"--{given[0].replace('_', '-')} does not apply to {request.product} data")
     if request.directory is not None and (request.device is not None or request.show):
         raise click.UsageError("--write resolves the whole project, so it cannot be combined with --device or --show")
-    settings = ("namespace", "drift_policy", "checks", "secret_name", "controller", "name", "exit_code")
+    settings = ("namespace", *_DEVICE_SETTINGS, "controller", "name", "exit_code")
     if request.directory is None and (given := [name for name in settings if options[name]]):
         raise click.UsageError(f"--{given[0].replace('_', '-')} needs --write")
     (_resolve_devices if request.product == IOSXE else _resolve_controller)(request)
@@ -116,6 +123,7 @@ class _Request:
     namespace: str
     drift_policy: str | None
     checks: str | None
+    group: str | None
     secret_name: str
     controller: str
     name: str
@@ -144,11 +152,19 @@ def _resolve_devices(request: _Request) -> None:
     elif directory is None:
         write_result(_list_devices(project, find_checkout(path)), form=OutputFormat(output or "table"))
     else:
+        group = {} if request.group is None else _select_group(project, request.group)
         options = ExportOptions(
-            request.namespace, request.drift_policy or "", request.secret_name, request.checks or ""
+            request.namespace, request.drift_policy or "", request.secret_name, request.checks or "", group=group
         )
         keys = {secret.key for device in project.devices for secret in device.secrets}
         _write(plan_resolved_files(project, path, directory, options), request, directory, keys)
+
+
+def _select_group(project: ResolvedProject, names: str) -> JsonObject:
+    group = build_group(select_device(project, name.strip()) for name in names.split(",") if name.strip())
+    if not 2 <= len(get_list(group, "members")) <= MAX_GROUP_MEMBERS:
+        raise click.UsageError(f"--group takes 2 to {MAX_GROUP_MEMBERS} devices, separated by commas")
+    return group
 
 
 def _resolve_controller(request: _Request) -> None:

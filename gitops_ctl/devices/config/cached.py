@@ -12,6 +12,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Outcome,
     PublishedPlan,
 )
+from gitops_ctl.api.cisco.network_checks import ChangeGroup
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
@@ -47,6 +48,7 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
         drift_policy=get_str(obj, "spec", "driftPolicy"),
         keys=frozenset(get_object(obj, "spec", "source", "inline")),
         content=same.state.content if same else _digest_content(obj),
+        group=same.state.group if same else parse_or_none(ChangeGroup, get_object(obj, "spec", "checks", "group")),
         plan=plan if plan is not None and plan.generation == generation else None,
         outcome=_read_outcome(status, generation),
         grant=parse_or_none(Grant, get_object(status, "grant")),

@@ -13,7 +13,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.cached import CachedConfig, trim_config
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
-from gitops_ctl.devices.config.plan.fleet import holds_slot
+from gitops_ctl.devices.config.plan.state import holds_slot
 from gitops_ctl.devices.config.reconciler import GrantReconciler
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController

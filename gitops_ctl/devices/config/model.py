@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Final, NamedTuple
 
 from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Grant, GrantedConsent, Outcome, PublishedPlan
+from gitops_ctl.api.cisco.network_checks import ChangeGroup
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.drivers.registry import find_kind_driver
 
@@ -35,6 +36,7 @@ class GrantReason(enum.StrEnum):
     CONSENT_REQUIRED = "ConsentRequired"
     RESTORED = "Restored"
     WINDOW_CLOSED = "WindowClosed"
+    GROUP_PENDING = "GroupPending"
     CONFLICT = "Conflict"
     DEVICE_NOT_FOUND = "DeviceNotFound"
     DEVICE_NOT_MANAGED = "DeviceNotManaged"
@@ -95,6 +97,7 @@ class ConfigState:
     drift_policy: str
     keys: frozenset[str]
     content: str | None = None
+    group: ChangeGroup | None = None
     plan: PublishedPlan | None = None
     outcome: Outcome | None = None
     grant: Grant | None = None

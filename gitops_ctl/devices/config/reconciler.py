@@ -16,9 +16,10 @@ from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
 from gitops_ctl.devices.config.events import emit_grant_event
 from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, DeviceState, GrantReason
-from gitops_ctl.devices.config.plan.fleet import FleetState, holds_slot, list_reserved_devices, plan_grants
+from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
 from gitops_ctl.devices.config.plan.notices import NoticeDelay
+from gitops_ctl.devices.config.plan.state import FleetState, holds_slot, list_reserved_devices
 from gitops_ctl.devices.config.windows import WindowReader
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.cache import CacheEntry

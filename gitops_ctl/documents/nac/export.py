@@ -12,7 +12,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import MAX_CLI_BLOCKS, MAX_SECRET_
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE, CONFIG_API_VERSION
 from gitops_ctl.core.canonical import canonical_json, digest_bytes
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.system.forks import count_processes, map_slices
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -30,7 +30,16 @@ MAX_OBJECT_BYTES: Final = 1280 * 1024
 _DEVICES_PER_PROCESS: Final = 100
 _BYTES_PER_PROCESS: Final = 256 * 1024
 _HEADER: Final = "# Written by `gitops-ctl nac resolve`. Change the raw data instead of source, secretRefs or cli.\n"
-_GENERATED_FIELDS: Final = ("deviceRef", "driftPolicy", "modelSource", "yangProfile", "source", "secretRefs", "cli")
+_GENERATED_FIELDS: Final = (
+    "deviceRef",
+    "driftPolicy",
+    "checks",
+    "modelSource",
+    "yangProfile",
+    "source",
+    "secretRefs",
+    "cli",
+)
 _LEADING_KEYS: Final = {key: rank for rank, key in enumerate(("type", "id", "sequence", "seq", "name", "ip"))}
 
 _DeviceFile: TypeAlias = tuple[str, JsonObject, bytes | Diagnostic | None]
@@ -44,6 +53,7 @@ class ExportOptions:
     Attributes:
         enforces: given an object's name and the drift policy that it would have, returns True to make that `revert`.
         first_check_mode: the `check_mode` of a new file, if the other files have none in common.
+        group: the `checks.group` of its members. Any other file loses its group when its content changes.
     """
 
     namespace: str = ""
@@ -51,6 +61,7 @@ class ExportOptions:
     secret_name: str = ""
     check_mode: str = ""
     first_check_mode: str = ""
+    group: JsonObject = field(default_factory=dict)
     enforces: Callable[[str, str], bool] = lambda _name, _policy: False
 
 
@@ -119,19 +130,20 @@ def build_document(
     _check_limits(device, len(encoded))
     metadata = build_metadata(device.object_name, namespace=options.namespace, source=source, existing=existing)
     policy = options.drift_policy or get_str(existing, "spec", "driftPolicy", default="report")
-    checks = {"checks": {**get_object(existing, "spec", "checks"), "mode": options.check_mode}}
+    content_digest = digest_bytes(encoded)
+    checks = _build_checks(device.object_name, content_digest, get_object(existing, "spec"), options)
     spec = {
         "deviceRef": {"name": device.object_name},
         "driftPolicy": "revert" if options.enforces(device.object_name, policy) else policy,
         **{key: value for key, value in get_object(existing, "spec").items() if key not in _GENERATED_FIELDS},
-        **(checks if options.check_mode else {}),
+        **({"checks": checks} if checks else {}),
         # No release number and no digest of other inputs: a changed spec starts a rollout on this device.
         "modelSource": {
             "format": "netascode-iosxe",
             "modelVersion": model_version,
             "resolved": True,
             "exporter": "gitops-ctl",
-            "digest": digest_bytes(encoded),
+            "digest": content_digest,
         },
         **({"yangProfile": device.declared_profile} if device.yang_profile else {}),
         **content,
@@ -139,6 +151,21 @@ def build_document(
     if reference := get_object(existing, "spec", "deviceRef"):  # a CiscoDevice may have had its name before
         spec["deviceRef"] = dict(reference)
     return {"apiVersion": CONFIG_API_VERSION, "kind": "IOSXEConfig", "metadata": metadata, "spec": spec}
+
+
+def _build_checks(name: str, content_digest: str, existing: JsonObject, options: ExportOptions) -> JsonObject:
+    checks = {**get_object(existing, "checks"), **({"mode": options.check_mode} if options.check_mode else {})}
+    if name in get_list(options.group, "members"):
+        checks["group"] = options.group
+    elif content_digest != get_str(existing, "modelSource", "digest"):
+        checks.pop("group", None)
+    return checks
+
+
+def build_group(devices: Iterable[ResolvedDevice]) -> JsonObject:
+    """Build a `checks.group`. Its name depends on all the data, so a fix for one member is a new change for each."""
+    data = {device.object_name: device.configuration for device in devices}
+    return {"name": digest_bytes(canonical_json(data))[-12:], "members": [*sorted(data)]}
 
 
 def is_edited_by_hand(obj: JsonObject) -> bool:

@@ -1,6 +1,6 @@
 """Applies the `maxUnavailable` limits of the fleet policy to configuration writes. See `devices/model/budgets.py`."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model.budgets import FLEET, Occupant, Scope, list_scopes
@@ -27,7 +27,17 @@ class Budgets:
             for scope in self._used:
                 self._used[scope] += len(scope.list_holders([occupant]))
 
-    def has_capacity(self, device: NamespacedName, labels: Labels) -> bool:
+    def admit(self, devices: Sequence[tuple[NamespacedName, Labels]]) -> bool:
+        """Count all the devices if there is room for all, and otherwise none."""
+        before = (dict(self._busy), dict(self._used)) if len(devices) > 1 else (self._busy, self._used)
+        for device, labels in devices:
+            if not self._has_capacity(device, labels):
+                self._busy, self._used = before
+                return False
+            self.occupy(device, labels)
+        return True
+
+    def _has_capacity(self, device: NamespacedName, labels: Labels) -> bool:
         """Return True if the device is idle and every limit that applies to it allows one more."""
         if device in self._busy or not self._has_room(FLEET):
             return False

@@ -9,7 +9,7 @@ and the manager withdraws a grant only while no step is stored. So exactly one o
 Objects whose spec was introduced by the same commit form a wave. One device of a wave goes first. Once it reports
 `Applied`, the others follow within the fleet policy's budgets, until one of them fails. An object that the Sync applies
 late simply joins its wave, so the planner never needs to know how many devices a commit changes. Repairs and retries
-need no canary, but take their slots from the same budgets.
+need no canary, but take their slots from the same budgets. The members of a group go, and pass the canary, together.
 
 In a large wave, a slot that no planned device needs goes to one that has not been read yet, which saves that device a
 read and a status write. The worker checks blockers and consents itself, and returns such a slot by publishing its plan.
@@ -19,8 +19,8 @@ written to, because every step would then rewrite the status of all the others.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
@@ -43,10 +43,10 @@ from gitops_ctl.devices.config.model import (
     Declaration,
     DeviceState,
     GrantReason,
-    WriteWindow,
 )
 from gitops_ctl.devices.config.plan.budgets import Budgets
 from gitops_ctl.devices.config.plan.claims import KeyClaims
+from gitops_ctl.devices.config.plan.groups import Groups
 from gitops_ctl.devices.config.plan.halts import Halts, build_halt
 from gitops_ctl.devices.config.plan.messages import (
     describe_closed_window,
@@ -56,7 +56,8 @@ from gitops_ctl.devices.config.plan.messages import (
     format_retry,
 )
 from gitops_ctl.devices.config.plan.restore import decide_restore_state, describe_restore_hold
-from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_protection, get_risk_groups, matches_fleet
+from gitops_ctl.devices.config.plan.state import FleetState, holds_slot
+from gitops_ctl.devices.model.policy.evaluate import get_protection, get_risk_groups, matches_fleet
 
 START_TIMEOUT: Final = timedelta(minutes=10)
 """A slot that the worker has not used within this time goes to another device."""
@@ -68,33 +69,7 @@ It counts from the last success of the commit, because a worker that makes progr
 
 _MESSAGE_LIMIT: Final = 1000
 _UNKNOWN_DEVICE: Final = DeviceState()
-_WAITS_FOR_UPGRADES: Final = frozenset({GrantReason.BUDGET_EXHAUSTED, GrantReason.UPGRADE_IN_PROGRESS})
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class FleetState:
-    """Everything that grants are decided from.
-
-    Attributes:
-        declarations: an object without an entry keeps its grant, because its source has not been read yet.
-        overdue: objects whose write has been in progress for too long.
-        deleted: the halts of objects that were deleted since the grants were last written.
-        windows: by object. One without an entry may be written at any time.
-    """
-
-    configs: Collection[ConfigState]
-    declarations: Mapping[NamespacedName, Declaration]
-    devices: Mapping[NamespacedName, DeviceState]
-    policy: FleetPolicy | None
-    now: datetime
-    overdue: Collection[NamespacedName] = ()
-    deleted: Collection[Halt] = ()
-    windows: Mapping[NamespacedName, WriteWindow] = field(default_factory=dict)
-
-    def get_window(self, config: ConfigState) -> WriteWindow:
-        """A consent is for writing one spec, and not for repairing it ever after."""
-        is_allowed = self.declarations[config.key].ignores_window and not config.is_settled
-        return WriteWindow() if is_allowed else self.windows.get(config.key, WriteWindow())
+_MEMBER_READY: Final = SLOT_REASONS | {GrantReason.NO_CHANGES, GrantReason.COMPLETED}
 
 
 class _Decision(NamedTuple):
@@ -125,36 +100,16 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
     return _Planner(fleet).plan()
 
 
-def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Grant]) -> frozenset[NamespacedName]:
-    """Return the devices that rollouts have to count as unavailable until the next plan.
-
-    These are the devices that have a slot before or after `grants` are written. While a write waits, so are the
-    devices under upgrade: the slot that one of them frees is then offered to that write before the next upgrade.
-    """
-    reserved, is_waiting = set(), False
-    for config in fleet.configs:
-        if config.key in fleet.declarations:
-            stored = config.current_grant
-            reasons = [grant.reason for grant in (stored, grants.get(config.key)) if grant is not None]
-            if not SLOT_REASONS.isdisjoint(reasons):
-                reserved.add(config.device)
-            elif config.wants_slot or not _WAITS_FOR_UPGRADES.isdisjoint(reasons[-1:]):
-                is_waiting = True
-    return frozenset(reserved | {key for key, device in fleet.devices.items() if is_waiting and device.is_upgrading})
-
-
-def holds_slot(config: ConfigState) -> bool:
-    """Return True if the object's device is being written to, or has been granted a write that is still to come."""
-    grant, is_due = config.current_grant, config.outcome is None or config.wants_slot
-    return config.is_writing or (grant is not None and grant.reason in SLOT_REASONS and is_due)
-
-
 class _Planner:
     def __init__(self, fleet: FleetState) -> None:
         self._fleet = fleet
         self._configs = sorted(map(self._restore_failure, fleet.configs), key=lambda config: config.key)
         self._claims = KeyClaims(self._configs, fleet.declarations)
         self._budgets = Budgets(fleet.policy)
+        self._groups = Groups(self._configs)
+        self._decided: dict[NamespacedName, _Decision | None] = {}
+        """Before any slot is given. None if the object only needs one, and no entry if its grant must stay."""
+        self._admitted: set[NamespacedName] = set()
         self._waves: dict[str | None, _Wave] = {}
         self._halts = Halts(self._configs, self._list_failures())
         self._sizes = Counter(declaration.commit for declaration in fleet.declarations.values())
@@ -167,11 +122,16 @@ class _Planner:
                 self._budgets.occupy(key, device.labels)
         for config in self._configs:
             self._record_outcome(config)
+        self._decided = {
+            config.key: self._decide(config)
+            for config in self._configs
+            if config.key in self._fleet.declarations and not _is_writing_under_grant(config)
+        }
         decisions: dict[NamespacedName, _Decision] = {}
         queued: list[ConfigState] = []
         for config in self._configs:
-            is_frozen = config.key not in self._fleet.declarations or _is_writing_under_grant(config)
-            decision = None if is_frozen else self._decide(config)
+            is_frozen = config.key not in self._decided
+            decision = None if is_frozen else self._decide_by_group(config)
             if decision is not None:
                 decisions[config.key] = decision
             elif not is_frozen:
@@ -238,7 +198,7 @@ class _Planner:
         wave = self._waves.setdefault(commit, _Wave())
         if config.is_settled:
             wave.progressed_at = max(wave.progressed_at, config.outcome.at)
-        if config.outcome.result == "Applied":
+        if config.outcome.result == "Applied" and all(other.is_settled for other in self._groups.list_others(config)):
             wave.is_proven = True
             wave.is_proven_after_halt |= self._halts.was_halted(config, commit)
         elif config.has_failed and (wave.retried is None or _is_granted(config) > _is_granted(wave.retried)):
@@ -261,6 +221,25 @@ class _Planner:
         if config.drift_policy != "revert":
             return _Decision("ReadOnly", GrantReason.REPORT_ONLY, "driftPolicy is report: the device is not written to")
         return self._check_restore(config, declaration) or self._decide_write(config, declaration)
+
+    def _decide_by_group(self, config: ConfigState) -> _Decision | None:
+        """A member gets or keeps a slot only while all the others can go too."""
+        decision = self._decided[config.key]
+        if config.group is None or (decision is not None and not _has_slot(decision)):
+            return decision
+        if not (message := self._groups.describe_wait(config, self._find_member_obstacle)):
+            return decision
+        if config.has_failed:
+            return _Decision("Granted", GrantReason.RETRY_ALLOWED, message)
+        return _Decision("Waiting", GrantReason.GROUP_PENDING, message)
+
+    def _find_member_obstacle(self, member: ConfigState) -> str:
+        if member.key not in self._decided:
+            return "" if member.is_writing else "its source is not read yet"
+        decision = self._decided[member.key]
+        if decision is None or decision.reason in _MEMBER_READY:
+            return ""
+        return f"it failed; run {format_retry(member)}" if member.has_failed else decision.reason
 
     def _check_restore(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
         if config.plan is None or decide_restore_state(config, declaration) != "Held":
@@ -303,17 +282,16 @@ class _Planner:
     def _decide_by_outcome(self, config: ConfigState, outcome: Outcome, declaration: Declaration) -> _Decision:
         wave = self._get_wave(config)
         consent = "" if self._describe_blocker(config) else describe_missing_consents(config, declaration)
+        note = consent or self._groups.describe_split(config)
         if config.is_settled:
-            return _Decision("Granted", GrantReason.COMPLETED, consent)
+            return _Decision("Granted", GrantReason.COMPLETED, note)
         if outcome.result == "Blocked":
             message = f"{outcome.reason}: {outcome.message}"
             return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, f"{consent}; {message}" if consent else message)
         # A failure can precede any grant (invalid data). If a whole wave fails that way, only one device may retry.
         halt = self._find_halt(config, declaration)
         if halt is None or _is_granted(config) or wave.retried is config:
-            return _Decision(
-                "Granted", GrantReason.RETRY_ALLOWED, consent or f"to try again, run {format_retry(config)}"
-            )
+            return _Decision("Granted", GrantReason.RETRY_ALLOWED, note or f"to try again, run {format_retry(config)}")
         return self._describe_halt(halt, config, declaration)
 
     def _describe_blocker(self, config: ConfigState) -> str:
@@ -350,7 +328,7 @@ class _Planner:
 
     def _may_precede_plan(self, config: ConfigState, declaration: Declaration) -> bool:
         """An object is offered a slot without a plan once, and only before it was told to wait."""
-        if self._fleet.policy is None or self._sizes[declaration.commit] <= LARGE_CHANGE:
+        if self._fleet.policy is None or config.group is not None or self._sizes[declaration.commit] <= LARGE_CHANGE:
             return False
         if self._get_device(config).is_upgrading or decide_restore_state(config, declaration) == "Held":
             return False
@@ -423,7 +401,8 @@ class _Planner:
 
     def _admit(self, config: ConfigState) -> _Decision:
         wave, is_proven = self._get_wave(config), self._is_proven(config)
-        if not is_proven and wave.has_active_write:
+        is_joining = config.key in self._admitted or any(map(holds_slot, self._groups.list_others(config)))
+        if not is_proven and wave.has_active_write and not is_joining:
             message = "waiting for the first device of this commit to succeed"
             return _Decision("Waiting", GrantReason.CANARY_PENDING, message + self._overdue_note)
         if shortage := self._take_slot(config):
@@ -444,13 +423,21 @@ class _Planner:
         )
 
     def _take_slot(self, config: ConfigState) -> str:
-        """Count the device in the budgets, or return why it has to wait."""
-        labels = self._get_device(config).labels
-        if self._budgets.has_capacity(config.device, labels):
-            self._budgets.occupy(config.device, labels)
+        """Count the device and the rest of its group in the budgets, or return why it has to wait."""
+        if config.key in self._admitted:
             return ""
-        limits = self._budgets.describe_limits(labels)
-        return f"waiting for other writes or upgrades to finish; the limits are {limits}{self._overdue_note}"
+        members = [config]
+        for other in () if config.is_settled else self._groups.list_others(config):
+            if other.key in self._decided and self._decided[other.key] is None and not other.is_settled:
+                members.append(other)
+        if self._budgets.admit([(member.device, self._get_device(member).labels) for member in members]):
+            self._admitted.update(member.key for member in members)
+            return ""
+        limits = self._budgets.describe_limits(self._get_device(config).labels)
+        what = (
+            f"{len(members)} slots at once for the group" if len(members) > 1 else "other writes or upgrades to finish"
+        )
+        return f"waiting for {what}; the limits are {limits}{self._overdue_note}"
 
     def _build_grant(self, config: ConfigState, decision: _Decision) -> Grant:
         declaration, stored = self._fleet.declarations[config.key], config.current_grant

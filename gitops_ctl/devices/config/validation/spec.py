@@ -7,7 +7,7 @@ from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.config.driver import read_profile
 from gitops_ctl.devices.config.validation.configuration import (
     check_literal_secrets,
@@ -39,7 +39,7 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     diagnostics = diagnostics or _prefix_pointers(
         check_mapping(configuration, secret_pointers=secrets, profile=profile, mistyped="warning", validator=_VALIDATOR)
     )
-    diagnostics += _check_expectations(document.tree)
+    diagnostics += (*_check_expectations(document.tree), *_check_group(document.tree))
     errors = [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]
     # The warnings about a resolved file are reported at the raw data, where they can be fixed.
     if errors or ANNOTATION_NAC_SOURCE in get_object(document.tree, "metadata", "annotations"):
@@ -85,6 +85,13 @@ def _check_expectations(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
             yield ObjectDiagnostic(
                 ErrorCode.RULE, f"{name[:60]!r} cannot name a {kind} entry", f"{pointer}/name", f"write {form}"
             )
+
+
+def _check_group(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
+    name, members = get_str(obj, "metadata", "name"), get_list(obj, "spec", "checks", "group", "members")
+    if members and name not in members:
+        pointer = "/spec/checks/group/members"
+        yield ObjectDiagnostic(ErrorCode.RULE, "the group does not list this IOSXEConfig", pointer, f"add {name}")
 
 
 def _check_secret_refs(obj: JsonObject, configuration: JsonObject) -> Iterator[ObjectDiagnostic]:

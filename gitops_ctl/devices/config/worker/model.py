@@ -59,6 +59,8 @@ class WriteRecord(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     """The transaction's own record. It holds the persist id, which must stay out of logs."""
     reported: str = ""
     """The result that status already shows, while the record waits for the device to come back."""
+    group: str = ""
+    other_members: tuple[str, ...] = ()
 
     def __repr__(self) -> str:
         return f"WriteRecord(generation={self.generation})"

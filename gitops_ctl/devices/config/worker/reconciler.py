@@ -394,6 +394,7 @@ class _Reconcile:
         self, planner: ConfigPlanner, plan: PublishedPlan, trigger: Trigger, stored_filter: str
     ) -> WriteRecord:
         store, grant = self._store, self._store.status.grant
+        group = store.spec.checks.group if store.spec.checks and trigger == "Change" else None
         return WriteRecord(
             generation=store.generation,
             commit=grant.commit if grant else None,
@@ -405,6 +406,8 @@ class _Reconcile:
             confirm_timeout_s=store.spec.confirm_timeout_seconds,
             write_startup=store.spec.write_startup,
             filter=stored_filter,
+            group=group.name if group else "",
+            other_members=tuple(name for name in group.members if name != store.key.name) if group else (),
         )
 
     def _draw_interval(self) -> float:

@@ -19,6 +19,7 @@ from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.worker.cli_blocks import mark_blocks
 from gitops_ctl.devices.config.worker.decision import describe_failure, find_failure, permits_plan
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
+from gitops_ctl.devices.config.worker.group_reader import GroupReader
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked, Readiness, WriteRecord, encode_record
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec, PreparedWrite
@@ -104,6 +105,9 @@ class DeviceWriter:
                 force_sync=record.trigger == "Drift" and any(record.counts.values()),
             ),
             list_secrets=lambda: self._secrets,
+            read_group=GroupReader(self._worker.client, self._store.key.namespace, record).read
+            if record.group
+            else None,
         )
 
     async def write(self, planner: ConfigPlanner, published: PublishedPlan, planned: Comparison) -> float:
@@ -148,6 +152,9 @@ class DeviceWriter:
         """Read the network before the write. A check that only reports must never keep the write from being sent."""
         store, impact = self._store, self._device.driver.assess_impact(planned.changes)
         settings = store.spec.checks or NetworkChecks()
+        if self._record.group and settings.mode != "skip":
+            # The other end can break what this part of the change leaves alone.
+            settings, impact = settings.model_copy(update={"mode": "undo"}), replace(impact, is_harmless=False)
         check = NetworkCheck(settings, impact, store.generation, self._worker.clock, store.status.network_check)
         if not planned.changes or not check.is_needed:
             return None
@@ -235,7 +242,8 @@ class DeviceWriter:
         if is_first := self._published is not None and self._stored_step is None:
             store.catch_up()
             self._require_grant()
-        if (self._stored_step, step) in _SHORT_STEPS and store.keep_step(status.attempt or ""):
+        is_awaited = is_first and attempt.group_stage
+        if (self._stored_step, step) in _SHORT_STEPS and not is_awaited and store.keep_step(status.attempt or ""):
             store.defer(status)
             return
         await (self._claim(status) if is_first else store.update(status))

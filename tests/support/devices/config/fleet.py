@@ -8,8 +8,9 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, Declaration, DeviceState
-from gitops_ctl.devices.config.plan.fleet import FleetState, list_reserved_devices, plan_grants
+from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
+from gitops_ctl.devices.config.plan.state import FleetState, list_reserved_devices
 from gitops_ctl.devices.model import names
 from tests.support.devices.config.configs import a_config
 from tests.support.devices.nodes.objects import policy

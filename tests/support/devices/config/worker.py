@@ -121,6 +121,7 @@ class ConfigRig:
         self.switch = SimulatedSwitch(
             DEVICE, serial="FOC-1", capabilities=capabilities, clock=self.clock, release=release, platform=platform
         )
+        self.other_switches: dict[str, SimulatedSwitch] = {}
         self.delays: dict[str, float] = {}
         self.points: list[str] = []
         self.connections: list[_Connection] = []
@@ -135,16 +136,26 @@ class ConfigRig:
 
     async def create_device(self):
         await self.admin.create("/api/v1/namespaces", _build("v1", "Namespace", NAMESPACE))
-        login = {"username": "operator", "password": "login-password", "known_hosts": f"192.0.2.10 {HOST_KEY}\n"}
-        await self.admin.create(SECRETS, _build("v1", "Secret", "login", stringData=login))
-        spec = {"driver": self.driver, "address": "192.0.2.10", "physicalIdentity": "FOC-1"}
-        spec["credentialSecretRef"] = {"name": "login"}
-        await self.admin.create(DEVICES, _build("cisco.vk/v1alpha1", "CiscoDevice", DEVICE, spec=spec))
-        await self.admin.create(LEASES, _build("coordination.k8s.io/v1", "Lease", LEASE.rpartition("/")[2], spec={}))
+        await self._register("FOC-1", DEVICE, "192.0.2.10", "login")
+
+    async def add_switch(self, name, **options):
+        number = len(self.other_switches) + 2
+        switch = self.other_switches[name] = SimulatedSwitch(name, serial=f"FOC-{number}", clock=self.clock, **options)
+        await self._register(f"FOC-{number}", name, f"192.0.2.{number}", f"{name}-login")
+        return switch
+
+    async def _register(self, serial, name, address, secret):
+        login = {"username": "operator", "password": "login-password", "known_hosts": f"{address} {HOST_KEY}\n"}
+        await self.admin.create(SECRETS, _build("v1", "Secret", secret, stringData=login))
+        spec = {"driver": self.driver, "address": address, "physicalIdentity": serial}
+        spec["credentialSecretRef"] = {"name": secret}
+        await self.admin.create(DEVICES, _build("cisco.vk/v1alpha1", "CiscoDevice", name, spec=spec))
+        lease = _build("coordination.k8s.io/v1", "Lease", mutation_lease_name(NAMESPACE, name), spec={})
+        await self.admin.create(LEASES, lease)
         # Whoever creates the Lease has also written conditions.
         bound = {"type": "NodeIdentityReady", "status": "True", "reason": "UIDBound", "message": ""}
         status = {"conditions": [{**bound, "lastTransitionTime": "2026-01-01T00:00:00Z"}]}
-        await self.admin.patch_merge(f"{DEVICES}/{DEVICE}", {"status": status}, subresource="status")
+        await self.admin.patch_merge(f"{DEVICES}/{name}", {"status": status}, subresource="status")
 
     # The worker
 
@@ -196,9 +207,10 @@ class ConfigRig:
     async def session(self, endpoint):
         """Take the place of `NetconfClient.session`."""
         self._reach("before connect")
-        if self.is_away or not self.switch.is_reachable():
+        switch = self.other_switches.get(endpoint.name, self.switch)
+        if self.is_away or not switch.is_reachable():
             raise Unavailable("no connection")
-        connection: Any = _Connection(self.switch, endpoint, self._reach)
+        connection: Any = _Connection(switch, endpoint, self._reach)
         self.connections.append(connection)
         try:
             session = NetconfSession(connection, connection, NetconfLimits())
@@ -206,7 +218,7 @@ class ConfigRig:
             session.call = partial(self._call_late, session.call)
             yield session
         finally:
-            self.switch.end_session(connection.id)
+            switch.end_session(connection.id)
 
     async def _call_late(self, call, operation, **options):
         if delay_s := self.delays.pop(etree.QName(operation).localname, 0):

@@ -9,7 +9,8 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.authorization import ConfigAuthorizer
 from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.model import DeviceState
-from gitops_ctl.devices.config.plan.fleet import FleetState, plan_grants
+from gitops_ctl.devices.config.plan.fleet import plan_grants
+from gitops_ctl.devices.config.plan.state import FleetState
 from gitops_ctl.trust.authority.needs import digest_device_access
 from tests.support.devices.config.configs import a_plan, an_outcome
 from tests.support.trust.scenario import NOW

@@ -3,8 +3,8 @@
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from enum import StrEnum
-from typing import Protocol
+from enum import IntEnum, StrEnum
+from typing import NamedTuple, Protocol
 
 import msgspec
 
@@ -22,6 +22,16 @@ class TransactionStep(StrEnum):
     ROLLING_BACK = "RollingBack"
     SENDING_CLI = "SendingCli"
     SAVING = "Saving"
+
+
+class GroupStage(IntEnum):
+    """How far a member of a group is. No member goes on before all have the same stage."""
+
+    NONE = 0
+    READY = 1
+    """The device is locked, and its network is read."""
+    WRITTEN = 2
+    CHECKED = 3
 
 
 class TransactionResult(StrEnum):
@@ -68,6 +78,8 @@ class TransactionReason(StrEnum):
     NETWORK_DEGRADED = "NetworkDegraded"
     NETWORK_UNREADABLE = "NetworkStateUnreadable"
     NETWORK_UNCHECKED = "NetworkUnchecked"
+    GROUP_INCOMPLETE = "GroupIncomplete"
+    GROUP_FAILED = "GroupFailed"
     CONFIRMATION_UNKNOWN = "ConfirmationUnknown"
     ROLLBACK_FAILED = "RollbackFailed"
     CLI_REFUSED = "CliRefused"
@@ -101,9 +113,25 @@ class Attempt(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, ren
     """The check of the network has not passed yet. A recovery cannot make it: the first read is not stored."""
     check_s: int = 0
     """By how much that check extends the rollback timer."""
+    group_stage: GroupStage = GroupStage.NONE
 
     def __repr__(self) -> str:
         return f"Attempt({self.mode}, {self.step})"
+
+
+class GroupMember(NamedTuple):
+    """Another member of the group. With only a name, its state could not be read.
+
+    Attributes:
+        attempt: the record of its write for this group.
+        is_done: its device has the change.
+        failure: why it is not writing.
+    """
+
+    name: str
+    attempt: Attempt | None = None
+    is_done: bool = False
+    failure: str = ""
 
 
 def encode_attempt(attempt: Attempt) -> str:

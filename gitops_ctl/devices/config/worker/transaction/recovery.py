@@ -7,7 +7,9 @@ from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfRefused
+from gitops_ctl.devices.config.worker.transaction.group import await_members
 from gitops_ctl.devices.config.worker.transaction.model import (
+    GroupStage,
     TransactionOutcome,
     TransactionReason,
     TransactionResult,
@@ -96,7 +98,9 @@ async def _settle_commit(
     if state.attempt.step is TransactionStep.CONFIRMING:
         return await _await_confirmation(state, running)
     if state.attempt.step is TransactionStep.COMMITTING:
-        if not is_locked_by_other and await _may_confirm(state, session, running):
+        may_confirm = not is_locked_by_other and await _may_confirm(state, session, running)
+        problem = await await_members(state) if may_confirm and state.attempt.group_stage else ""
+        if may_confirm and not problem:
             changes = {"deadline": state.compute_deadline(), "session_id": session.id}
             await state.record(
                 TransactionStep.CONFIRMING, after_digest=running.digest if state.is_comparable else "", **changes
@@ -104,7 +108,9 @@ async def _settle_commit(
             if await confirm_commit(state, session):
                 return await state.read(session)
         else:
-            cause, detail = await _explain_unconfirmed(state, running)
+            cause, detail = (
+                (TransactionReason.GROUP_FAILED, problem) if problem else await _explain_unconfirmed(state, running)
+            )
             await state.record(
                 TransactionStep.ROLLING_BACK, cause=cause, detail=detail, deadline=state.compute_deadline()
             )
@@ -157,9 +163,11 @@ async def _settle_without_timer(state: TransactionState, running: Snapshot) -> T
     if state.is_old(running):
         return report_restored(state)
     if await state.is_new(running):
-        if not state.attempt.unchecked:
+        is_undone = state.attempt.cause in (TransactionReason.NETWORK_DEGRADED, TransactionReason.GROUP_FAILED)
+        is_waiting = state.attempt.group_stage is GroupStage.CHECKED
+        if not (is_undone or state.attempt.unchecked or (is_waiting and await await_members(state))):
             return running
-        if state.attempt.cause is not TransactionReason.NETWORK_DEGRADED:
+        if not is_undone:
             message = "the check of the network was interrupted; the device has the change, and has not saved it"
             return state.build_outcome(
                 TransactionResult.APPLIED, TransactionReason.NETWORK_UNCHECKED, message, running=running.payload

@@ -7,7 +7,7 @@ two requests. The order of the steps makes each of them end in the old or the ne
 2. Write with a confirmed commit, which the device undoes by itself when its timer ends. A device without a timer is
    written only with an opt-in, and the session that is still open takes the change back.
 3. Log in again and read the change back. The first session proves nothing: it survives a change of passwords or ACLs.
-4. Wait out the timers of the device's neighbors, and check that it has lost none.
+4. Wait out the timers of the device's neighbors, and check that it has lost none. In a `group`, wait for the others.
 5. Confirm, send the CLI blocks, and save. The save is last, so that a reload is a way back until then.
 
 An `Attempt` is stored before each request that changes the device. After an interruption it tells which request may have
@@ -26,10 +26,12 @@ from typing import Final, TypeVar
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfSessionFactory, SshEndpoint
+from gitops_ctl.devices.config.worker.transaction.group import reach_stage
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
     ChangeCheck,
+    GroupStage,
     Prepare,
     PreparedChange,
     Review,
@@ -184,13 +186,17 @@ class _Transaction:
             state.update(after_digest=before.digest)
             await self._unlock(change)
             return await self._finish(change, before)
-        if (stopped := self._check_mode()) is not None:
-            return stopped
+        return self._check_mode() or await self._write_or_undo(change, change.edit)
+
+    async def _write_or_undo(self, change: PreparedChange, edit: Payload) -> TransactionOutcome | None:
+        state = self._state
         sender = EditSender(state, self._session, change, await state.read_all(self._session))
         if self._mode.has_candidate:
             await require_clean_candidate(state, self._session, sender.before)
+        if state.context.read_group is not None and (problem := await reach_stage(state, GroupStage.READY)):
+            return self._block(TransactionReason.GROUP_INCOMPLETE, f"{problem}; running is unchanged")
         try:
-            return await self._write(sender, change, change.edit)
+            return await self._write(sender, change, edit)
         except ChangeFailed as failure:
             return await self._roll_back(sender, failure)
         except CallbackError:
@@ -227,7 +233,7 @@ class _Transaction:
         """Write until running has the change and a new login works, then confirm. Returns None if the confirm failed."""
         state, options = self._state, self._state.options
         resend: Payload | None = edit
-        state.update(unchecked=change.check is not None)
+        state.update(unchecked=change.check is not None or state.attempt.group_stage is GroupStage.READY)
         while resend is not None:
             await sender.send(resend)
             # The device started its timer between the request and the reply: confirm by the first, wait for the second.
@@ -241,8 +247,11 @@ class _Transaction:
                 raise ChangeFailed(TransactionReason.VERIFICATION_FAILED, review.failure)
             resend = review.resend
         state.update(after_digest=running.digest)
+        await self._await_group(GroupStage.WRITTEN)
         if change.check is not None:
             await self._check_network(change.check, confirm_by_s)
+        state.update(unchecked=False)
+        await self._await_group(GroupStage.CHECKED)
         if not self._mode.has_rollback_timer:
             return running
         if state.context.clock.boot_s() > confirm_by_s:
@@ -252,6 +261,11 @@ class _Transaction:
         is_confirmed = await confirm_commit(state, self._session)
         sender.note_confirmed()
         return running if is_confirmed else None
+
+    async def _await_group(self, stage: GroupStage) -> None:
+        """What is sent again after the confirm has passed these stages already."""
+        if self._state.attempt.group_stage == stage - 1 and (problem := await reach_stage(self._state, stage)):
+            raise ChangeFailed(TransactionReason.GROUP_FAILED, problem)
 
     async def _check_network(self, check: ChangeCheck, until_s: float) -> None:
         """Raise ChangeFailed unless the check passes. The login is new, because a lost route may carry it too."""
@@ -266,7 +280,6 @@ class _Transaction:
         await check.wait()
         if failure := await self._read_through_new_login(until_s, judge):
             raise ChangeFailed(*failure)
-        self._state.update(unchecked=False)
 
     async def _read_through_new_login(self, until_s: float, read: Callable[[ConfigSession], Awaitable[T]]) -> T:
         state = self._state

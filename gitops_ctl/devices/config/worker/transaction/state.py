@@ -20,6 +20,7 @@ from gitops_ctl.devices.access.netconf.kept_session import SessionKeeper
 from gitops_ctl.devices.config.worker.transaction.model import (
     AppliedCheck,
     Attempt,
+    GroupMember,
     TransactionOptions,
     TransactionOutcome,
     TransactionReason,
@@ -61,6 +62,8 @@ class TransactionContext:
     new_persist_id: Callable[[], str] = token_hex
     keeper: SessionKeeper | None = None
     """Shares the sessions of a first run with the reads before and after it. A recovery always logs in."""
+    read_group: Callable[[], Awaitable[list[GroupMember]]] | None = None
+    """Returns the other members, if the change is one of a group."""
 
 
 class CallbackError(Exception):

@@ -180,3 +180,20 @@ def test_the_check_mode_is_set_beside_the_expectations_and_a_new_device_gets_tha
     resolved.resolve()
     checks = [yaml.safe_load(text)["spec"]["checks"] for _, text in sorted(resolved.read_files("site").items())]
     assert checks == [{"mode": "undo"}, {"ignore": ["Gi1/0/1"], "mode": "undo"}, {"mode": "undo"}]
+
+
+def test_a_group_lasts_until_the_data_of_its_member_changes(resolved):
+    def read_groups():
+        specs = (yaml.safe_load(text)["spec"] for _, text in sorted(resolved.read_files("site").items()))
+        return [spec.get("checks", {}).get("group") for spec in specs]
+
+    resolved.resolve("--group", "sw2, sw1")
+    first, second = read_groups()
+    assert (first, first["members"], resolved.check()) == (second, ["sw1", "sw2"], [])
+    resolved.edit(DEVICES, "    - name: sw2", "    - name: sw2\n      configuration: {system: {ip_routing: true}}")
+    resolved.resolve()
+    assert read_groups() == [first, None]
+    resolved.resolve("--group", "sw1,sw2")
+    assert first != read_groups()[0] == read_groups()[1]
+    resolved.edit("site/sw2.yaml", "- sw2\n", "- sw3\n")
+    assert [finding[1:3] for finding in resolved.check()] == [("error", "site/sw2.yaml")]

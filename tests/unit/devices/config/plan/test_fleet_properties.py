@@ -6,7 +6,7 @@ from collections import Counter
 import pytest
 
 from gitops_ctl.devices.config.model import SLOT_REASONS
-from gitops_ctl.devices.config.plan.fleet import holds_slot
+from gitops_ctl.devices.config.plan.state import holds_slot
 from tests.support.devices.config.fleet import Fleet, a_policy, key
 
 ZONES = {"a": "north", "b": "north", "c": "north", "d": "south", "e": "south"}

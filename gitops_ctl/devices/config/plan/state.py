@@ -1,0 +1,70 @@
+"""The state of the fleet that grants are planned from, and the slots that it holds."""
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.model import (
+    SLOT_REASONS,
+    ConfigState,
+    Declaration,
+    DeviceState,
+    GrantReason,
+    WriteWindow,
+)
+from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
+
+_WAITS_FOR_UPGRADES: Final = frozenset({GrantReason.BUDGET_EXHAUSTED, GrantReason.UPGRADE_IN_PROGRESS})
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FleetState:
+    """Everything that grants are decided from.
+
+    Attributes:
+        declarations: an object without an entry keeps its grant, because its source has not been read yet.
+        overdue: objects whose write has been in progress for too long.
+        deleted: the halts of objects that were deleted since the grants were last written.
+        windows: by object. One without an entry may be written at any time.
+    """
+
+    configs: Collection[ConfigState]
+    declarations: Mapping[NamespacedName, Declaration]
+    devices: Mapping[NamespacedName, DeviceState]
+    policy: FleetPolicy | None
+    now: datetime
+    overdue: Collection[NamespacedName] = ()
+    deleted: Collection[Halt] = ()
+    windows: Mapping[NamespacedName, WriteWindow] = field(default_factory=dict)
+
+    def get_window(self, config: ConfigState) -> WriteWindow:
+        """A consent is for writing one spec, and not for repairing it ever after."""
+        is_allowed = self.declarations[config.key].ignores_window and not config.is_settled
+        return WriteWindow() if is_allowed else self.windows.get(config.key, WriteWindow())
+
+
+def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Grant]) -> frozenset[NamespacedName]:
+    """Return the devices that rollouts have to count as unavailable until the next plan.
+
+    These are the devices that have a slot before or after `grants` are written. While a write waits, so are the
+    devices under upgrade: the slot that one of them frees is then offered to that write before the next upgrade.
+    """
+    reserved, is_waiting = set(), False
+    for config in fleet.configs:
+        if config.key in fleet.declarations:
+            stored = config.current_grant
+            reasons = [grant.reason for grant in (stored, grants.get(config.key)) if grant is not None]
+            if not SLOT_REASONS.isdisjoint(reasons):
+                reserved.add(config.device)
+            elif config.wants_slot or not _WAITS_FOR_UPGRADES.isdisjoint(reasons[-1:]):
+                is_waiting = True
+    return frozenset(reserved | {key for key, device in fleet.devices.items() if is_waiting and device.is_upgrading})
+
+
+def holds_slot(config: ConfigState) -> bool:
+    """Return True if the object's device is being written to, or has been granted a write that is still to come."""
+    grant, is_due = config.current_grant, config.outcome is None or config.wants_slot
+    return config.is_writing or (grant is not None and grant.reason in SLOT_REASONS and is_due)

@@ -1,0 +1,57 @@
+"""Keeps the transactions of a group in step, so that all its devices confirm or none does.
+
+Each member stores the stage that it has reached in its own record, and waits until it reads that stage in the records of
+the others. There is no coordinator, so the members may have different workers. A member that has stored `CHECKED` does
+not give up by itself, not even after a restart, until its timer is about to end. The others stop counting on it one
+margin earlier. So the devices differ afterwards only if a confirm itself fails.
+"""
+
+from datetime import timedelta
+from typing import Final
+
+import msgspec
+
+from gitops_ctl.devices.config.worker.transaction.model import GroupMember, GroupStage, TransactionStep
+from gitops_ctl.devices.config.worker.transaction.state import TransactionState, await_callback
+
+JOIN_TIMEOUT_S: Final = 60
+_POLL_S: Final = 2.0
+_CONFIRMED: Final = (TransactionStep.CONFIRMING, TransactionStep.SENDING_CLI, TransactionStep.SAVING)
+
+
+async def reach_stage(state: TransactionState, stage: GroupStage) -> str:
+    """Store the stage and wait for the other members. Return why the change cannot go on, or ""."""
+    await state.record(state.attempt.step, group_stage=stage)
+    return await await_members(state)
+
+
+async def await_members(state: TransactionState) -> str:
+    """Wait until the other members have the stored stage too. Return why they will not, or ""."""
+    clock, is_joining = state.context.clock, state.attempt.group_stage is GroupStage.READY
+    assert state.context.read_group is not None
+    end_s = clock.boot_s() + (JOIN_TIMEOUT_S if is_joining else -state.compute_overdue_s() - state.options.margin_s)
+    while True:
+        members = await await_callback(state.context.read_group())
+        behind = [member for member in members if not _has_reached(state, member)]
+        if not behind:
+            break
+        # One that has failed before may be about to try again.
+        if not is_joining and (failed := next((member for member in behind if member.failure), None)):
+            return f"{failed.name} of the group failed ({failed.failure})"
+        if clock.boot_s() + _POLL_S > end_s:
+            return f"{behind[0].name} of the group did not {'start' if is_joining else 'finish'} its change in time"
+        await clock.sleep(_POLL_S)
+    if is_joining:  # each timer has to outlast the slowest check
+        attempts = (state.attempt, *(member.attempt for member in members if member.attempt))
+        state.begin(msgspec.structs.replace(state.attempt, check_s=max(attempt.check_s for attempt in attempts)))
+    return ""
+
+
+def _has_reached(state: TransactionState, member: GroupMember) -> bool:
+    attempt = member.attempt
+    if attempt is None or member.failure:
+        return member.is_done
+    cutoff = state.context.clock.wall() + timedelta(seconds=2 * state.options.margin_s)
+    return attempt.step in _CONFIRMED or (
+        attempt.group_stage >= state.attempt.group_stage and attempt.deadline > cutoff
+    )
