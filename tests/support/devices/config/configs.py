@@ -64,6 +64,7 @@ def a_full_config() -> dict[str, Any]:
         checks={
             **{"mode": "undo", "settleSeconds": 30, "ignore": ["Gi1/0/1"]},
             "expect": [{"type": "BGP", "name": "10.0.0.2", "vrf": "guests", "minPrefixes": 1}],
+            "group": {"name": "uplink", "members": ["access-1", "access-2"]},
         },
         yangProfile={"release": "17.15", "platform": "C9000"},
         acceptUnverified=["/vlan"],

@@ -257,6 +257,7 @@ def test_a_plan_that_needs_full_neighbors_gets_them_in_the_sample(tmp_path: Path
 
         with (await planes.switch()).change() as state:
             state["ospf"] = [ospf]
+        await planes.node()
         await planes.network()
         await planes.harness.until(planes.sample, what="there is a sample")
         assert await list_ospf() == []
