@@ -284,5 +284,6 @@ async def test_a_freeze_holds_an_applied_change_and_a_signed_consent_takes_a_new
         await site.until_grant(b, state="Granted", reason="Canary")
 
         site.harness.push({path: file.read_text().replace("id: 20", "id: 30")})
-        await site.until_grant(b, generation=2, reason="Superseded")
-        await site.until_grant(a, reason="WindowClosed")
+        await site.until_grant(b, generation=3, reason="PlanPending")
+        await site.report(b, plan=a_plan(3))
+        await site.until_grant(b, generation=3, reason="WindowClosed")
