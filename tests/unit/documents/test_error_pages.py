@@ -38,6 +38,9 @@ def write_examples(code, directory):
 @pytest.mark.parametrize("code", REPOSITORY_CODES, ids=lambda code: code.label)
 def test_check_reports_the_code_for_an_example_of_raw_data_or_a_render(code, tmp_path, capsys):
     write_examples(code, tmp_path)
+    if code is ErrorCode.DEVICES_DISAGREE:  # the only data without an error, which must then have resolved files
+        run(["nac", "resolve", str(tmp_path), "--write", str(tmp_path / "configs")])
+        capsys.readouterr()
     run(["check", "--no-cache", "-o", "json", str(tmp_path)])
     assert {problem["code"] for problem in json.loads(capsys.readouterr().out)["problems"]} == {code.label}
 

@@ -10,6 +10,7 @@ from typing import Final, TypeVar
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfReply, NetconfSession, UnusableResponse
+from gitops_ctl.devices.access.operational.health import HealthEntry
 from gitops_ctl.devices.access.operational.install import InstallHistory
 from gitops_ctl.devices.access.operational.model import (
     Connectivity,
@@ -19,7 +20,7 @@ from gitops_ctl.devices.access.operational.model import (
     Platform,
     SavedConfiguration,
 )
-from gitops_ctl.devices.drivers.iosxe.operational.health import read_health as read_health  # noqa: PLC0414
+from gitops_ctl.devices.drivers.iosxe.operational import health
 from gitops_ctl.devices.drivers.iosxe.operational.install_history import parse_install_history
 from gitops_ctl.devices.drivers.iosxe.operational.parser import (
     MODELS,
@@ -76,6 +77,11 @@ async def read_connectivity(session: NetconfSession) -> DeviceReading[Connectivi
     """Read the interfaces with their rates, and the CDP and LLDP neighbours."""
     trees, error_text = await _try_read(session.get(*_build_filters("interfaces-oper", "cdp-oper", "lldp-oper")))
     return _add_gap(parse_connectivity(trees), error_text)
+
+
+async def read_health(session: NetconfSession) -> DeviceReading[list[HealthEntry]]:
+    """Read the neighbors of all protocols, and the interfaces."""
+    return await health.read_health(session)
 
 
 async def read_install_state(session: NetconfSession) -> DeviceReading[InstallState]:
