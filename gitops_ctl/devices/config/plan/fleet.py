@@ -46,7 +46,7 @@ from gitops_ctl.devices.config.model import (
 )
 from gitops_ctl.devices.config.plan.budgets import Budgets
 from gitops_ctl.devices.config.plan.claims import KeyClaims
-from gitops_ctl.devices.config.plan.groups import Groups
+from gitops_ctl.devices.config.plan.groups import Groups, is_under_way
 from gitops_ctl.devices.config.plan.halts import Halts, build_halt
 from gitops_ctl.devices.config.plan.messages import (
     describe_closed_window,
@@ -235,7 +235,7 @@ class _Planner:
 
     def _find_member_obstacle(self, member: ConfigState) -> str:
         if member.key not in self._decided:
-            return "" if member.is_writing else "its source is not read yet"
+            return "" if is_under_way(member) else "it is finishing another write, or its source is not read yet"
         decision = self._decided[member.key]
         if decision is None or decision.reason in _MEMBER_READY:
             return ""
@@ -319,8 +319,9 @@ class _Planner:
     def _decide_by_plan(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
         if config.plan is not None and config.plan.counts.total == 0:
             return _Decision("Granted", GrantReason.NO_CHANGES)
-        # The device that failed may always try again, for example after its object was created anew.
-        if (halt := self._find_halt(config, declaration)) is not None and halt.config != str(config.key):
+        # The device that failed may always try again, for example after its object was created anew. So may its group.
+        halt = self._find_halt(config, declaration)
+        if halt is not None and halt.config != str(config.key) and not self._groups.is_retried(config, halt.config):
             return self._describe_halt(halt, config, declaration)
         if config.plan is None and not self._may_precede_plan(config, declaration):
             return self._await_plan()
@@ -401,7 +402,7 @@ class _Planner:
 
     def _admit(self, config: ConfigState) -> _Decision:
         wave, is_proven = self._get_wave(config), self._is_proven(config)
-        is_joining = config.key in self._admitted or any(map(holds_slot, self._groups.list_others(config)))
+        is_joining = config.key in self._admitted or self._groups.has_started(config)
         if not is_proven and wave.has_active_write and not is_joining:
             message = "waiting for the first device of this commit to succeed"
             return _Decision("Waiting", GrantReason.CANARY_PENDING, message + self._overdue_note)

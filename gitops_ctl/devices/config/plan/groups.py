@@ -4,7 +4,14 @@ from collections.abc import Callable, Iterable
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import ConfigState
+from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState
+from gitops_ctl.devices.config.plan.state import holds_slot
+
+
+def is_under_way(member: ConfigState) -> bool:
+    """Return True if the member has a slot for its current spec, and not for a repair or an earlier change."""
+    grant = member.current_grant
+    return grant is not None and grant.reason in SLOT_REASONS and not member.is_settled and holds_slot(member)
 
 
 class Groups:
@@ -19,13 +26,27 @@ class Groups:
         found = (self._grouped.get(NamespacedName(config.key.namespace, name)) for name in names)
         return [other for other in found if other and other.group == config.group and other.key != config.key]
 
+    def has_started(self, config: ConfigState) -> bool:
+        """Return True if another member has a slot for the group's change."""
+        return any(map(is_under_way, self.list_others(config)))
+
+    def is_retried(self, config: ConfigState, failed: str) -> bool:
+        """Return True if the object `failed` is another member, and is asked to try again."""
+        others = (other for other in self.list_others(config) if str(other.key) == failed and other.has_failed)
+        return any(other.wants_slot or is_under_way(other) for other in others)
+
     def describe_wait(self, config: ConfigState, find_obstacle: Callable[[ConfigState], str]) -> str:
         """Say which member keeps the object from starting; "" if none does."""
         if config.group is None or config.is_settled:
             return ""
         others = {other.key.name: other for other in self.list_others(config)}
         for name in sorted(set(config.group.members) - {config.key.name}):
-            obstacle = find_obstacle(others[name]) if name in others else "it lacks the same checks.group"
+            if name not in others:
+                obstacle = "it lacks the same checks.group. If that lasts, resolve with --group, or remove checks.group"
+            elif others[name].device == config.device:
+                obstacle = "it is for the same device; remove it from checks.group"
+            else:
+                obstacle = find_obstacle(others[name])
             if obstacle:
                 return f"waiting for IOSXEConfig {name}, which is written together with this one: {obstacle}"
         return ""

@@ -52,5 +52,7 @@ class GroupReader:
                 if is_settled(status, generation)
                 else GroupMember(name, failure="it stopped")
             )
-        is_confirmed = failure.reason in (TransactionReason.CLI_REFUSED, TransactionReason.CLI_UNKNOWN)
+        # CLI blocks are sent after the confirm of the edit, if there is one.
+        has_edit = any(write.counts.total > write.counts.cli for write in status.history[:1])
+        is_confirmed = has_edit and failure.reason in (TransactionReason.CLI_REFUSED, TransactionReason.CLI_UNKNOWN)
         return GroupMember(name, is_done=is_confirmed, failure=f"{failure.reason}: {failure.message}")

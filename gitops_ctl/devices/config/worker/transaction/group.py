@@ -3,7 +3,7 @@
 Each member stores the stage that it has reached in its own record, and waits until it reads that stage in the records of
 the others. There is no coordinator, so the members may have different workers. A member that has stored `CHECKED` does
 not give up by itself, not even after a restart, until its timer is about to end. The others stop counting on it one
-margin earlier. So the devices differ afterwards only if a confirm itself fails.
+margin earlier. So the devices differ afterwards only if a confirm fails, or a device undoes the change by itself.
 """
 
 from datetime import timedelta

@@ -3,7 +3,7 @@
 import pytest
 
 from gitops_ctl.api.cisco.network_checks import ChangeGroup
-from tests.support.devices.config.fleet import Fleet, a_plan, a_policy
+from tests.support.devices.config.fleet import SECOND, Fleet, a_plan, a_policy, key
 
 GROUP = ChangeGroup(name="uplink", members=("a", "b"))
 
@@ -31,6 +31,7 @@ def test_a_group_is_one_canary_and_passes_only_as_a_whole():
         lambda fleet: fleet.set("b", plan=None),
         lambda fleet: fleet.set("b", group=None),
         lambda fleet: fleet.set("b", drift_policy="report"),
+        lambda fleet: fleet.set("b", device=key("a")),
         lambda fleet: fleet.report("b", "Blocked"),
         lambda fleet: fleet.declare("b", problem="Git has a newer spec", is_outdated=True),
         lambda fleet: fleet.set_device("b", is_upgrading=True),
@@ -67,6 +68,32 @@ def test_a_retry_waits_until_it_is_asked_for_on_every_member_that_failed():
     assert fleet.reconcile() == ["RetryAllowed", "RetryAllowed", "CommitFailed"]
     fleet.set("b", wants_slot=True)
     assert fleet.reconcile() == ["Retry", "Retry", "CommitFailed"]
+
+
+def test_a_retry_takes_along_the_member_that_was_halted_before_it_wrote():
+    fleet = build_fleet()
+    fleet.reconcile()
+    fleet.finish("b", "RolledBack")
+    assert fleet.reconcile() == ["CommitFailed", "RetryAllowed", "CommitFailed"]
+    fleet.set("b", wants_slot=True)
+    assert fleet.reconcile() == ["Canary", "Retry", "CommitFailed"]
+    fleet.set("b", wants_slot=False, is_writing=True)
+    assert fleet.reconcile() == ["Canary", "Retry", "CommitFailed"]
+    for name in GROUP.members:
+        fleet.finish(name, "Applied")
+    assert fleet.reconcile() == ["Completed", "Completed", "Admitted"]
+
+
+def test_an_earlier_write_of_a_member_lets_no_group_pass_the_canary():
+    fleet = Fleet("bac")
+    fleet.report("c", "Applied")
+    fleet.reconcile()
+    fleet.set("b", is_writing=True)
+    for name in "abc":
+        fleet.apply_commit(name, SECOND, group=GROUP if name in GROUP.members else None)
+    assert fleet.reconcile() == ["Admitted", "GroupPending", "Canary"]
+    fleet.finish("b", "Applied")
+    assert fleet.reconcile() == ["CanaryPending", "CanaryPending", "Canary"]
 
 
 def test_members_that_differ_are_named_on_each_and_halt_the_commit():

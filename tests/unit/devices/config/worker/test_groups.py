@@ -123,6 +123,22 @@ def test_an_edit_that_one_member_refuses_is_undone_on_the_other(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+def test_a_refused_cli_block_is_a_failure_of_a_member_that_has_no_edit(tmp_path):
+    async def scenario(rig):
+        switches = await connect(rig)
+        switches[1].inject(Fault("refuse", "config-ios-cli-rpc", times=-1))
+        members = {"deviceRef": {"name": OTHER}, "cli": [{"name": "peer", "content": "ip routing"}]}
+        await rig.declare(build_bgp(), name=OTHER, grant=False, checks={"group": GROUP}, **members)
+        await declare(rig, DEVICE, 65003, group=GROUP, ignore=[PEER])
+        await grant(rig, OTHER)
+        await rig.wait_for_reason("CliRefused", name=OTHER)
+        await grant(rig, DEVICE)
+        await rig.wait_for_reason("GroupIncomplete", within_s=70)
+        assert rig.count_writes() == 0
+
+    run_with_worker(tmp_path, scenario)
+
+
 def test_nothing_is_sent_until_every_member_has_started(tmp_path):
     async def scenario(rig):
         switches = await connect(rig)
