@@ -17,6 +17,7 @@ from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.lab.simulators.iosxe import server as simulator
+from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import WRITABLE_RUNNING
 from tests.support.devices.config.nac_checkout import NacCheckout
@@ -72,7 +73,8 @@ def assert_refused(checkout, done, code):
 
 
 def test_switches_become_a_valid_signed_repository_and_are_only_read(checkout, switches):
-    switches_listed = switches.add("sw1", release="17.12"), switches.add("SW_2", capabilities=WRITABLE_RUNNING)
+    second = {"capabilities": WRITABLE_RUNNING, "management": ManagementPath(address="192.0.2.11")}
+    switches_listed = switches.add("sw1", release="17.12"), switches.add("SW_2", **second)
     switches.by_name["sw1"].edit("<aaa><new-model xmlns='http://cisco.com/ns/yang/Cisco-IOS-XE-aaa'/></aaa>")
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
