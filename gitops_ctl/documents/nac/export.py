@@ -10,7 +10,7 @@ from typing import Any, Final, TypeAlias
 from gitops_ctl.api.cisco.iosxe_config import MAX_CLI_BLOCK_LENGTH
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_CLI_BLOCKS, MAX_SECRET_REFS
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE, CONFIG_API_VERSION
-from gitops_ctl.core.canonical import canonical_json, digest_bytes
+from gitops_ctl.core.canonical import canonical_json, digest, digest_bytes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.system.forks import count_processes, map_slices
@@ -165,7 +165,7 @@ def _build_checks(name: str, content_digest: str, existing: JsonObject, options:
 def build_group(devices: Iterable[ResolvedDevice]) -> JsonObject:
     """Build a `checks.group`. Its name depends on all the data, so a fix for one member is a new change for each."""
     data = {device.object_name: device.configuration for device in devices}
-    return {"name": digest_bytes(canonical_json(data))[-12:], "members": [*sorted(data)]}
+    return {"name": digest(data)[-12:], "members": [*sorted(data)]}
 
 
 def is_edited_by_hand(obj: JsonObject) -> bool:

@@ -22,8 +22,9 @@ class Groups:
 
     def list_others(self, config: ConfigState) -> list[ConfigState]:
         """Return the other members that exist."""
-        names = config.group.members if config.group else ()
-        found = (self._grouped.get(NamespacedName(config.key.namespace, name)) for name in names)
+        if config.group is None:
+            return []
+        found = (self._grouped.get(NamespacedName(config.key.namespace, name)) for name in config.group.members)
         return [other for other in found if other and other.group == config.group and other.key != config.key]
 
     def has_started(self, config: ConfigState) -> bool:

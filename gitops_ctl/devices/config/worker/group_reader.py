@@ -45,13 +45,10 @@ class GroupReader:
             return GroupMember(name, attempt, failure=f"{attempt.cause}: {attempt.detail}" if is_undone else "")
         is_declared = get_str(obj, "spec", "checks", "group", "name") == group
         generation = self._generations.get(name, get_int(obj, "metadata", "generation") if is_declared else 0)
-        failure = find_failure(status, generation)
-        if failure is None:
-            return (
-                GroupMember(name, is_done=True)
-                if is_settled(status, generation)
-                else GroupMember(name, failure="it stopped")
-            )
+        if is_settled(status, generation):
+            return GroupMember(name, is_done=True)
+        if (failure := find_failure(status, generation)) is None:
+            return GroupMember(name, failure="it stopped")
         # CLI blocks are sent after the confirm of the edit, if there is one.
         has_edit = any(write.counts.total > write.counts.cli for write in status.history[:1])
         is_confirmed = has_edit and failure.reason in (TransactionReason.CLI_REFUSED, TransactionReason.CLI_UNKNOWN)
