@@ -43,6 +43,21 @@ _MAX_UNAVAILABLE = 100
 _POLL_S, _IDLE_S = 0.25, 3.0
 _LIMIT_S = 3600.0
 
+# `onboard`, with its files enforced from the start. A second commit for that would add half an hour at 2,000 switches.
+_ONBOARD_ENFORCED = """
+import sys
+from functools import partial
+from gitops_ctl.cli.main import run
+from gitops_ctl.cli.onboard import device_files, onboarding
+from gitops_ctl.cli.onboard.model import Comparison
+async def skip(_client, _tenant, devices, **_):
+    for device in devices:
+        device.comparison = Comparison(0)
+device_files.ExportOptions = partial(device_files.ExportOptions, drift_policy="revert")
+onboarding.wait_for_comparisons = skip
+run(sys.argv[1:])
+"""
+
 
 @dataclass
 class Outcome:
@@ -122,9 +137,8 @@ class Product:
         self.server.patch_object(_POLICY, {"data": {POLICY_KEY: json.dumps(limits)}})
         username, password = self._fleet.get_login()
         listed = [f"{name}=127.0.0.1:{port}" for name, port in self._ports.items()]
-        self.server.onboard(listed, username=username, password=password)
-        self.server.run("commit", "--yes", "--enforce")
-        self._push()
+        program = (sys.executable, "-c", _ONBOARD_ENFORCED)
+        self.server.onboard(listed, username=username, password=password, program=program)
         self._wait_until_in_sync()
 
     def apply(self, change: Change) -> Outcome:

@@ -87,12 +87,13 @@ class Server:
         self.run("server", "grant", name, "--role", role, "--file", str(file), "--directory", str(self.directory.path))
         return file
 
-    def onboard(self, devices: list[str], *, username: str, password: str) -> None:
+    def onboard(self, devices: list[str], *, username: str, password: str, program: Sequence[str] = _PROGRAM) -> None:
         """Do what docs/howto/server.md tells an administrator to do."""
         self.run_git("init", "--quiet", "--bare", "--initial-branch=main", str(self.remote))
         cluster = ("--kubeconfig", str(self.grant("lead", "admin")), "--url", self.remote.as_uri())
         options = ("--yes", f"--timeout={max(600, 2 * len(devices))}", "-u", username, *cluster)
-        self.run("onboard", *options, *devices, environment={PASSWORD_VARIABLE: password})
+        done = self._run((*program, "onboard", *options, *devices), {PASSWORD_VARIABLE: password})
+        assert done.code == 0, f"{done.out}\n{done.err}"
 
     def _run(self, argv: tuple[str, ...], environment: Mapping[str, str]) -> CommandResult:
         self.checkout.mkdir(exist_ok=True)
