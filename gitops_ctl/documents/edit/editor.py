@@ -10,7 +10,7 @@ from typing import Literal, TypeAlias
 
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.json_value import JsonValue
-from gitops_ctl.documents.edit.edits import EditPlan, add, remove, replace
+from gitops_ctl.documents.edit.edits import EditPlan, add, remove, remove_item, replace
 from gitops_ctl.documents.edit.embedded import YamlLevel, open_level
 from gitops_ctl.documents.edit.errors import SpliceRefused
 from gitops_ctl.documents.edit.lines import read_text
@@ -53,7 +53,8 @@ class YamlEdit:
     Attributes:
         document: 0-based document index, counting empty documents.
         pointer: JSON pointer in that document. For a new list item, the last segment is its index or `-`.
-        op: `add` a missing field, `replace` a scalar, or `remove` a field and any parents that it leaves empty.
+        op: `add` a missing field, `replace` a scalar, `remove` a field and any parents that it leaves empty, or
+            `remove-item` of a list.
         before: the expected current value; ABSENT skips the check.
         after: the new value. `add` also accepts mappings and lists.
         inner: for embedded YAML, the locations within the scalar at `pointer`, outermost first.
@@ -61,10 +62,14 @@ class YamlEdit:
 
     document: int
     pointer: str
-    op: Literal["add", "replace", "remove"]
+    op: Literal["add", "replace", "remove", "remove-item"]
     before: MaybeValue = ABSENT
     after: MaybeValue = ABSENT
     inner: tuple[EmbeddedLocation, ...] = ()
+
+    @property
+    def removes(self) -> bool:
+        return self.op in ("remove", "remove-item")
 
 
 @dataclass(frozen=True, slots=True)
@@ -211,11 +216,11 @@ class _Editor:
     def _plan_edit(self, level: YamlLevel, edit: YamlEdit, address: _Address) -> EditPlan:
         document, steps = address[-1]
         current = _read(level, document, steps)
-        if edit.op == "remove":
+        if edit.removes:
             if isinstance(current, Absent):
                 return EditPlan((), steps)
             _require_before(edit, current)
-            return remove(level, document, steps)
+            return (remove if edit.op == "remove" else remove_item)(level, document, steps)
         if isinstance(edit.after, Absent):
             raise SpliceRefused("PathInvalid", "the edit has no new value")
         if is_equivalent(current, edit.after):
@@ -271,7 +276,7 @@ def _require_only_changes(
     for item in planned:
         if item.edit.op == "add":
             new_overrides[item.step.path] = None
-        elif item.edit.op == "remove":
+        elif item.edit.removes:
             old_overrides[item.step.path] = None
         else:
             old_overrides[item.step.path] = get_shape(new[-1].resolve_path(document, item.step.path)[-1])
@@ -279,7 +284,7 @@ def _require_only_changes(
         new[-1].roots[document], new_overrides
     ):
         raise _other_change_error()
-    if not all(_has_expected_value(new[-1], document, item) for item in planned if item.edit.op != "remove"):
+    if not all(_has_expected_value(new[-1], document, item) for item in planned if not item.edit.removes):
         raise _other_change_error()
 
 
@@ -321,7 +326,8 @@ def _are_independent(one: YamlEdit, other: YamlEdit) -> bool:
     """Return True if two edits of the same text cannot affect each other."""
     first_address, second_address = _get_address(one), _get_address(other)
     if (
-        "remove" in (one.op, other.op)
+        one.removes
+        or other.removes
         or first_address[:-1] != second_address[:-1]
         or first_address[-1][0] != second_address[-1][0]
     ):

@@ -107,6 +107,26 @@ def remove(level: YamlLevel, document: int, steps: tuple[str, ...]) -> EditPlan:
     return EditPlan(tuple(changes), steps[: top + 1], tuple(notes))
 
 
+def remove_item(level: YamlLevel, document: int, steps: tuple[str, ...]) -> EditPlan:
+    """Plan removing the lines of an existing list item. The last one takes its list with it.
+
+    Raises:
+        SpliceRefused: the list is in flow style, the item starts below its dash, or as for `remove`.
+    """
+    *_, parent, item = level.resolve_path(document, steps)
+    if len(parent.items) == 1:
+        return remove(level, document, steps[:-1])
+    if parent.style == "flow":
+        raise level.error("FlowSequence", "the list is in flow style ([...])", at=parent.start.line)
+    if level.text.lines[item.start.line][: item.start.column].strip(" ") != "-":
+        raise level.error("ListItem", "the item does not start after its own dash", at=item.start.line)
+    _require_unshared(level, item)
+    last = level.find_last_line(item, column=parent.start.column)
+    return EditPlan(
+        (LineChange(item.start.line, last + 1, ()),), steps, tuple(_find_comments_above(level, item.start.line))
+    )
+
+
 def _require_replaceable(level: YamlLevel, node: YamlNode) -> None:
     line = node.start.line
     if node.kind == "alias":
@@ -205,7 +225,11 @@ def _require_removable(
     parent, name = nodes[top], steps[top]
     if NodeReader(root).get_merged_child(parent, name) is not None:
         raise level.error("MergeKey", f'a merge key (<<) also sets "{name}"', at=parent.start.line)
-    for node in (item for part in _get_entry(parent, name) for item in part.walk()):
+    _require_unshared(level, *_get_entry(parent, name))
+
+
+def _require_unshared(level: YamlLevel, *removed: YamlNode) -> None:
+    for node in (item for part in removed for item in part.walk()):
         if node.anchor:
             raise level.error("Anchored", f"the anchor &{node.anchor} would be removed", at=node.start.line)
         if node.kind == "alias":

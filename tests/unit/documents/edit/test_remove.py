@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.documents.edit.editor import splice_with_notes
+from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, splice, splice_with_notes
 from tests.support.documents.edits import changed_lines, cut, edited, refusal, text
 
 
@@ -112,3 +112,22 @@ def test_two_keys_of_one_mapping_take_it_with_them():
 )
 def test_a_removal_that_could_touch_more_is_refused(reason, old, pointer):
     assert refusal(old, cut(pointer)).reason == reason
+
+
+@pytest.mark.parametrize(
+    ("text", "pointer", "expected"),
+    [
+        ("l:\n- a: 1\n  b: |\n    x\n# next\n- a: 2\n", "/l/0", "l:\n# next\n- a: 2\n"),
+        ("l:\n  - {a: 1}\n  - {a: 2}  # last\nm: 1\n", "/l/1", "l:\n  - {a: 1}\nm: 1\n"),
+        ("k:\n  l:\n  - a: 1\nm: 1\n", "/k/l/0", "m: 1\n"),
+        ("l: [a, b]\n", "/l/0", "FlowSequence"),
+        ("l:\n-\n  a: 1\n- b\n", "/l/0", "ListItem"),
+        ("l:\n- a: &x 1\n- b\n", "/l/0", "Anchored"),
+    ],
+)
+def test_a_list_item_is_removed_only_by_its_own_operation(text, pointer, expected):
+    try:
+        result = splice(text.encode(), [YamlEdit(0, pointer, "remove-item")]).decode()
+    except SpliceRefused as error:
+        result = error.reason
+    assert result == expected
