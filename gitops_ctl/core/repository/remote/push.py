@@ -4,7 +4,8 @@
 
 * The remote branch must have the expected value at the time of the push, or nothing is sent.
 
-* The commit's only parent is the fetched base, and it changes only the listed files.
+* The commit's only parent is the fetched base, and it changes only the listed files. On a branch without a base, it
+  holds only those files, and it descends from what the remote has.
 """
 
 import re
@@ -48,14 +49,14 @@ class PushRequest:
         remote: the URL, credentials and limits. `repository` holds the commit; `ref` is the base branch.
         refspec: `<commit>:refs/heads/<branch>`.
         expected: the required value of the remote branch; None if it must not exist.
-        base: the parent of the pushed commit.
+        base: the parent of the pushed commit; None for a branch that shares no history with `remote.ref`.
         files: the only paths that the commit may change.
     """
 
     remote: FetchRequest
     refspec: str
     expected: str | None
-    base: str
+    base: str | None
     files: tuple[str, ...]
 
     @property
@@ -92,7 +93,7 @@ class PushRequest:
             remote=remote,
             refspec=get_str(obj, "refspec"),
             expected=get_str(obj, "expected") or None,
-            base=get_str(obj, "base"),
+            base=None if obj["base"] is None else get_str(obj, "base"),
             files=tuple(path for path in get_list(obj, "files") if isinstance(path, str)),
         )
 

@@ -14,6 +14,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import InternalError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.core.repository.remote.discovery import check_push_redirect
 from gitops_ctl.core.repository.remote.errors import error_from_libgit2
 from gitops_ctl.core.repository.remote.fetch import FetchRequest
@@ -106,12 +107,16 @@ def push(request: PushRequest) -> JsonObject:
 
 
 def _require_announced_change(request: PushRequest) -> None:
-    """Require a single commit on top of the fetched base that changes only the listed files."""
+    """Require what the last rule of the module `push` says."""
     with ObjectStore.open(request.remote.repository) as store:
         commit = store.commit(request.commit)
-        if commit.parents != (request.base,):
+        if request.base is None:
+            if request.expected and not is_ancestor(store, request.expected, request.commit):
+                raise InternalError(f"{request.commit} does not descend from {request.expected}")
+        elif commit.parents != (request.base,):
             raise InternalError(f"{request.commit} does not have {request.base} as its only parent")
-        changed = {change.path for change in diff_trees(store, store.links(request.base).tree, commit.tree)}
+        base_tree = None if request.base is None else store.links(request.base).tree
+        changed = {change.path for change in diff_trees(store, base_tree, commit.tree)}
         if not changed or not changed <= set(request.files):
             raise InternalError(
                 f"{request.commit} changes {format_list(sorted(changed - set(request.files))) or 'nothing'}"
