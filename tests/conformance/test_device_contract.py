@@ -8,10 +8,11 @@ from tests.unit.devices.config.worker.transaction.test_device_contract import (
     TestConfirmedCommit,
     TestEditing,
     TestLocks,
+    TestNotifications,
 )
 from tests.unit.devices.config.worker.transaction.test_transaction_contract import TestTransaction
 
-__all__ = ["TestConfirmedCommit", "TestEditing", "TestLocks", "TestTransaction"]
+__all__ = ["TestConfirmedCommit", "TestEditing", "TestLocks", "TestNotifications", "TestTransaction"]
 
 FIXTURES = {TransactionMode.CONFIRMED_COMMIT: "netconfd", TransactionMode.WRITABLE_RUNNING: "netconfd_running"}
 

@@ -11,7 +11,7 @@ from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.gnoi.client import GnoiClient
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
-from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfSession
+from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient, NetconfSession
 
 LAB_ADDRESS: Final = "127.0.0.1"
 LAB_USERNAME: Final = "admin"
@@ -20,9 +20,9 @@ LAB_USERNAME: Final = "admin"
 class LabNetconfClient(NetconfClient):
     """Connects to the simulated switch with the name of the device."""
 
-    def __init__(self, ports_file: Path) -> None:
+    def __init__(self, ports_file: Path, *, max_sessions: int = MAX_SESSIONS) -> None:
         """`ports_file` is a JSON object with the loopback port of each switch."""
-        super().__init__()
+        super().__init__(max_sessions=max_sessions)
         self._ports: dict[str, int] = json.loads(ports_file.read_bytes())
 
     def session(self, endpoint: SshEndpoint) -> AbstractAsyncContextManager[NetconfSession]:  # type: ignore[override]

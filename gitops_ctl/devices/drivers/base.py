@@ -88,6 +88,17 @@ class HealthSession(Protocol):
         """Return all neighbors and interfaces, and those of the routes that exist. What is unreadable is a gap."""
 
 
+@runtime_checkable
+class ChangeSession(Protocol):
+    """Optional for a session: notifications of changes. Without it, the history only polls."""
+
+    async def subscribe(self) -> bool:
+        """Ask for notifications; returns False if the device offers none. The session then serves nothing else."""
+
+    async def wait_for_change(self) -> str:
+        """Wait until running has changed, and return the user that the device names, if any."""
+
+
 class ManagementPath(Protocol):
     """The parts of a running configuration through which the worker and administrators reach the device."""
 
@@ -134,6 +145,12 @@ class ConfigDriver(Protocol):
 
     def build_redacted(self, tree: ConfigNode) -> Payload:
         """Return a tree as a read would, without its secrets."""
+
+    def format_masked(self, running: Payload, mask: SecretMask, profile: DeviceProfile) -> bytes:
+        """Return a whole configuration as text that `decode` reads, with no secret even in an unknown node."""
+
+    def list_lines(self, masked: Payload, profile: DeviceProfile) -> list[str]:
+        """Return one line for each value."""
 
     # Payloads without a schema. What these return is stored, so it must stay the same from version to version.
 

@@ -16,6 +16,8 @@ from gitops_ctl.devices.drivers.base import ManagementPath
 from gitops_ctl.devices.drivers.model import SyncState, TransactionMode
 from gitops_ctl.devices.yang.encoding.compare import compute_digest, list_differences
 from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
+from gitops_ctl.devices.yang.encoding.lines import list_lines
+from gitops_ctl.devices.yang.encoding.masking import format_masked
 from gitops_ctl.devices.yang.encoding.tree import build_xml, parse_tree
 from gitops_ctl.devices.yang.plan.model import Change, EditNode, EditStages, Plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
@@ -27,6 +29,8 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 if TYPE_CHECKING:
     from gitops_ctl.devices.access.netconf.client import NetconfSessionFactory, SshEndpoint
 
+_NOTIFICATIONS: Final = "urn:ietf:params:xml:ns:netconf:notification:1.0"
+_CONFIG_CHANGE: Final = "{urn:ietf:params:xml:ns:yang:ietf-netconf-notifications}netconf-config-change"
 _BUSY_TAGS: Final = ("in-use", "lock-denied", "resource-denied")
 
 
@@ -65,6 +69,19 @@ class NetconfConfigSession(NetconfEditor, ABC):
 
     async def start_sync(self) -> None:
         """There is nothing to copy."""
+
+    async def subscribe(self) -> bool:
+        """Subscribe to the default stream of RFC 5277. Some servers mishandle a filter, so none is sent."""
+        if is_offered := has_capability(self.session.capabilities, "notification:1.0"):
+            await self.session.call(etree.fromstring(f'<create-subscription xmlns="{_NOTIFICATIONS}"/>'))
+        return is_offered
+
+    async def wait_for_change(self) -> str:
+        """Wait for `netconf-config-change` of RFC 6470. libnetconf 0.9 leaves out `changed-by` around the user."""
+        while True:
+            change = (await self.session.receive_notification()).find(_CONFIG_CHANGE)
+            if change is not None and change.findtext("{*}datastore", "running").strip() == "running":
+                return change.findtext(".//{*}username") or ""
 
     @abstractmethod
     async def read_release(self, running: etree._Element | None) -> str: ...
@@ -110,6 +127,12 @@ class NetconfDriver(ABC):
 
     def build_redacted(self, tree: ConfigNode) -> etree._Element:
         return build_xml(tree)
+
+    def format_masked(self, running: etree._Element, mask: SecretMask, profile: DeviceProfile) -> bytes:
+        return format_masked(running, profile.schema, mask)
+
+    def list_lines(self, masked: etree._Element, profile: DeviceProfile) -> list[str]:
+        return list(list_lines(masked, profile.schema))
 
     def encode(self, payload: etree._Element) -> bytes:
         return etree.tostring(payload)

@@ -2,10 +2,16 @@
 
 import base64
 import hmac
+import re
 from collections.abc import Set as AbstractSet
 
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESSIV
+
+
+def has_masked(text: str) -> bool:
+    """Return True if a text contains a result of `SecretMask.format_masked`."""
+    return re.search("masked-[0-9a-f]{12}", text) is not None
 
 
 class SecretMask:
@@ -26,6 +32,10 @@ class SecretMask:
 
     def fingerprint(self, value: str) -> str:
         return hmac.digest(self._key, value.encode(), "sha256")[:12].hex()
+
+    def format_masked(self, value: str) -> str:
+        """Return what the history stores in place of a value."""
+        return f"masked-{self.fingerprint(value)[:12]}"
 
     def seal(self, text: str) -> str:
         """Encrypt a text. Equal texts give equal results, so that a stored record does not change."""

@@ -15,7 +15,8 @@ import threading
 from collections.abc import AsyncIterator, Callable
 from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
-from typing import Protocol, TypeVar
+from functools import partial
+from typing import Final, Protocol, TypeVar
 
 import structlog
 from lxml import etree
@@ -44,6 +45,8 @@ __all__ = [
 log = structlog.get_logger(__name__)
 
 T = TypeVar("T")
+
+MAX_SESSIONS: Final = 256
 
 
 class NetconfSession:
@@ -121,6 +124,18 @@ class NetconfSession:
             call, limit_s=limit + self._limits.close_s + self._limits.margin_s, timeout_error=timeout_error
         )
 
+    async def receive_notification(self) -> etree._Element:
+        """Wait for the next notification of a subscription, however long that takes.
+
+        Raises:
+            Unavailable, UnusableResponse: the session is of no further use.
+        """
+        wait_s, stuck = self._limits.write_s, Unavailable("the session does not respond", subject=self.name)
+        receive = partial(self._session.receive_notification, wait_s)
+        while (notification := await self._thread.run(receive, limit_s=2 * wait_s, timeout_error=stuck)) is None:
+            pass
+        return notification
+
     async def _read(self, operation: etree._Element, filters: tuple[etree._Element, ...]) -> NetconfReply:
         if filters:
             etree.SubElement(operation, f"{BASE}filter", type="subtree").extend(filters)
@@ -141,7 +156,7 @@ class NetconfSessionFactory(Protocol):
 class NetconfClient:
     """Opens NETCONF sessions. The limit exceeds a worker's device count, so no device waits."""
 
-    def __init__(self, *, limits: NetconfLimits | None = None, max_sessions: int = 256) -> None:
+    def __init__(self, *, limits: NetconfLimits | None = None, max_sessions: int = MAX_SESSIONS) -> None:
         silence_library_logs()
         self._limits = limits or NetconfLimits()
         self._slots = asyncio.Semaphore(max_sessions)

@@ -27,7 +27,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.netconf.framing import MAX_REPLY_BYTES, NetconfFramer
-from gitops_ctl.devices.access.netconf.reply import BASE, NetconfReply, parse_reply
+from gitops_ctl.devices.access.netconf.reply import BASE, NetconfReply, parse_reply, parse_xml
 from gitops_ctl.devices.access.netconf.ssh import SSH_ERRORS, SshConnection
 
 log = structlog.get_logger(__name__)
@@ -133,6 +133,23 @@ class PinnedSession(SSHSession):
         return parse_reply(
             call.reply.xml, subject=self.endpoint.name, secrets=all_secrets, verbatim=secrets is not None
         )
+
+    def receive_notification(self, timeout_s: float) -> etree._Element | None:
+        """Return the next notification, or None after the timeout.
+
+        Raises:
+            Unavailable: the session has ended. Keepalives notice a device that is gone.
+            UnusableResponse: the notification is not well-formed.
+        """
+        try:
+            self._dispatch_until(lambda: not self._notification_q.empty(), timeout_s)
+        except TimeoutExpiredError:
+            return None
+        except Exception as error:
+            detail = self._describe_error(error)
+            self.disconnect()
+            raise self._build_unavailable(detail) from error
+        return parse_xml(self._notification_q.get().notification_xml, subject=self.endpoint.name)
 
     def close_gracefully(self) -> None:
         """Send `close-session` if the session is healthy, then disconnect. Never raises."""

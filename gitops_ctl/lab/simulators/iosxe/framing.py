@@ -1,6 +1,7 @@
 """Both NETCONF framings of RFC 6242, implemented independently of the client."""
 
 import re
+import threading
 from typing import BinaryIO
 
 END = b"]]>]]>"
@@ -13,6 +14,7 @@ class Wire:
     def __init__(self, incoming: BinaryIO, outgoing: BinaryIO) -> None:
         self._in = incoming
         self._out = outgoing
+        self._write_lock = threading.Lock()
         self.chunked = False
 
     def receive(self) -> bytes | None:
@@ -25,9 +27,10 @@ class Wire:
         self.write(framed)
 
     def write(self, raw: bytes) -> None:
-        """Write raw bytes without framing."""
-        self._out.write(raw)
-        self._out.flush()
+        """Write raw bytes without framing. A notification comes from the thread that made the change."""
+        with self._write_lock:
+            self._out.write(raw)
+            self._out.flush()
 
     def _read_until_end_marker(self) -> bytes | None:
         buffer = bytearray()

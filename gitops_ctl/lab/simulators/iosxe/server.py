@@ -114,7 +114,7 @@ class SwitchServer:
                 # A session is a reference cycle, and paramiko's file prints an error if it is collected in one.
                 files = channel.makefile("rb", _BUFFER_BYTES), channel.makefile("wb")
                 incoming, outgoing = (cast("BinaryIO", weakref.proxy(file)) for file in files)
-                SwitchSession(switch, Wire(incoming, outgoing), lambda: _disconnect(connection)).serve()
+                SwitchSession(switch, Wire(incoming, outgoing), lambda: _disconnect(connection), self.username).serve()
         finally:
             _disconnect(connection)
             transport.close()

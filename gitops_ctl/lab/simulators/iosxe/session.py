@@ -2,11 +2,13 @@
 
 import asyncio
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Final
-from xml.sax.saxutils import quoteattr
+from xml.sax.saxutils import escape, quoteattr
 
 from lxml import etree
 
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.netconf.reply import BASE, parse_xml
 from gitops_ctl.devices.drivers.iosxe.config.profile import PLATFORM_MODULES
 from gitops_ctl.devices.drivers.iosxe.session import CISCO_IA, CLI_RPC
@@ -20,14 +22,17 @@ from gitops_ctl.lab.simulators.iosxe.switch import Datastores, Fault, SimulatedS
 
 _OK: Final = "<ok/>"
 _BASE_11: Final = "urn:ietf:params:netconf:base:1.1"
+_NOTIFICATIONS: Final = "urn:ietf:params:xml:ns:netconf:notification:1.0"
+_CHANGES: Final = "urn:ietf:params:xml:ns:yang:ietf-netconf-notifications"
 _MAX_CLI: Final = 60_000
 
 
 class SwitchSession:
     """Answers the requests of one client. `disconnect` closes its connection."""
 
-    def __init__(self, switch: SimulatedSwitch, wire: Wire, disconnect: Callable[[], None]) -> None:
+    def __init__(self, switch: SimulatedSwitch, wire: Wire, disconnect: Callable[[], None], user: str = "") -> None:
         self._switch = switch
+        self._user = user
         self._wire = wire
         self._id = switch.open_session(disconnect)
         self._stays_open = False
@@ -44,6 +49,7 @@ class SwitchSession:
             f"{BASE}cancel-commit": self._cancel_commit,
             f"{BASE}discard-changes": self._discard_changes,
             f"{BASE}close-session": self._close_session,
+            f"{{{_NOTIFICATIONS}}}create-subscription": self._subscribe,
             f"{{{CISCO_IA}}}is-syncing": self._is_syncing,
             f"{{{CISCO_IA}}}sync-from": self._sync_from,
             f"{{{CISCO_IA}}}save-config": self._save_config,
@@ -65,6 +71,7 @@ class SwitchSession:
         if self._switch.take_fault("hello") is not None:
             return False
         own = (*self._switch.capabilities, "validate:1.0", "validate:1.1", "rollback-on-error:1.0")
+        own += ("notification:1.0",) if self._switch.offers_notifications else ()
         capabilities = [
             "urn:ietf:params:netconf:base:1.0",
             _BASE_11,
@@ -115,7 +122,7 @@ class SwitchSession:
         if request.tag not in self._handlers:
             return RpcFailure("operation-not-supported", "the switch has no such operation").to_xml()
         try:
-            with self._switch.access() as datastores:
+            with self._switch.access(self._user) as datastores:
                 _check_sync(datastores, request)
                 content = self._handlers[request.tag](datastores, request)
                 self._work_s, datastores.work_s = datastores.work_s, 0.0
@@ -209,6 +216,18 @@ class SwitchSession:
     def _close_session(self, datastores: Datastores, _request: etree._Element) -> str:
         datastores.end_session(self._id)
         return _OK
+
+    def _subscribe(self, _datastores: Datastores, _request: etree._Element) -> str:
+        self._switch.subscribe(self._id, self._notify)
+        return _OK
+
+    def _notify(self, user: str) -> None:
+        """Send `netconf-config-change` of RFC 6470, without the optional list of edits."""
+        origin = f"<username>{escape(user)}</username><session-id>0</session-id>" if user else "<server/>"
+        change = f'<netconf-config-change xmlns="{_CHANGES}"><changed-by>{origin}</changed-by></netconf-config-change>'
+        time = f"<eventTime>{to_rfc3339(self._switch.clock.wall())}</eventTime>"
+        with suppress(OSError, EOFError, ReferenceError):  # the subscriber has just left
+            self._wire.send(f'<notification xmlns="{_NOTIFICATIONS}">{time}{change}</notification>'.encode())
 
     def _is_syncing(self, datastores: Datastores, _request: etree._Element) -> str:
         flags = datastores.describe_sync()

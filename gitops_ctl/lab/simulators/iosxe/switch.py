@@ -248,6 +248,7 @@ class SimulatedSwitch:
         """What the switch is cabled to. It overrides parts of `operational`."""
         self.is_syncing = False
         self.refuses_running_lock = False
+        self.offers_notifications = True
         self.cuts_open_sessions = False
         """Whether a change that closes the management path also ends the sessions that are open."""
         self.requests: deque[str] = deque(maxlen=1000)
@@ -255,6 +256,7 @@ class SimulatedSwitch:
         self.cli_blocks: list[str] = []
         self.faults: list[Fault] = []
         self._sessions: dict[int, Callable[[], None]] = {}
+        self._subscribers: dict[int, Callable[[str], None]] = {}
         self._last_session_id = 0
         self._mutex = threading.Condition()
         self._datastores = Datastores({}, self.clock)
@@ -262,16 +264,25 @@ class SimulatedSwitch:
         self._datastores.startup = self._datastores.running
 
     @contextmanager
-    def access(self) -> Iterator[Datastores]:
-        """Yield the datastores as they are now, to one thread at a time."""
+    def access(self, user: str = "") -> Iterator[Datastores]:
+        """Yield the datastores as they are now, to one thread at a time. Notifications name `user` for a change."""
         with self._mutex:
+            before = self._datastores.running
             self._datastores.run_timer()
-            self._settle()
+            self._settle(before, "")
+            before = self._datastores.running
             yield self._datastores
-            self._settle()
+            self._settle(before, user)
 
-    def _settle(self) -> None:
+    def subscribe(self, session_id: int, notify: Callable[[str], None]) -> None:
+        """Call `notify` with the user of each change of running, until the session ends."""
+        self._subscribers[session_id] = notify
+
+    def _settle(self, before: Tree, user: str) -> None:
         self._datastores.run_sync()
+        if self._subscribers and self._datastores.running != before:
+            for notify in self._subscribers.values():
+                notify(user)
         if self.network is not None:
             self.network.configure(self._datastores.running.get("native", {}))
 
@@ -281,7 +292,7 @@ class SimulatedSwitch:
             text = render_xml(datastores.get(source), None if subtree is None else [subtree])
         return etree.fromstring(text) if text else None
 
-    def edit(self, native: etree._Element | str, *, sync_s: float = 0.0) -> None:
+    def edit(self, native: etree._Element | str, *, sync_s: float = 0.0, user: str = "console") -> None:
         """Change running as a person at the console would, whatever the locks. Raises RpcFailure.
 
         `native` is the element of an edit-config, or as text also just its content, in which `nc:` is declared.
@@ -290,7 +301,7 @@ class SimulatedSwitch:
         if isinstance(native, str):
             root = f'<native xmlns="{NATIVE}" xmlns:nc="{load_schema().namespace}">{native}</native>'
             native = etree.fromstring(native if native.lstrip().startswith("<native") else root)
-        with self.access() as datastores:
+        with self.access(user) as datastores:
             datastores.set_running(apply_edit(datastores.running, [deepcopy(native)]), sync_s=sync_s)
 
     @property
@@ -335,6 +346,7 @@ class SimulatedSwitch:
         with self.access() as datastores:
             datastores.end_session(session_id)
             self._sessions.pop(session_id, None)
+            self._subscribers.pop(session_id, None)
             self._mutex.notify_all()
 
     def end_sessions(self) -> None:

@@ -6,6 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.drivers import registry
 from gitops_ctl.devices.drivers.base import CONFIG, CliSession, ConfigDriver, ConfigSession
 from gitops_ctl.devices.yang.plan.changes import diff_trees
@@ -108,6 +109,22 @@ def test_the_driver_and_its_session_have_all_of_their_protocols(subject):
         for name in (name for name in vars(protocol) if not name.startswith("_")):
             declared, member = getattr(protocol, name), getattr(offered, name)
             assert inspect.iscoroutinefunction(member) == inspect.iscoroutinefunction(declared), name
+
+
+def test_a_masked_configuration_has_no_secret_and_reads_back(subject):
+    async def scenario(rig):
+        await enforce(rig, subject.sample.old)
+        running = await subject.read(rig)
+        text = subject.driver.encode(subject.driver.build_redacted(subject.render(subject.sample.login)))
+        login = subject.driver.decode(text.replace(REDACTED.encode(), SECRET.encode()))
+        masked = [subject.driver.format_masked(item, SecretMask(b"key"), subject.profile) for item in (running, login)]
+        tree = subject.driver.parse(subject.driver.decode(masked[0]), SecretMask(b"key"), subject.profile)
+        assert describe(tree) == await subject.take_snapshot(rig)
+        assert SECRET.encode() in subject.driver.encode(login)
+        lines = " ".join(subject.driver.list_lines(subject.driver.decode(masked[1]), subject.profile))
+        assert ("operator" in lines, SECRET in lines) == (True, False)
+
+    subject.run(scenario)
 
 
 def test_a_change_is_applied_and_its_removal_leaves_what_is_foreign(subject):

@@ -12,24 +12,19 @@ from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.devices.drivers.iosxe.config.facts import load_facts
 from gitops_ctl.devices.drivers.iosxe.config.native_xml import read_moved_nodes
 from gitops_ctl.devices.drivers.iosxe.config.older_nodes import IMPLIED, NODE_PAIRS, REPLACED_LEAVES, read_older_nodes
+from gitops_ctl.devices.yang.encoding.lines import find_keys
+from gitops_ctl.devices.yang.encoding.masking import SENSITIVE, find_child_schema
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 _SET: Final = ("", "true", "nd")
 """The ways in which the nodes of a pair say that a command is present."""
-# Nothing says which unknown nodes hold a secret, so every value at or below such a word is hidden.
-_SENSITIVE: Final = re.compile(
-    r"secret|pass(?!ive)|pwd|key|communit|auth(?!oriz)|psk|pmk|cak|token|credential|md5|sha(?![pr])|hash|string|snmp"
-    r"|\b(?:pin|priv|user|hex)\b|://[^ ]*[@?]",
-    re.IGNORECASE,
-)
 _MODEL_ONLY: Final = re.compile(
     r"-(?:config|conf|container|choice|v2)$|^(?:(?:server|fwd|ip-route-interface-forwarding)-list|router-ospf|process-id"
     r"|enrollment-method|access-list-seq-rule|ace-rule|std-ace)$"
 )
 """Parts of node names that no command has."""
-_KEY_NAMES: Final = frozenset(("name", "id", "number", "first", "sequence"))
 _SECTIONS: Final = frozenset(("interface", "line", "router", "vrf", "policy", "route-map", "template", "flow"))
 _MAX_VALUE_LENGTH: Final = 80
 _MAX_SECTIONS_NAMED: Final = 3
@@ -174,14 +169,14 @@ def _list_lines(
             continue
         name = _get_name(element)
         word = _MODEL_ONLY.sub("", name)
-        node = schema.children.get(schema.names_by_tag.get(element.tag, "")) if schema else None
-        hides = is_secret or bool(_SENSITIVE.search(name) or (node and node.secret))
+        node = find_child_schema(schema, element)
+        hides = is_secret or bool(SENSITIVE.search(name) or (node and node.secret))
         if not len(element):
             text = (element.text or "").strip()
             value = () if text in ("", "true") else (_format_value(text, is_secret=hides),)
             yield start.extend(word, *value)
             continue
-        keys = _find_keys(element, node)
+        keys = find_keys(element, node)
         hides |= any(leaf.secret for leaf in node.key_nodes) if node else False
         values = [_format_value((key.text or "").strip(), is_secret=hides) for key in keys]
         line = start.extend(word, *values)
@@ -193,20 +188,9 @@ def _list_lines(
         yield from list(_list_lines(element, node, shown, line, is_secret=hides)) or [line]
 
 
-def _find_keys(element: etree._Element, schema: YangNode | None) -> list[etree._Element]:
-    """Return the leaves that name a list entry. NETCONF sends them first."""
-    if schema is not None:
-        return [key for leaf in schema.key_nodes if (key := element.find(leaf.tag)) is not None]
-    first = element[0]
-    has_sibling = any(
-        other is not None and other.tag == element.tag for other in (element.getprevious(), element.getnext())
-    )
-    return [first] if not len(first) and first.text and (has_sibling or _get_name(first) in _KEY_NAMES) else []
-
-
 def _format_value(text: str, *, is_secret: bool) -> str:
     # Free text, such as a command of an applet or a URL, can hold a secret in any node.
-    if is_secret or (re.search(r"\s|://", text) and _SENSITIVE.search(text)):
+    if is_secret or (re.search(r"\s|://", text) and SENSITIVE.search(text)):
         return REDACTED
     text = "".join(character if character.isprintable() else " " for character in redact_text(text))
     return text if len(text) <= _MAX_VALUE_LENGTH else f"{text[:_MAX_VALUE_LENGTH]}..."

@@ -1,5 +1,6 @@
 """What a NETCONF server does: run here against the simulator, and in tests/conformance against netconfd."""
 
+import asyncio
 from datetime import timedelta
 
 import pytest
@@ -30,6 +31,20 @@ async def catch_error(request):
     with pytest.raises(NetconfRefused) as raised:
         await request
     return raised.value.errors[0]
+
+
+class TestNotifications:
+    async def test_each_change_of_running_wakes_a_subscriber_and_names_its_user(self, make_device):
+        device = make_device()
+        device.reset()
+        async with asyncio.timeout(60), device.connect() as listener, device.connect() as editor:
+            assert await listener.subscribe()
+            for number in (30, 31):
+                await editor.edit("candidate", vlans(vlan(number)))
+                await editor.commit()
+                assert await listener.wait_for_change() == device.endpoint.login.username
+            await editor.edit("candidate", vlans(vlan(31, operation="remove")))
+            await editor.commit()
 
 
 class TestEditing:

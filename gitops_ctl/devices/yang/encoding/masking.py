@@ -1,0 +1,78 @@
+"""Replaces the secrets in a whole configuration, also in the nodes that no table describes.
+
+The facts say which of their leaves hold a secret. About other nodes only their names tell something, so there a value
+too many is masked. Its fingerprint still shows when it changes.
+"""
+
+import re
+from collections.abc import Iterable, Iterator
+from copy import deepcopy
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.core.redact import redact_text
+from gitops_ctl.devices.yang.schema import YangNode
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+
+SENSITIVE: Final = re.compile(
+    r"secret|pass(?!ive)|pwd|key|communit|auth(?!oriz)|psk|pmk|cak|token|credential|md5|sha(?![pr])|hash|string|snmp"
+    r"|\b(?:pin|priv|user|hex)\b|^(?:two|ak-[0-9])$|://[^ ]*[@?]",
+    re.IGNORECASE,
+)
+"""In an unknown node, every value at or below such a word is hidden. `two` is RADIUS attribute 2, the password."""
+_IN_COMMAND: Final = re.compile(
+    r"\b(?:pass(?:word|wd|phrase)|secret|key(?:-string)?|community|psk|token|md5|auth(?:entication)?|priv|snmp-server +host)\W+\S|://[^ ]*[@?]",
+    re.IGNORECASE,
+)
+"""A secret in the free text of a known leaf, such as a command of an applet."""
+_LOGIN: Final = re.compile(r":[^\s:@]++@")
+"""As in `user:password@host`."""
+_MIN_REPEATED_LENGTH: Final = 6
+"""A shorter secret is not looked for in other values, where it would match by chance."""
+
+
+def format_masked(root: etree._Element, schema: YangNode, mask: SecretMask) -> bytes:
+    """Return indented XML. What the mask already knows as a secret is hidden wherever it appears."""
+    root = deepcopy(root)
+    leaves = list(_list_values(root, schema, is_below_word=False))
+    declared = (element.text.strip() for element, node, _ in leaves if element.text and node and node.secret)
+    repeated = [value for value in {*declared, *mask.values} if len(value) >= _MIN_REPEATED_LENGTH]
+    for element, node, is_below_word in leaves:
+        text = element.text or ""
+        if _is_secret(text, node, repeated, is_below_word=is_below_word) or _is_named_secret(element):
+            element.text = mask.format_masked(text.strip())
+    etree.indent(root)
+    return etree.tostring(root, encoding="utf-8", with_tail=False) + b"\n"
+
+
+def _list_values(
+    parent: etree._Element, schema: YangNode | None, *, is_below_word: bool
+) -> Iterator[tuple[etree._Element, YangNode | None, bool]]:
+    for element in parent.iterchildren("*"):
+        node = find_child_schema(schema, element)
+        is_below = is_below_word or bool(SENSITIVE.search(etree.QName(element).localname))
+        if len(element):
+            yield from _list_values(element, node, is_below_word=is_below)
+        elif (element.text or "").strip():
+            yield element, node, is_below
+
+
+def find_child_schema(parent: YangNode | None, element: etree._Element) -> YangNode | None:
+    """Return the schema of an element, or None if the facts do not have it."""
+    return parent.children.get(parent.names_by_tag.get(element.tag, "")) if parent else None
+
+
+def _is_named_secret(leaf: etree._Element) -> bool:
+    """Return True for the value of a variable such as `_email_password`."""
+    parent = leaf.getparent() if leaf.tag.endswith("}value") else None
+    return parent is not None and SENSITIVE.search(parent.findtext("{*}name", "")) is not None
+
+
+def _is_secret(text: str, node: YangNode | None, repeated: Iterable[str], *, is_below_word: bool) -> bool:
+    if node.secret if node else (is_below_word and text not in ("true", "false")):
+        return True
+    if any(value in text for value in repeated) or _LOGIN.search(text):
+        return True
+    is_free_text = re.search(r"\s|://", text) is not None
+    return is_free_text and (bool((_IN_COMMAND if node else SENSITIVE).search(text)) or redact_text(text) != text)
