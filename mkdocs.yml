@@ -48,6 +48,7 @@ nav:
       - howto/onboard.md
       - howto/configure-devices.md
       - howto/network-checks.md
+      - howto/history.md
       - howto/review-device-changes.md
       - howto/web-view.md
       - explanation/device-configuration.md

@@ -11868,6 +11868,10 @@ spec:
                       type: object
                     maxItems: 50
                     type: array
+                  lastChangedBy:
+                    maxLength: 256
+                    type: string
+                    description: The users that the device named for the last change that the worker did not make. Needs `--history`.
                   repairs:
                     description: Number of repairs in quick succession. The worker backs off as it grows.
                     maximum: 2147483647

@@ -60,6 +60,10 @@ ANNOTATION_FIRST_UID: Final = f"{GROUP}/first-uid"
 ANNOTATION_RESTORED_AT: Final = f"{GROUP}/restored-at"
 """On a restored NetworkControllerConfig, until its Sync first applies it: the time of the backup."""
 
+HISTORY_SECRET: Final = "gitops-ctl-history"  # noqa: S105  a name
+"""In a namespace with devices: the credentials for the remote of the configuration history."""
+HISTORY_LOCAL: Final = "local"
+"""The value of `--history` that keeps the history without a remote."""
 WORKER_KEY_SECRET: Final = "gitops-ctl-worker-key"  # noqa: S105  a name
 """The Secret of a device namespace in which the network worker keeps a copy of its key, for backups."""
 

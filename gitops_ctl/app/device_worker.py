@@ -8,18 +8,20 @@ from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from functools import partial
 from pathlib import Path
 
+from gitops_ctl.api.names import HISTORY_LOCAL
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
 from gitops_ctl.app.lifecycle import cancel_tasks
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.devices.access.gnoi.client import GnoiClient
 from gitops_ctl.devices.access.images.sources import ImageSources
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal, JournalLocked
 from gitops_ctl.devices.access.lab_clients import LabGnoiClient, LabNetconfClient
-from gitops_ctl.devices.access.netconf.client import NetconfClient
-from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
+from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient
+from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.mask_key import MaskKeyCopy, MaskKeyFile, fetch_shared_key
 from gitops_ctl.devices.config.worker.step_files import StepFiles
 from gitops_ctl.devices.config.worker.worker import ConfigWorker
@@ -131,14 +133,36 @@ def build_plane_worker(
     return NetworkWorker(deps, executor=None if settings.read_only else UpgradeExecutor(deps))
 
 
-def _build_netconf_client(settings: DeviceWorkerSettings) -> NetconfClient:
-    return LabNetconfClient(settings.lab_switches) if settings.lab_switches else NetconfClient()
+def _build_netconf_client(settings: DeviceWorkerSettings, max_sessions: int = MAX_SESSIONS) -> NetconfClient:
+    if settings.lab_switches:
+        return LabNetconfClient(settings.lab_switches, max_sessions=max_sessions)
+    return NetconfClient(max_sessions=max_sessions)
+
+
+def _build_history(settings: DeviceWorkerSettings, reader: SecretReader) -> HistoryDependencies:
+    from gitops_ctl.devices.config.history import remote, repository  # noqa: PLC0415 - other workers need no libgit2
+
+    store, push = repository.HistoryRepository(settings.journal_dir / repository.DIRECTORY_NAME), None
+    if settings.history != HISTORY_LOCAL:
+        push = remote.HistoryRemote(store, parse_url(settings.history, allow_file=True), reader).push
+    netconf = _build_netconf_client(settings, settings.history_sessions)
+    return HistoryDependencies(
+        append=store.append, push=push, netconf=netconf, max_subscriptions=settings.history_sessions
+    )
 
 
 class NetworkPlane:
     """Runs upgrades and device configuration, which share devices, credentials and the mutation Lease."""
 
-    def __init__(self, worker: NetworkWorker, metrics: DeviceMetrics, *, netconf: NetconfClient, volume: Path) -> None:
+    def __init__(
+        self,
+        worker: NetworkWorker,
+        metrics: DeviceMetrics,
+        *,
+        netconf: NetconfClient,
+        volume: Path,
+        history: HistoryDependencies | None = None,
+    ) -> None:
         deps, key = worker.deps, MaskKeyFile(volume)
         self.worker = worker
         self._key_copy = MaskKeyCopy(key, deps.client, deps.namespace)
@@ -152,6 +176,7 @@ class NetworkPlane:
                 load_mask_key=key.load,
                 copy_mask_key=self._key_copy.update if deps.share.number == 1 else fetch_key,
                 observe_write=metrics.observe_config_write,
+                history=history,
             )
         )
         worker.on_new_login = self.configs.retry_device
@@ -190,7 +215,9 @@ def add_config_controller(
     """Return what the process runs: on the network plane, the worker plus the IOSXEConfig controller."""
     if isinstance(worker, NodeWorker):
         return worker
-    return NetworkPlane(worker, metrics, netconf=_build_netconf_client(settings), volume=settings.journal_dir)
+    history = _build_history(settings, worker.deps.secrets) if settings.history else None
+    netconf = _build_netconf_client(settings)
+    return NetworkPlane(worker, metrics, netconf=netconf, volume=settings.journal_dir, history=history)
 
 
 def new_uuid() -> str:

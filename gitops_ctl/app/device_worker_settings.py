@@ -6,6 +6,7 @@ from typing import Final, Literal
 
 from gitops_ctl.devices.model.health import DEFAULT_OBSERVATION_AGE_S
 from gitops_ctl.devices.model.identity import WorkerShare
+from gitops_ctl.devices.model.names import DEFAULT_HISTORY_SESSIONS
 
 SPOOL_LIMIT: Final = 16 * 2**30
 
@@ -35,6 +36,8 @@ class DeviceWorkerSettings:
     heartbeat_interval: float = 60.0
     node_lease_interval: float = 10.0
     start_spread: float = 10.0
+    history: str = ""
+    history_sessions: int = DEFAULT_HISTORY_SESSIONS
     lab_switches: Path | None = None
     health_address: str = "127.0.0.1:0"
     metrics_address: str = ""

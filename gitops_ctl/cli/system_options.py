@@ -9,6 +9,7 @@ from typing import Any, Final, TypeVar
 import click
 
 from gitops_ctl.api import patterns
+from gitops_ctl.cli.history_option import history_option
 from gitops_ctl.core.name_formats import is_dns_label
 from gitops_ctl.server.options import SystemOptions
 
@@ -53,9 +54,10 @@ def _normalize_address(text: str) -> str:
 
 
 def system_options(function: _FunctionT) -> _FunctionT:
-    """Add `--listen`, `--name`, `--audit` and `--reset`."""
+    """Add `--listen`, `--name`, `--audit`, `--history` and `--reset`."""
     for option in (
         click.option("--reset", is_flag=True, help="Forget the options of earlier runs, which are otherwise kept."),
+        history_option,
         click.option("--audit", is_flag=True, help="Enable the API server's audit log."),
         click.option(
             "--name",

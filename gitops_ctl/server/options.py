@@ -28,6 +28,7 @@ class SystemOptions:
     address: str = LOOPBACK
     port: int = 0
     names: tuple[str, ...] = ()
+    history: str = ""
 
     @staticmethod
     def load(directory: SystemDirectory) -> "SystemOptions":
@@ -74,5 +75,11 @@ class SystemOptions:
         )
         devices, controllers = (self.devices, self.controllers) if manager else ("", "")
         return UpRequest(
-            directory, options=plane, manager=manager, forge=self.forge, devices=devices, controllers=controllers
+            directory,
+            options=plane,
+            manager=manager,
+            forge=self.forge,
+            devices=devices,
+            controllers=controllers,
+            history=self.history,
         )

@@ -146,6 +146,7 @@ class ProcessSystem:
             nodes=job.options.nodes,
             devices=job.devices,
             controllers=job.controllers,
+            history=job.history,
             hosts=[job.options.address, *job.options.names],
             processes={name: status for part in parts for name, status in part.statuses.items()},
         )

@@ -33,7 +33,7 @@ class LocalProduct:
         spec = build_manager_process(directory, url=url, clock=clock)
         spec = replace(spec, environment={**spec.environment, START_AFTER_VARIABLE: str(directory.state_file)})
         if job.devices:
-            spec = enable_topology(spec)
+            spec = enable_topology(spec, *([f"--history={job.history}"] if job.history else []))
             self._workers.append(NetworkWorkerRunner(directory, job.devices, url=url, clock=clock, log=log))
         if job.controllers:
             spec = enable_controllers(spec, job.controllers)

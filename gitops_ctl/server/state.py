@@ -82,6 +82,7 @@ class SystemState:
         nodes: number of simulated Nodes.
         devices: the namespace whose network worker runs here; empty if there is none.
         controllers: the namespace whose controller workers run here; empty if there is none.
+        history: the manager's option of this name.
         hosts: the address that the API server listens on, and its further names.
         processes: all that are kept running, including the manager and the workers.
     """
@@ -99,6 +100,7 @@ class SystemState:
     nodes: int = 0
     devices: str = ""
     controllers: str = ""
+    history: str = ""
     hosts: Sequence[str] = field(default_factory=list)
     processes: Mapping[str, ProcessStatus] = field(default_factory=dict)
 

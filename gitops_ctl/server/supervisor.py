@@ -59,6 +59,7 @@ class SupervisorJob:
     forge: GiteaProgram | None = None
     devices: str = ""
     controllers: str = ""
+    history: str = ""
 
     def to_json(self) -> str:
         return json.dumps(asdict(self), default=str)
@@ -82,8 +83,8 @@ class SupervisorJob:
         }
         options = ControlPlaneOptions(**given)
         directory = Path(data["directory"])
-        namespaces = data["devices"], data["controllers"]
-        return SupervisorJob(directory, binaries, options, data["owner"], kwok, data["manager"], forge, *namespaces)
+        parts = data["devices"], data["controllers"], data["history"]
+        return SupervisorJob(directory, binaries, options, data["owner"], kwok, data["manager"], forge, *parts)
 
 
 async def supervise(job: SupervisorJob, *, clock: Clock) -> None:

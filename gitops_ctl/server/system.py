@@ -57,6 +57,7 @@ class UpRequest:
         forge: also run a Gitea.
         devices: the namespace whose CiscoDevices the manager and a network worker serve.
         controllers: the namespace whose NetworkControllers get workers.
+        history: the manager's option of this name; it takes effect with `devices`.
         owner: id of a process whose exit, even by a kill, stops the system; 0 for none.
     """
 
@@ -69,13 +70,15 @@ class UpRequest:
     forge: bool = False
     devices: str = ""
     controllers: str = ""
+    history: str = ""
     owner: int = 0
     environment: Mapping[str, str] = field(default_factory=lambda: dict(os.environ))
 
     @property
     def needs_processes(self) -> bool:
         """True if only the processes provider can satisfy the request."""
-        parts = (self.forge, self.devices, self.controllers, self.options.audit, self.options.nodes, self.options.port)
+        options = self.options
+        parts = (self.forge, self.devices, self.controllers, self.history, options.audit, options.nodes, options.port)
         return self.provider is Provider.PROCESSES or any(parts)
 
 
@@ -185,7 +188,16 @@ async def build_job(request: UpRequest, *, progress: Progress) -> SupervisorJob:
         options = replace(options, nodes=1)  # for the worker's Pod
     directory = request.directory.absolute()
     return SupervisorJob(
-        directory, binaries, options, request.owner, kwok, request.manager, forge, request.devices, request.controllers
+        directory,
+        binaries,
+        options,
+        request.owner,
+        kwok,
+        request.manager,
+        forge,
+        request.devices,
+        request.controllers,
+        request.history,
     )
 
 
@@ -307,6 +319,7 @@ def _require_all_parts(request: UpRequest, directory: SystemDirectory, state: Sy
         "a forge": request.forge and not state.forge,
         f"a network worker for {request.devices}": request.devices not in ("", state.devices),
         f"controller workers for {request.controllers}": request.controllers not in ("", state.controllers),
+        "that history": request.history not in ("", state.history),
         "an audit log": request.options.audit and not state.audit_log,
         f"{request.options.nodes} simulated Nodes": request.options.nodes > state.nodes,
         "that address, port or name": bool(request.options.port) and not _listens_as_asked(request.options, state),

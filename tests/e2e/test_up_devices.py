@@ -111,7 +111,21 @@ async def test_a_switch_gets_its_vlan_and_keeps_it_with_a_new_pod_and_after_a_re
         assert processes_of(str(folder.path)) == []
 
         switch.edit(f'<vlan><vlan-list xmlns="{VLAN_NAMESPACE}"><id>30</id><name>by-hand</name></vlan-list></vlan>')
-        await run(folder, "up", "--devices", "lab", *directory)
+        remote = tmp_path / "history.git"
+        subprocess.run(["git", "init", "--quiet", "--bare", remote], check=True)
+        await run(folder, "up", "--devices", "lab", "--history", remote.as_uri(), *directory)
         await run(folder, "reconcile", "iosxeconfig/access-1", "-n", "lab")
         await until(lambda: read_vlan_name(switch) == "printers", timeout_s=90)
         assert key_file.read_bytes() == key
+
+        async def list_entries():
+            done = await run_cli("nac", "history", "access-1", "--history", remote.as_uri(), "-o", "json")
+            return done.json["entries"] if done.code == 0 else []
+
+        await until(list_entries, timeout_s=90)
+        switch.edit("<hostname>renamed</hostname>", user="night-shift")
+
+        async def names_the_user():
+            return "night-shift" in (await list_entries())[0]["users"]
+
+        await until(names_the_user, timeout_s=90)

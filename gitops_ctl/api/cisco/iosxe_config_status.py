@@ -26,6 +26,7 @@ from gitops_ctl.api.fields import (
     Timestamp,
 )
 
+MAX_USERS_LENGTH: Final = 256
 MAX_DRIFT_ENTRIES: Final = 50
 MAX_DRIFT_VALUE_LENGTH: Final = 128
 MAX_HISTORY_ENTRIES: Final = 10
@@ -266,6 +267,8 @@ class DriftStatus(Model):
     """Total number of differences and of values that are sent along with them."""
     entries: Annotated[tuple[DriftEntry, ...], Field(max_length=MAX_DRIFT_ENTRIES)] = ()
     """At most 50 of them. Secrets are the last to be left out."""
+    last_changed_by: Annotated[str, Field(max_length=MAX_USERS_LENGTH)] | None = None
+    """The users that the device named for the last change that the worker did not make. Needs `--history`."""
     repairs: Count = 0
     """Number of repairs in quick succession. The worker backs off as it grows."""
     last_repair_at: Timestamp | None = None

@@ -92,8 +92,8 @@ def up(  # noqa: PLR0913 - one parameter per option
     x86-64 they are built from Go modules).
 
     Nothing is installed into a cluster given with --kubeconfig; use `gitops-ctl bootstrap` for that. kind is not used
-    with --foreground, or with --audit, --nodes, --forge, --devices, --controllers or --listen, which are remembered for
-    the next start. To run for good, use `gitops-ctl server install`.
+    with --foreground, or with --audit, --nodes, --forge, --devices, --controllers, --history or --listen, which are
+    remembered for the next start. To run for good, use `gitops-ctl server install`.
     """
     is_elsewhere = kubeconfig is not None or provider == Provider.KIND.value
     _require_compatible({"foreground": foreground, **parts}, is_elsewhere=is_elsewhere, manager=manager)
@@ -125,7 +125,7 @@ def _require_compatible(parts: Mapping[str, object], *, is_elsewhere: bool, mana
     for name in filter(parts.get, parts):
         if is_elsewhere:
             raise click.UsageError(f"--{'name' if name == 'names' else name} requires the processes provider")
-        if name in ("devices", "controllers") and not manager:
+        if name in ("devices", "controllers", "history") and not manager:
             raise click.UsageError(f"--{name} requires the manager; omit --no-manager")
 
 

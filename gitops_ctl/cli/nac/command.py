@@ -5,7 +5,18 @@ from typing import Final
 
 import click
 
-SUBCOMMANDS: Final = ("coverage", "diff", "explain", "import", "render", "resolve", "schema")
+SUBCOMMANDS: Final = (
+    "adopt",
+    "coverage",
+    "diff",
+    "explain",
+    "history",
+    "import",
+    "render",
+    "resolve",
+    "restore",
+    "schema",
+)
 
 
 class NacGroup(click.Group):

@@ -11,6 +11,7 @@ from typing import Any, Final, TypeVar
 
 import click
 
+from gitops_ctl.cli.history_option import history_option, history_sessions_option
 from gitops_ctl.devices.nodes.options import MAX_NETWORK_WORKERS, ManagedTopologyOptions, WorkerAccess
 
 R = TypeVar("R")
@@ -118,6 +119,8 @@ _FLAGS: Final = (
         show_default=True,
         help="Whether an unsaved running configuration blocks an upgrade or only warns.",
     ),
+    history_option,
+    history_sessions_option,
     click.option(
         "--topology-resync",
         type=click.FloatRange(min=0.1),
@@ -157,6 +160,8 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
             image_source_allow=limit_networks(given.pop("image_source_allow")),
             image_source_ca=given.pop("image_source_ca"),
             unsaved_blocks=given.pop("unsaved_configuration") == "block",
+            history=given.pop("history"),
+            history_sessions=given.pop("history_sessions"),
             resync_s=given.pop("topology_resync"),
             worker_poll_s=given.pop("worker_poll"),
             preflight_s=given["preflight_interval"],

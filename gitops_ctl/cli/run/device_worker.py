@@ -16,6 +16,7 @@ import click
 
 from gitops_ctl.app.device_worker_settings import SPOOL_LIMIT, DeviceWorkerSettings
 from gitops_ctl.app.lifecycle import run_unless_shutdown, run_until_shutdown
+from gitops_ctl.cli.history_option import history_option, history_sessions_option
 from gitops_ctl.cli.run.device_options import NetworkType, limit_networks
 from gitops_ctl.cli.run.options import context_option, kubeconfig_option, process_options
 from gitops_ctl.core.system.imports import import_without
@@ -136,6 +137,8 @@ def _parse_share(_context: click.Context, _option: click.Parameter, text: str) -
 @_seconds_option("--heartbeat-interval", 60.0, "between device heartbeats of the node plane.")
 @_seconds_option("--node-lease-interval", 10.0, "between renewals of a Node's Lease.")
 @_seconds_option("--start-spread", 10.0, "over which the first device reads are spread.", minimum=0.0)
+@history_option
+@history_sessions_option
 @click.option(
     "--lab-switches",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),

@@ -2,6 +2,7 @@
 
 import asyncio
 import ipaddress
+import os
 import secrets
 import ssl
 from dataclasses import replace
@@ -12,6 +13,7 @@ import click
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, load_cluster_config, run_async
 from gitops_ctl.cli.history import open_checkout
+from gitops_ctl.cli.nac.history_source import list_locations, location_option
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.ui.reader import ViewOptions
 from gitops_ctl.cli.ui.server import ListenAddress, serve_team_view, serve_view
@@ -44,6 +46,7 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
     is_flag=True,
     help="Impersonate the Sync's ServiceAccount in diffs, which requires permission to do so.",
 )
+@location_option
 @cluster_options
 def ui(  # noqa: PLR0913 - one per option
     *,
@@ -54,6 +57,7 @@ def ui(  # noqa: PLR0913 - one per option
     tls_key: Path | None,
     directories: tuple[Path, ...],
     as_sync: bool,
+    location: str,
     target: ClusterTarget,
 ) -> None:
     """Serve a live, read-only web view, until Ctrl-C.
@@ -62,7 +66,7 @@ def ui(  # noqa: PLR0913 - one per option
     anyone on this machine who has it sees what you see.
 
     With --team it uses none of your credentials. Each person signs in with a token of the cluster, or an OIDC proxy
-    sends one.
+    sends one. The configuration history is then shown only with --history.
     """
     if not team and (listen != LOOPBACK or tls_cert or tls_key):
         raise click.UsageError("--listen, --tls-cert and --tls-key need --team: this view has your permissions")
@@ -70,7 +74,11 @@ def ui(  # noqa: PLR0913 - one per option
         with open_checkout(directory):
             pass  # a wrong directory is an error now, not a notice on some page
     register_domains()
-    options = ViewOptions(target, directories or (Path(),), as_sync)
+    directories = directories or (Path(),)
+    if not (location or team):
+        kubeconfig = target.kubeconfig or (Path(named) if (named := os.environ.get("KUBECONFIG")) else None)
+        location = next(iter(list_locations(directories[0], kubeconfig)), "")
+    options = ViewOptions(target, directories, as_sync, history=location)
     if team:
         run_async(_serve_team(options, _build_address(listen, port, certificate=tls_cert, key=tls_key)))
     else:

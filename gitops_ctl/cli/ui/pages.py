@@ -134,6 +134,10 @@ async def _build_device(request: PageRequest) -> Values:
         "row": row,
         "waits": request.state.list_waits(row.device, *row.configs),
         "shown": {get_key(obj)[1]: await request.reader.read_configuration(obj) for obj in objects},
+        # Whoever may not read the declared configuration may not read the running one.
+        "timeline": await request.reader.read_timeline(row.key)
+        if row.configs and request.reader.options.history
+        else None,
     }
 
 

@@ -14,14 +14,16 @@ from gitops_ctl.cli.ui.changes import ShownChange, ShownConfiguration, show_conf
 from gitops_ctl.cli.ui.commit_changes import CommitChanges, CommitChangesReader, CommitContent
 from gitops_ctl.cli.ui.commit_progress import CommitTracker
 from gitops_ctl.cli.ui.commits import CommitRow, History, HistoryReader, find_checkout
+from gitops_ctl.cli.ui.device_history import DeviceTimeline, read_timeline
 from gitops_ctl.cli.ui.devices import DeviceRow, build_device_rows
 from gitops_ctl.cli.ui.objects import HealthReader, fetch_declaring_files
 from gitops_ctl.cli.ui.snapshot import Key, Snapshot, fetch_snapshot, get_key
 from gitops_ctl.cli.ui.steps import Wait
 from gitops_ctl.cli.ui.waits import list_waits
 from gitops_ctl.core.errors import Forbidden, NotFound
-from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.lru import LruCache
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
@@ -30,17 +32,23 @@ from gitops_ctl.trust.attribution.declared import parse_owner
 
 FRESH_S: Final = 2.0
 """How long one reading serves all open pages."""
+_TIMELINE_FRESH_S: Final = 15.0
+"""A timeline may need a fetch."""
 
 
 @dataclass(frozen=True, slots=True)
 class ViewOptions:
-    """Options of `ui`. `directories` are the checkouts and `as_sync` is that of `diff`; the others are for display."""
+    """Options of `ui`. `directories` are the checkouts and `as_sync` is that of `diff`.
+
+    `history` is the location of the configuration history, if one is known. The others are for display.
+    """
 
     target: ClusterTarget
     directories: tuple[Path, ...] = ()
     as_sync: bool = False
     server: str = ""
     user: str = ""
+    history: str = ""
 
     @property
     def cluster_options(self) -> tuple[str, ...]:
@@ -82,6 +90,8 @@ class ViewReader:
         self._histories = HistoryReader(options.directories)
         self._changes = CommitChangesReader(options.directories)
         self._state: tuple[float, ClusterState] | None = None
+        self._timelines: LruCache[Key, tuple[float, DeviceTimeline]] = LruCache(32)
+        self._timeline_lock = asyncio.Lock()
         self._state_lock, self._git_lock, self._diff_lock = asyncio.Lock(), asyncio.Lock(), asyncio.Lock()
 
     def close(self) -> None:
@@ -103,6 +113,15 @@ class ViewReader:
     async def read_history(self, source: JsonObject) -> History:
         async with self._git_lock:
             return await asyncio.to_thread(self._histories.read, source, now=self.client.clock.wall())
+
+    async def read_timeline(self, device: Key) -> DeviceTimeline:
+        options, clock = self.options, self.client.clock
+        async with self._timeline_lock:
+            if (known := self._timelines.get(device)) is None or clock.boot_s() - known[0] >= _TIMELINE_FRESH_S:
+                key, directory = NamespacedName(*device), options.directories[0] if options.directories else Path()
+                timeline = await asyncio.to_thread(read_timeline, key, location=options.history, directory=directory)
+                self._timelines.put(device, known := (clock.boot_s(), timeline))
+            return known[1]
 
     async def read_commit(self, source: JsonObject, commit: str) -> CommitRow | None:
         async with self._git_lock:

@@ -53,6 +53,16 @@ def run_git(*arguments: str, directory: Path, hint: str = "") -> str:
     return _run_git(arguments, directory, hint).decode(errors="replace").strip()
 
 
+def run_git_unattended(*arguments: str, directory: Path, hint: str = "") -> str:
+    """Like `run_git`, with a timeout and without a terminal to ask in."""
+    options = {"stdin": subprocess.DEVNULL, "start_new_session": True, "timeout": _TIMEOUT_S}
+    try:
+        output = _run_git(arguments, directory, hint, env={**os.environ, "GIT_TERMINAL_PROMPT": "0"}, **options)
+    except subprocess.TimeoutExpired:
+        raise Refused(f"git {arguments[0]} took over {_TIMEOUT_S} s", code=ErrorCode.USAGE, hint=hint) from None
+    return output.decode(errors="replace").strip()
+
+
 def run_git_on_index(*arguments: str, directory: Path, index: Path, data: bytes = b"") -> bytes:
     """Like `run_git`, with another index file, `data` as input, and the output as it is."""
     return _run_git(arguments, directory, "", env={**os.environ, "GIT_INDEX_FILE": str(index)}, input=data)

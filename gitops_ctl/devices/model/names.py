@@ -199,3 +199,7 @@ ROLLOUT_ENDED_PHASES: Final = ("Succeeded", "Failed", "Cancelled")  # a rollout 
 def service_account_username(namespace: str, service_account: str) -> str:
     """Return the user name of a ServiceAccount."""
     return f"system:serviceaccount:{namespace}:{service_account}"
+
+
+DEFAULT_HISTORY_SESSIONS: Final = 200
+"""How many devices one network worker subscribes to. Each takes a connection and two threads."""

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.devices.model.names import DEFAULT_HISTORY_SESSIONS
 
 MAX_NETWORK_WORKERS: Final = 16
 
@@ -35,6 +36,7 @@ class ManagedTopologyOptions:
         image_source_allow: non-public networks that image sources may be in.
         image_source_ca: ConfigMap, in each worker's namespace, with further CAs of image servers.
         unsaved_blocks: an unsaved device configuration blocks the upgrade instead of causing a warning.
+        history, history_sessions: the options of the network workers with these names.
         resync_s: maximum time until anything that is not ready is reconciled again.
         worker_poll_s: the same for the waits of a device worker.
         preflight_s: interval at which a worker repeats its preflight checks.
@@ -53,6 +55,8 @@ class ManagedTopologyOptions:
     image_source_allow: tuple[str, ...] = ()
     image_source_ca: str = ""
     unsaved_blocks: bool = True
+    history: str = ""
+    history_sessions: int = DEFAULT_HISTORY_SESSIONS
     resync_s: float = 15.0
     worker_poll_s: float = 15.0
     preflight_s: float = 3600.0

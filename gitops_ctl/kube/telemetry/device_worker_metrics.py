@@ -23,7 +23,7 @@ class DeviceMetrics(ProcessMetrics):
         )
         self.observations = self._counter(
             "gitops_ctl_device_worker_looks",
-            "Device observations by task (sample, preflight, node, config) and result.",
+            "Device observations by task (sample, preflight, node, config, history, history-push) and result.",
             ["duty", "result"],
         )
         self.configs = self._gauge(

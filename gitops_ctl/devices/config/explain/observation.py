@@ -70,6 +70,8 @@ def read_observation(
     secrets = {ref.pointer: f"{ref.name}/{ref.key}" for ref in config.spec.secret_refs}
     profile = build_profile(status.device_release or "", status.device_platform or "")
     reader = DriftReader(config.spec.source.inline, secrets, profile)  # type: ignore[arg-type]
+    if drift.last_changed_by:
+        notes.append(f"the device was last changed by {drift.last_changed_by}")
     for entry in (entry for entry in drift.entries if entry.unverified):
         location = entry.pointer and locate(entry.pointer)
         name = format_key(reader.name_place(entry.path, entry.pointer)) + (location and f" ({location})")

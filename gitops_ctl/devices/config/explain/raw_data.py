@@ -99,6 +99,11 @@ def format_raw_data(device: str, imported: ImportResult, profile: DeviceProfile)
     return format_yaml({profile.dialect.data_key: {"devices": [item]}})
 
 
+def build_raw_value(value: Any) -> Any:
+    """Return a part of an import that has no secrets, as a data file has to spell it."""
+    return _convert(value, "", {})
+
+
 def _convert(value: Any, pointer: str, secret_keys: dict[str, str]) -> Any:
     if pointer in secret_keys:
         return _EnvTag(secret_keys[pointer])

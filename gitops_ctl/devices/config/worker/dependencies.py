@@ -2,10 +2,12 @@
 
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Protocol
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.netconf.client import NetconfClient
+from gitops_ctl.devices.config.history.model import HistoryEntry, StateOrigin
 from gitops_ctl.devices.config.worker.step_files import StepFiles
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.kube.runtime.events import EventRecorder
@@ -30,6 +32,22 @@ class DeviceRegistry(Protocol):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class HistoryDependencies:
+    """Where the history goes. Only a worker that keeps one loads Git.
+
+    Attributes:
+        append: see `HistoryRepository.append`.
+        push: sends a device's entries to the remote, if there is one.
+        netconf: for the subscriptions, so that they never take the sessions of reads and writes.
+    """
+
+    append: Callable[[NamespacedName, bytes, StateOrigin, datetime], HistoryEntry | None]
+    push: Callable[[NamespacedName], Awaitable[None]] | None
+    netconf: NetconfClient
+    max_subscriptions: int
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class ConfigWorkerDependencies:
     """The dependencies of the configuration worker.
 
@@ -46,6 +64,7 @@ class ConfigWorkerDependencies:
     load_mask_key: Callable[[], bytes]
     observe_write: Callable[[str, str, float], None] = lambda _trigger, _result, _seconds: None
     copy_mask_key: Callable[[], Awaitable[None]] | None = None
+    history: HistoryDependencies | None = None
 
     @property
     def worker(self) -> NetworkWorkerDependencies:

@@ -36,7 +36,10 @@ def list_events(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> Iterator[Conf
         yield ConfigEvent("Warning", "NetworkDegraded" if is_degraded else "NetworkStateUnreadable", loss)
     if new.phase == "Drifted" and new.drift is not None and new.drift.total and _has_new_drift(old, new):
         paths = [entry.pointer or entry.path for entry in new.drift.entries]
-        yield ConfigEvent("Warning", "DriftDetected", f"{new.drift.total} different from Git: {format_list(paths)}")
+        user = f"; last changed by {new.drift.last_changed_by}" if new.drift.last_changed_by else ""
+        yield ConfigEvent(
+            "Warning", "DriftDetected", f"{new.drift.total} different from Git: {format_list(paths)}{user}"
+        )
     ready, before = _find_ready(new), _find_ready(old)
     if ready is None or (before is not None and before.reason == ready.reason):
         return

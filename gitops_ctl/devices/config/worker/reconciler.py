@@ -5,9 +5,9 @@ once more under the device's lock, and gives up if that plan differs: a consent 
 """
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable
 from concurrent.futures import Executor
-from contextlib import ExitStack, closing, suppress
+from contextlib import ExitStack, asynccontextmanager, closing, suppress
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
@@ -49,6 +49,7 @@ from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.plan_memo import PlanMemo
 from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.reader import ConfigReader
+from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import decode_attempt
@@ -73,6 +74,7 @@ class _Inputs(NamedTuple):
     request: str
     sibling_keys: frozenset[str]
     login_changes: int
+    outside_changes: int
 
 
 @dataclass(slots=True)
@@ -118,8 +120,10 @@ class ConfigReconciler:
         reader: ConfigReader,
         stopped: asyncio.Event,
         executor: Executor,
+        recorder: HistoryRecorder | None,
     ) -> None:
         self._deps = deps
+        self._recorder = recorder
         self._reader = reader
         self._stopped = stopped
         self._executor = executor
@@ -152,7 +156,8 @@ class ConfigReconciler:
         client = self._deps.worker.client
         context = self._deps.devices.find_context(NamespacedName(key.namespace, store.spec.device_ref.name))
         login_changes = context.login_changes if context else 0
-        inputs = _Inputs(store.uid, store.generation, store.request, store.sibling_keys, login_changes)
+        changes = self._recorder.count_changes(store.spec.device_ref.name) if self._recorder else 0
+        inputs = _Inputs(store.uid, store.generation, store.request, store.sibling_keys, login_changes, changes)
         schedule = self._schedules.get(key)
         if schedule is None or schedule.inputs != inputs:
             is_same_spec = schedule is not None and schedule.inputs[:2] == inputs[:2]
@@ -161,7 +166,7 @@ class ConfigReconciler:
         if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):
             return left_s
         schedule.due_s, schedule.awaits_grant, schedule.lacks_rollback = 0.0, False, False
-        run = _Reconcile(self._deps, store, schedule, self._executor)
+        run = _Reconcile(self._deps, store, schedule, self._executor, self._recorder)
         delay_s = await run.run()
         schedule.due_s = client.clock.boot_s() + (delay_s or 0.0)
         return delay_s
@@ -191,8 +196,10 @@ class _Reconcile:
         store: ConfigStore,
         schedule: _Schedule,
         executor: Executor,
+        recorder: HistoryRecorder | None,
     ) -> None:
         self._deps = deps
+        self._recorder = recorder
         self._store = store
         self._schedule = schedule
         self._executor = executor
@@ -237,7 +244,7 @@ class _Reconcile:
                 candidate = await self._create_planner()
                 await candidate.render(get_profile(self._store.status))
                 planner = None if candidate.unread_secrets else candidate
-        async with access_device(self._deps, self._device_key) as device:
+        async with access_device(self._deps, self._device_key) as device, self._record_result(device, record):
             secrets = planner.mask.values if planner else ()
             writer = DeviceWriter(self._store, device, record, mask_key=await self._load_key(), secrets=secrets)
             delay_s = await writer.recover(planner.has_desired_state if planner else None)
@@ -255,6 +262,11 @@ class _Reconcile:
     async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         store, check = self._store, await self._compare(device, planner)
         await self._finish_open_check(device)
+        is_new_drift = (
+            check.decision.trigger == "Drift" and check.comparison.changes and check.plan != store.status.plan
+        )
+        if self._recorder is not None and (is_new_drift or check.decision.action is ConfigAction.WRITE):
+            await self._recorder.record(device)
         await self._record_check(planner, check)
         if check.decision.action is not ConfigAction.WRITE:
             return self._plan_next_check(planner, check.decision)
@@ -262,10 +274,24 @@ class _Reconcile:
             await self._deps.events.flush()  # drift is announced before it is gone
         writer = DeviceWriter(store, device, check.record, mask_key=planner.mask_key, secrets=planner.mask.values)
         self._schedule.chassis.note_write()
-        delay_s = await writer.write(planner, check.plan, check.comparison)
-        if (open_check := writer.open_check) is not None:
-            self._schedule.open_check = open_check, self._worker.clock.boot_s() + open_check.settle_s
-        return delay_s or await self._verify(device, planner)
+        async with self._record_result(device, check.record):
+            delay_s = await writer.write(planner, check.plan, check.comparison)
+            if (open_check := writer.open_check) is not None:
+                self._schedule.open_check = open_check, self._worker.clock.boot_s() + open_check.settle_s
+            return delay_s or await self._verify(device, planner)
+
+    @asynccontextmanager
+    async def _record_result(self, device: DeviceAccess, record: WriteRecord) -> AsyncIterator[None]:
+        """Add the state after the block to the history. It is that of the write, unless that has failed."""
+        store, recorder, earlier = self._store, self._recorder, self._store.status.history
+        try:
+            yield
+        finally:
+            is_applied = any(item.result == "Applied" for item in store.status.history if item not in earlier)
+            if recorder is not None and (is_applied or store.status.attempt):
+                recorder.note_write(self._device_key.name, record)
+        if recorder is not None and not store.status.attempt:
+            await recorder.record(device)
 
     async def _finish_open_check(self, device: DeviceAccess) -> None:
         """A success gets no status write of its own, unless it replaces an earlier result."""
@@ -352,6 +378,7 @@ class _Reconcile:
             store.inline,
             comparison.plan.resends,
         )
+        status = statuses.set_last_users(status, self._find_last_users(check))
         if decision.action is ConfigAction.BLOCK:
             status = statuses.set_unsent_outcome(status, "Blocked", decision.readiness, store.generation, now)
         elif decision.action is ConfigAction.ADOPT:
@@ -363,6 +390,14 @@ class _Reconcile:
             store.defer(store.build_report(status, decision.readiness))
         else:
             await store.report(status, decision.readiness, exclusive=status.ownership != store.status.ownership)
+
+    def _find_last_users(self, check: _CheckResult) -> tuple[str, ...] | None:
+        if self._recorder is None:
+            return ()
+        if not check.comparison.changes:
+            self._recorder.note_in_sync(self._device_key.name)
+            return ()
+        return self._recorder.get_last_users(self._device_key.name) if check.decision.trigger == "Drift" else ()
 
     async def _report_unsent(self, result: statuses.UnsentResult, readiness: Readiness) -> None:
         store, status = self._store, self._store.status

@@ -11,6 +11,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     MAX_DRIFT_VALUE_LENGTH,
     MAX_HISTORY_ENTRIES,
     MAX_REWRITTEN_ENTRIES,
+    MAX_USERS_LENGTH,
     ApplyRecord,
     ChangeCounts,
     DriftEntry,
@@ -139,6 +140,14 @@ def set_differences(
     rewritten = tuple(map(_build_drift_entry, kept[:MAX_REWRITTEN_ENTRIES]))
     drift = (status.drift or DriftStatus()).model_copy(update={"total": len(rows), "entries": entries})
     return status.model_copy(update={"families": families, "drift": drift, "rewritten": rewritten})
+
+
+def set_last_users(status: IOSXEConfigStatus, users: Sequence[str] | None) -> IOSXEConfigStatus:
+    """Name whom the device reported for its last change. None keeps the names, as after a restart."""
+    names = truncate(", ".join(users or ()), limit=MAX_USERS_LENGTH) or None
+    if users is None or status.drift is None or status.drift.last_changed_by == names:
+        return status
+    return status.model_copy(update={"drift": status.drift.model_copy(update={"last_changed_by": names})})
 
 
 def set_unsent_outcome(

@@ -20,6 +20,7 @@ from gitops_ctl.devices.config.model import LARGE_CHANGE
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.reconciler import MAX_CONCURRENT_CHECKS, ConfigReconciler
+from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue
 from gitops_ctl.kube.runtime.cache import CacheChange
@@ -45,6 +46,7 @@ class ConfigSummary:
     is_current: bool
     awaits_grant: bool
     may_write: bool
+    is_paused: bool
     inputs: tuple[object, ...]
 
 
@@ -67,6 +69,7 @@ class ConfigWorker:
             workers=MAX_CONCURRENT_RECONCILES, later_workers=MAX_CONCURRENT_CHECKS, random_fn=worker.client.draw
         )
         self.queue = AsyncQueue(queue, clock=worker.clock)
+        self._recorder = HistoryRecorder(deps, deps.history, on_change=self._check_device) if deps.history else None
 
     def count_phases(self) -> Counter[str]:
         """Return the number of objects in each phase."""
@@ -76,10 +79,12 @@ class ConfigWorker:
     async def run(self) -> None:
         """Reconcile until stopped. A write that outlasts the drain deadline is recovered by the next worker."""
         poll_s = self._deps.worker.intervals.worker_poll_s
-        sending = asyncio.create_task(self._deps.events.run(), name="configuration events")
+        tasks = [asyncio.create_task(self._deps.events.run(), name="configuration events")]
+        if self._recorder is not None:
+            tasks.append(asyncio.create_task(self._recorder.run(), name="configuration history"))
         # Planning holds the interpreter lock, so more threads would only take time from the event loop.
         planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner")
-        reconciler = ConfigReconciler(self._deps, self._reader, self.queue.closed, planning)
+        reconciler = ConfigReconciler(self._deps, self._reader, self.queue.closed, planning, self._recorder)
         controller = Controller(
             "iosxeconfig",
             self.queue,
@@ -94,8 +99,9 @@ class ConfigWorker:
                 await asyncio.wait_for(self._deps.events.flush(), _FLUSH_S)
         finally:
             planning.shutdown(wait=False, cancel_futures=True)
-            sending.cancel()
-            await asyncio.gather(sending, return_exceptions=True)
+            for task in tasks:
+                task.cancel()
+            await asyncio.gather(*tasks, return_exceptions=True)
 
     def stop(self) -> None:
         """Start no new reconcile, and end once the running ones are over."""
@@ -107,6 +113,18 @@ class ConfigWorker:
         for key in cache.by_index(_DEVICE_INDEX, device.name):
             if (config := cache.get(key)) is not None and (config.phase != "InSync" or not config.is_current):
                 self.queue.add(key)
+        if self._recorder is not None:
+            self._recorder.retry(device.name)
+
+    def _check_device(self, name: str) -> None:
+        for key in self._informer.cache.by_index(_DEVICE_INDEX, name):
+            self.queue.add(key)
+
+    def _update_recorder(self, recorder: HistoryRecorder, name: str) -> None:
+        """A device is recorded while one of its objects lets the worker contact it."""
+        cache = self._informer.cache
+        configs = (cache.get(key) for key in cache.by_index(_DEVICE_INDEX, name))
+        (recorder.follow if any(config and not config.is_paused for config in configs) else recorder.unfollow)(name)
 
     async def _reconcile(self, reconciler: ConfigReconciler, key: NamespacedName) -> float | None:
         if key in self._postponed and (left_s := self._postponed_until_s - self._deps.worker.clock.boot_s()) > 0:
@@ -128,6 +146,11 @@ class ConfigWorker:
         old, new = change.values
         if new is not None and not self._deps.worker.share.has(new.device):
             return
+        if self._recorder is not None:
+            for name in {
+                config.device for config in (old, new) if config and self._deps.worker.share.has(config.device)
+            }:
+                self._update_recorder(self._recorder, name)
         was_undecided = change.key in self._undecided
         (self._undecided.add if new is not None and new.awaits_grant else self._undecided.discard)(change.key)
         if was_undecided != (change.key in self._undecided):
@@ -159,5 +182,6 @@ def _summarize(obj: JsonObject) -> ConfigSummary:
         is_current=status.get("observedGeneration") == generation and "attempt" not in status,
         awaits_grant=generation != grant.get("generation"),
         may_write=has_slot or "attempt" in status,
+        is_paused=get_str(obj, "spec", "driftPolicy") == "pause",
         inputs=(*reconcile_triggers(obj), grant),
     )

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
-from gitops_ctl.api.names import RBAC_GROUP
+from gitops_ctl.api.names import HISTORY_LOCAL, HISTORY_SECRET, RBAC_GROUP
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_object, get_objects, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.encoding import sha256_json
@@ -158,8 +158,10 @@ def _plane_objects(
     workers = {ACCOUNT_WORKERS: str(len(shares))} if len(shares) > 1 else {}
     stamp: JsonObject = {"annotations": {ACCOUNT_EPOCH: tenant.epoch, **workers}}
     yield build(SERVICE_ACCOUNT, account, {"metadata": stamp, "automountServiceAccountToken": True})
-    has_secrets = exists and bool(tenant.secrets)
-    rule = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"], "resourceNames": sorted(tenant.secrets)}
+    pushes_history = plane is Plane.NETWORK and options.history not in ("", HISTORY_LOCAL)
+    secrets = sorted({*tenant.secrets, *([HISTORY_SECRET] if pushes_history else [])})
+    has_secrets = exists and bool(secrets)
+    rule = {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"], "resourceNames": secrets}
     yield build(ROLE, f"{account}-secrets", {"rules": [rule]}, keep=has_secrets)
     binding = _build_binding("Role", f"{account}-secrets", tenant, account)
     yield build(ROLE_BINDING, f"{account}-secrets", binding, keep=has_secrets)
@@ -343,6 +345,9 @@ def _build_option_args(tenant: WorkerNamespace, plane: Plane, options: ManagedTo
     args += [] if options.unsaved_blocks else ["--unsaved-configuration=warn"]
     args += [f"--worker-poll={options.worker_poll_s:g}"] if options.worker_poll_s != _DEFAULTS.worker_poll_s else []
     args += [f"--preflight-interval={options.preflight_s:g}"] if options.preflight_s != _DEFAULTS.preflight_s else []
+    args += (
+        [f"--history={options.history}", f"--history-sessions={options.history_sessions}"] if options.history else []
+    )
     return args
 
 

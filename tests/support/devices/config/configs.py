@@ -86,7 +86,14 @@ def a_full_config() -> dict[str, Any]:
         "retained": ["/native/vlan"],
         "transactionMode": "ConfirmedCommit",
         "families": [{"name": "vlan", "state": "InSync", "changes": 1}],
-        "drift": {"total": 1, "entries": [entry], "repairs": 1, "lastRepairAt": MOMENT, "nextRepairAt": MOMENT},
+        "drift": {
+            "total": 1,
+            "entries": [entry],
+            "lastChangedBy": "operator",
+            "repairs": 1,
+            "lastRepairAt": MOMENT,
+            "nextRepairAt": MOMENT,
+        },
         "history": [{**an_outcome("Applied"), **origin, "trigger": "Drift", "counts": {**counts}, "reason": "Applied"}],
         "cli": [{"name": "banner", "digest": DIGEST, "state": "Sent", "at": MOMENT}],
         "plan": a_plan(counts=counts, ownedEntries=9, removedEntries=6, restored=1, consentsNeeded=["MassRemoval"])

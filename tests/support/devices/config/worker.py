@@ -24,6 +24,8 @@ from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal
 from gitops_ctl.devices.access.netconf.client import NetconfLimits, NetconfSession
 from gitops_ctl.devices.access.netconf.reply import BASE, parse_reply
+from gitops_ctl.devices.config.history.repository import DIRECTORY_NAME, HistoryRepository
+from gitops_ctl.devices.config.worker.dependencies import HistoryDependencies
 from gitops_ctl.devices.model.identity import mutation_lease_name
 from gitops_ctl.devices.worker.device_context import NetworkWorkerDependencies
 from gitops_ctl.devices.worker.identity import WorkerIdentity
@@ -63,11 +65,20 @@ class _Connection:
         self.endpoint, self._reach = endpoint, reach
         self.is_open = True
         self._sent = b""
-        self._session = SwitchSession(switch, self, self._disconnect)
+        self._notifications = asyncio.Queue()
+        self._session = SwitchSession(switch, self, self._disconnect, "operator")
         self.id = self._session._id
 
     def send(self, message):
-        self._sent = message
+        if message.startswith(b"<notification"):
+            self._notifications.put_nowait(message)
+        else:
+            self._sent = message
+
+    async def receive_notification(self):
+        if not (message := await self._notifications.get()):
+            raise Unavailable("the session has ended")
+        return etree.fromstring(message)
 
     def receive(self):
         return b""
@@ -98,6 +109,7 @@ class _Connection:
 
     def _disconnect(self):
         self.is_open = False
+        self._notifications.put_nowait(b"")
 
 
 class ConfigRig:
@@ -111,9 +123,11 @@ class ConfigRig:
         written: the body of every write to the cluster.
     """
 
-    def __init__(self, directory: Path, capabilities, release="17.18", platform="", driver="XE"):
+    def __init__(self, directory: Path, capabilities, release="17.18", platform="", driver="XE", history_sessions=None):
         self.driver = driver
         self.directory = directory
+        self.history, self._history_sessions = HistoryRepository(directory / DIRECTORY_NAME), history_sessions
+        self.push = lambda _key: asyncio.sleep(0)
         self.clock = LoopClock()
         self.api = ApiServer(now=self.clock.wall, lag=0)
         install(self.api, _build_crds())
@@ -200,7 +214,15 @@ class ConfigRig:
             )
             self.controller = NetworkWorker(equipment, executor=None)
             async with client:
-                self.plane = NetworkPlane(self.controller, self.metrics, netconf=this, volume=self.directory)
+                history = None
+                if (limit := self._history_sessions) is not None:
+                    push = lambda key: self.push(key)  # noqa: E731, PLW0108  a test may replace it
+                    history = HistoryDependencies(
+                        append=self.history.append, push=push, netconf=this, max_subscriptions=limit
+                    )
+                self.plane = NetworkPlane(
+                    self.controller, self.metrics, netconf=this, volume=self.directory, history=history
+                )
                 await self.plane.run()
 
     @contextlib.asynccontextmanager
@@ -216,6 +238,7 @@ class ConfigRig:
             session = NetconfSession(connection, connection, NetconfLimits())
             session.capabilities = connection.greet()
             session.call = partial(self._call_late, session.call)
+            session.receive_notification = connection.receive_notification
             yield session
         finally:
             switch.end_session(connection.id)
@@ -315,11 +338,11 @@ class ConfigRig:
     def read_xml(self, source="running"):
         return etree.tostring(self.switch.read(source=source)).decode()
 
-    def set_vlan(self, number, name):
+    def set_vlan(self, number, name, **options):
         """Change the switch by hand."""
         entry = f"<id>{number}</id><name>{name}</name>"
         self.switch.edit(
-            f'<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{entry}</vlan-list></vlan>'
+            f'<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{entry}</vlan-list></vlan>', **options
         )
 
     def count_writes(self):

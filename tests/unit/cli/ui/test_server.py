@@ -30,6 +30,7 @@ from tests.support.api.documents import a_condition, a_source, a_sync, an_entry,
 from tests.support.api.network_controllers import a_full_controller_config
 from tests.support.api.proposals import a_full_proposal
 from tests.support.devices.config.configs import DIGEST, MOMENT, a_checked_config, a_config, a_full_config, an_outcome
+from tests.support.devices.config.history import record_state
 from tests.support.sync.harness import install_crds
 from tests.support.trust.scenario import TrustScenario, usual_team
 
@@ -60,7 +61,7 @@ class View:
 @pytest.fixture
 async def view(monkeypatch, tmp_path):
     monkeypatch.setattr(reader, "FRESH_S", 0)
-    options = replace(OPTIONS, directories=(tmp_path / "repo",))
+    options = replace(OPTIONS, directories=(tmp_path / "repo",), history=str(tmp_path / "history.git"))
     async with AsyncExitStack() as stack:
         server = await stack.enter_async_context(FakeApiServer())
         client = await stack.enter_async_context(KubeClient(ClusterConfig(server.url), component="tests"))
@@ -158,6 +159,17 @@ async def test_a_configuration_without_a_device_has_a_page_without_its_pending_a
     page = await view.read(link)
     assert f'href="/{TOKEN}/commits/{config["status"]["history"][0]["commit"]}"' in page
     assert "confirms-the-commit" not in page
+
+
+async def test_the_page_of_a_device_has_its_history_as_text(view, tmp_path):
+    await view.add(resources.IOSXE_CONFIG, a_checked_config())
+    (link,) = set(re.findall(rf'href="/{TOKEN}/(devices/[^"]+)"', await view.read("devices")))
+    for name in ("users", "<i>"):
+        state = {"vlan": {"vlans": [{"id": 10, "name": name}]}}
+        record_state(tmp_path / "history.git", state, device=link.removeprefix("devices/"), users=("<b>",))
+    section = (await view.read(link)).partition('<section class="history">')[2].partition("</section>")[0]
+    assert read_lines(section, "diff") == ["- vlan vlan-list 10 name users", "+ vlan vlan-list 10 name <i>"]
+    assert ("&lt;b&gt;" in section, "<b>" in section, "<i>" in section) == (True, False, False)
 
 
 def read_cells(page, label):

@@ -1,0 +1,108 @@
+"""What `nac restore` and `nac adopt` share: finding the device's data, and writing and reporting the edit."""
+
+import os
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, TypeVar
+
+import click
+
+from gitops_ctl.cli.nac.history_source import history_options
+from gitops_ctl.cli.nac.options import (
+    find_checkout,
+    find_root,
+    report_problems,
+    resolve_files,
+    select_device,
+    show_path,
+)
+from gitops_ctl.cli.nac.trees import find_resolved_files, open_work_tree
+from gitops_ctl.cli.output import echo
+from gitops_ctl.devices.config.history.data_edit import DataEdit, DataEditor, Files
+from gitops_ctl.devices.config.history.states import StoredState
+from gitops_ctl.devices.config.validation.project import validate_project
+from gitops_ctl.devices.yang.data.diff import format_data_changes
+from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.documents.nac.files import DirectoryFiles, RecordingFiles
+from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
+from gitops_ctl.documents.nac.resolve import DeviceSelection
+
+_FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
+
+
+def edit_options(function: _FunctionT) -> _FunctionT:
+    """Add the options of the history, `--project` and `--dry-run`."""
+    help_text = "The Network as Code project. Default: the one that the resolved files name."
+    project = click.option("--project", type=click.Path(exists=True, path_type=Path), help=help_text)
+    dry_run = click.option("--dry-run", is_flag=True, help="Show the edit, and write no file.")
+    return history_options(project(dry_run(function)))
+
+
+class _OneDevice(DeviceSelection):
+    def __init__(self, name: str) -> None:
+        self._name = name
+
+    def includes(self, name: str, /) -> bool:
+        return build_object_name(name) == self._name
+
+
+class DeviceData:
+    """The data files of one device, as they are in the working tree."""
+
+    def __init__(self, name: str, *, directory: Path, project: Path | None) -> None:
+        self._name, self._checkout = name, find_checkout(project or directory)
+        self._root = find_root(project) if project else self._find_root()
+        self._files = RecordingFiles(DirectoryFiles(self._checkout))
+        resolved = self._resolve({})
+        report_problems([problem for problem in validate_project(resolved) if problem.is_error], self._checkout)
+        self._device = select_device(resolved, name)
+
+    def create_editor(self, target: StoredState) -> DataEditor:
+        return DataEditor(self._device, target, dict(self._files.contents), self._resolve_edited)
+
+    def apply(self, edit: DataEdit, *, dry_run: bool) -> None:
+        """Print the edit and write it. Exit with 1 if something is left out."""
+        echo(*(f"  {line}" for line in format_data_changes(edit.changes)))
+        if edit.left_out:
+            echo("", "Left out:", *(f"  {key}: {cause}" for key, cause in edit.left_out.items()))
+        for path, content in () if dry_run else edit.files.items():
+            _replace_file((self._checkout / path).resolve(), content)
+        names = ", ".join(show_path(self._checkout, path) for path in edit.files)
+        if not names:
+            echo("", "No file is edited." if edit.left_out else "The data has this already; no file is edited.")
+        else:
+            echo("", f"This would edit {names}." if dry_run else f"Edited {names}. Review and sign: gitops-ctl commit")
+        if edit.left_out:
+            raise click.exceptions.Exit(1)
+
+    def _find_root(self) -> str:
+        targets = find_resolved_files(open_work_tree(self._checkout)).devices
+        owners = {
+            target.root for target, paths in targets.items() if any(Path(path).stem == self._name for path in paths)
+        }
+        if len(roots := owners or {target.root for target in targets}) != 1:
+            raise click.UsageError(f"the resolved files do not show which project has {self._name}; give --project")
+        return roots.pop()
+
+    def _resolve(self, edited: Files) -> ResolvedProject:
+        files = RecordingFiles(self._files)
+        files.contents.update(edited)
+        return resolve_files(files, self._root, selection=_OneDevice(self._name))
+
+    def _resolve_edited(self, edited: Files) -> ResolvedDevice | None:
+        project = self._resolve(edited)
+        return (
+            None if any(problem.is_error for problem in validate_project(project)) else project.find_device(self._name)
+        )
+
+
+def _replace_file(file: Path, content: bytes) -> None:
+    """A full disk must not leave half of a data file."""
+    fresh = file.with_name(f".{file.name}.{os.getpid()}.new")
+    try:
+        fresh.write_bytes(content)
+        shutil.copymode(file, fresh)
+        fresh.replace(file)
+    finally:
+        fresh.unlink(missing_ok=True)

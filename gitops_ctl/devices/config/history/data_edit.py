@@ -1,0 +1,253 @@
+"""Turns the step from one stored state to another into an edit of the device's own data. It writes no file.
+
+Only the device's own `configuration` is edited, because groups and templates serve other devices too. Whether an edit
+has the wanted effect depends on the merge rules, so the result is resolved: a change stays only if its key then has the
+wanted value, and no other key has changed.
+"""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import reduce
+from itertools import pairwise
+from typing import Any, Final
+
+from gitops_ctl.core.json_value import get_list, get_object
+from gitops_ctl.devices.config.explain.raw_data import build_raw_value
+from gitops_ctl.devices.config.history.states import StoredState, list_differences_without_data, list_masked_lists
+from gitops_ctl.devices.yang.data.diff import DataChange, diff_data
+from gitops_ctl.devices.yang.data.tree import DataKey, DataNode, build_data_tree, format_key
+from gitops_ctl.devices.yang.plan.diff import compute_plan
+from gitops_ctl.devices.yang.plan.ownership import Ownership
+from gitops_ctl.devices.yang.secret_mask import has_masked
+from gitops_ctl.devices.yang.tables.engine import render_configuration
+from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, read_documents, splice
+from gitops_ctl.documents.nac.model import ResolvedDevice
+from gitops_ctl.documents.pointer import parse_pointer
+
+Files = Mapping[str, bytes]
+_NOT_DECLARED: Final = "it is not in the data, so a write would leave it on the device"
+
+
+@dataclass(slots=True)
+class DataEdit:
+    """The new content of the files that change, what that changes, and each key or path that is left out with its cause."""
+
+    files: Files = field(default_factory=dict)
+    changes: Sequence[DataChange] = ()
+    left_out: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class _DeviceEntry:
+    """An item of `devices` that names the device. `data` is the tree of its `configuration`."""
+
+    file: str
+    document: int
+    pointer: str
+    configuration: Any
+    data: DataNode
+
+
+class DataEditor:
+    """Plans one edit. `resolve` returns the device with some files replaced, or None if its data is then invalid."""
+
+    def __init__(
+        self,
+        device: ResolvedDevice,
+        target: StoredState,
+        files: Files,
+        resolve: Callable[[Files], ResolvedDevice | None],
+    ) -> None:
+        self._device, self._target, self._files, self._resolve = device, target, files, resolve
+        self._dialect = target.profile.dialect
+        self._declared = self._build_tree(device)
+        self._edit = DataEdit()
+        self._accepted: list[DataKey] = []
+
+    def plan_adoption(self, before: StoredState) -> DataEdit:
+        """Declare what changed on the device from `before` to the target."""
+        return self._plan(before, [])
+
+    def plan_restore(self, latest: StoredState) -> DataEdit:
+        """Take back what has changed since the target, and whatever else the data declares differently."""
+        device, target = self._device, self._target
+        desired = render_configuration(device.configuration, target.profile, secret_pointers=device.secret_pointers)
+        changes = compute_plan(desired, target.parse(), Ownership()).changes
+        # A masked value or name differs from every declared one, and what was not imported has no key to compare.
+        unknown = (*list_masked_lists(target.parse(), ""), *(f"{path}/" for path in target.imported.unmapped))
+        known = (
+            change
+            for change in changes
+            if not (change.is_secret or has_masked(change.observed) or f"{change.path}/".startswith(unknown))
+        )
+        nodes = (self._declared.find_by_pointer(change.pointer) for change in known)
+        edit = self._plan(latest, [self._widen(node.key) for node in nodes if node.key])
+        for key in _list_differences(latest.data, target.data, self._declared):
+            if not (target.data.find(key) or self._declared.find(key)):
+                edit.left_out[format_key(key)] = _NOT_DECLARED
+        return edit
+
+    def _widen(self, key: DataKey) -> DataKey:
+        """Return the uppermost entry on the way to a key that the target lacks; otherwise the key."""
+        above = (self._declared.find(key[:length]) for length in range(1, len(key)))
+        return next(
+            (node.key for node in above if node and node.kind == "entry" and not self._target.data.find(node.key)), key
+        )
+
+    def _plan(self, before: StoredState, further: Sequence[DataKey]) -> DataEdit:
+        self._edit.left_out.update(list_differences_without_data(before, self._target))
+        keys = []
+        for key in dict.fromkeys((*_list_differences(before.data, self._target.data, self._declared), *further)):
+            wanted = self._target.data.find(key)
+            if _is_met(self._declared, key, wanted, before=before.data):
+                continue
+            if has_masked(format_key(key)) or (wanted and any(map(_is_hidden, (wanted, *wanted.walk())))):
+                self._edit.left_out[format_key(key)] = "the history does not have secrets"
+            else:
+                keys.append(key)
+        self._try_keys(keys)
+        return self._edit
+
+    def _try_keys(self, keys: Sequence[DataKey]) -> None:
+        """Accept all keys if they work together, and otherwise each half on its own."""
+        if not keys or not (problem := self._accept(keys)):
+            return
+        if len(keys) == 1:
+            self._edit.left_out[format_key(keys[0])] = problem
+        else:
+            self._try_keys(keys[: len(keys) // 2])
+            self._try_keys(keys[len(keys) // 2 :])
+
+    def _accept(self, keys: Sequence[DataKey]) -> str:
+        """Add the keys to the edit, or return why that is not possible."""
+        files = dict(self._edit.files)
+        try:
+            for key in keys:
+                self._write_key(key, files)
+        except SpliceRefused as error:
+            return f"{error.subject} cannot be edited in place: {error.message}"
+        accepted, device = [*self._accepted, *keys], self._resolve(files)
+        data = self._build_tree(device) if device else self._declared
+        changes = list(diff_data(self._declared, data))
+        is_exact = all(any(_is_part(change, key) for key in accepted) for change in changes)
+        if not is_exact or not all(
+            _is_met(data, key, self._target.data.find(key), before=self._declared) for key in accepted
+        ):
+            return self._explain_failure(keys[0])
+        self._accepted, self._edit.files, self._edit.changes = accepted, files, changes
+        return ""
+
+    def _explain_failure(self, key: DataKey) -> str:
+        if (declared := self._declared.find(key)) is None:
+            return "it would make the data invalid, or change another key"
+        node = reduce(
+            lambda node, step: node.find_child(step) or node, parse_pointer(declared.pointer), self._device.tree
+        )
+        return f"it cannot be changed for this device alone; it is set by {node.layer} at {node.origin}"
+
+    def _write_key(self, key: DataKey, files: dict[str, bytes]) -> None:
+        wanted = self._target.data.find(key)
+        value = build_raw_value(_get_value(self._target.imported.configuration, wanted.pointer)) if wanted else None
+        for position in range(len(self._list_entries(files))):
+            entry = self._list_entries(files)[position]  # read again, because each edit moves lines and items
+            if (own := entry.data.find(key)) is None:
+                continue
+            pointer, old = f"{entry.pointer}/configuration{own.pointer}", _get_value(entry.configuration, own.pointer)
+            if wanted and not isinstance(value, list | dict) and not isinstance(old, list | dict):
+                self._splice(files, entry, YamlEdit(entry.document, pointer, "replace", after=value))
+            else:
+                self._splice(
+                    files, entry, YamlEdit(entry.document, pointer, "remove-item" if own.kind == "entry" else "remove")
+                )
+        entries = self._list_entries(files)
+        if wanted and entries and not any(entry.data.find(key) for entry in entries):
+            entry = max(entries, key=lambda entry: (_count_steps(entry.data, key), bool(entry.configuration)))
+            self._splice(files, entry, self._build_addition(entry, key, value))
+
+    def _build_addition(self, entry: _DeviceEntry, key: DataKey, value: Any) -> YamlEdit:
+        """Add the value with the mappings and entries above it that the device's own data lacks."""
+        known, nodes = _count_steps(entry.data, key), [self._target.data.find(key[: n + 1]) for n in range(len(key))]
+        path = [node for node in nodes[known:] if node is not None]
+        for parent, child in reversed(list(pairwise(path))):
+            whole = _get_value(self._target.imported.configuration, parent.pointer)
+            names = {item.name: build_raw_value(whole[item.name]) for item in parent.members.values() if item.is_name}
+            value = {**names, child.name: [value] if child.kind == "entry" else value}
+        top, above = path[0], (entry.data.find(key[:known]) or entry.data).pointer
+        if not entry.configuration:
+            value = {top.name: [value] if top.kind == "entry" else value}
+            return YamlEdit(entry.document, f"{entry.pointer}/configuration", "add", after=value)
+        pointer = f"{entry.pointer}/configuration{above}/{top.name}"
+        if top.kind == "entry" and _get_value(entry.configuration, above).get(top.name):
+            return YamlEdit(entry.document, f"{pointer}/-", "add", after=value)
+        return YamlEdit(entry.document, pointer, "add", after=[value] if top.kind == "entry" else value)
+
+    def _splice(self, files: dict[str, bytes], entry: _DeviceEntry, edit: YamlEdit) -> None:
+        try:
+            files[entry.file] = splice(files.get(entry.file, self._files[entry.file]), [edit])
+        except SpliceRefused as error:
+            error.subject = entry.file
+            raise
+
+    def _list_entries(self, edited: Files) -> list[_DeviceEntry]:
+        entries, name, root = [], self._device.name, self._dialect.data_key
+        for file, text in {**self._files, **edited}.items():
+            for number, document in enumerate(_read_data(file, text) if name.encode() in text else ()):
+                for index, item in enumerate(get_list(document, root, "devices") if isinstance(document, dict) else ()):
+                    if isinstance(item, dict) and str(item.get("name")) == name:
+                        own = get_object(item, "configuration")
+                        tree = build_data_tree(self._dialect.tables, own)
+                        entries.append(_DeviceEntry(file, number, f"/{root}/devices/{index}", own, tree))
+        return entries
+
+    def _build_tree(self, device: ResolvedDevice) -> DataNode:
+        secrets = {secret.pointer: secret.key for secret in device.secrets}
+        return build_data_tree(self._dialect.tables, device.configuration, secrets)
+
+
+def _read_data(file: str, text: bytes) -> Sequence[Any]:
+    """Return no documents for a template, or for a file that the editor cannot read."""
+    with suppress(SpliceRefused):
+        return read_documents(text) if file.endswith((".yaml", ".yml")) else ()
+    return ()
+
+
+def _list_differences(old: DataNode | None, new: DataNode | None, declared: DataNode | None) -> Iterator[DataKey]:
+    """Yield the keys of the values that differ, and of the entries that are added or removed as a whole."""
+    members = [node.members if node else {} for node in (old, new, declared)]
+    for step, node in (members[0] | members[1]).items():
+        before, after, own = (side.get(step) for side in members)
+        is_interior = not any(side and side.is_value for side in (before, after))
+        if is_interior and ((after and (before or own)) or (node.kind == "mapping" and node.members)):
+            yield from _list_differences(before, after, own)
+        elif not node.is_name and not (before and after and before.items == after.items):
+            yield node.key
+
+
+def _is_met(data: DataNode, key: DataKey, wanted: DataNode | None, *, before: DataNode) -> bool:
+    """A flag that was on and is off has no node on the device, so `false` stands for its absence."""
+    if wanted is None:
+        now, earlier = data.find(key), before.find(key)
+        return now is None or (now.items == ("false",) and earlier is not None and earlier.items == ("true",))
+    return all(
+        (node := data.find(item.key)) is not None and node.items == item.items for item in (wanted, *wanted.walk())
+    )
+
+
+def _is_hidden(node: DataNode) -> bool:
+    return bool(node.hidden) or any(map(has_masked, node.items))
+
+
+def _is_part(change: DataChange, key: DataKey) -> bool:
+    """An entry that is added for a key brings its names and its defaults."""
+    return any(steps and steps[: len(key)] == key[: len(steps)] for steps in (change.steps, change.entry))
+
+
+def _count_steps(data: DataNode, key: DataKey) -> int:
+    return sum(data.find(key[: length + 1]) is not None for length in range(len(key)))
+
+
+def _get_value(configuration: Any, pointer: str) -> Any:
+    return reduce(
+        lambda value, step: value[int(step) if isinstance(value, list) else step], parse_pointer(pointer), configuration
+    )

@@ -1,0 +1,60 @@
+"""Pushes the branches of the history to a Git server. A branch there only ever grows."""
+
+import asyncio
+from collections.abc import Mapping
+from dataclasses import replace
+
+from gitops_ctl.api.names import HISTORY_SECRET
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.repository.remote.push import PushRequest
+from gitops_ctl.core.repository.remote.transport import ChildTransport, Credentials, FetchRequest, Ref
+from gitops_ctl.core.repository.url import GitUrl
+from gitops_ctl.devices.config.history.repository import FILE_NAME, HistoryRepository, format_branch
+from gitops_ctl.devices.worker.secret_reader import SecretReader
+
+
+class HistoryRemote:
+    """One remote. Its Secret is read for each push, so that a new credential needs no restart."""
+
+    def __init__(self, repository: HistoryRepository, url: GitUrl, secrets: SecretReader) -> None:
+        self._repository, self._url, self._secrets = repository, url, secrets
+        self._transport = ChildTransport()
+
+    async def push(self, device: NamespacedName) -> None:
+        """Bring the device's branch up to date; raises GitopsError.
+
+        The remote is ahead after the loss of a volume, or if another worker had the device. Its entries then come first.
+        """
+        repository, request = self._repository, await self._build_request(device)
+        tip = await asyncio.to_thread(repository.find_tip, device)
+        theirs = (await self._transport.resolve(request)).commit
+        if theirs not in (None, tip):
+            if not await asyncio.to_thread(repository.has_commit, theirs or ""):
+                # The remote does not have `known`, so the fetch goes back to the first entry.
+                theirs = (await self._transport.fetch(replace(request, known=tip))).tip
+            tip = await asyncio.to_thread(repository.continue_from, device, theirs or "")
+        if theirs != tip:
+            protected = replace(request, ref=Ref("branch", "main"))
+            await self._transport.push(PushRequest(protected, f"{tip}:{request.ref.full}", theirs, None, (FILE_NAME,)))
+
+    async def _build_request(self, device: NamespacedName) -> FetchRequest:
+        secret = await self._secrets.read(HISTORY_SECRET)
+        data = secret.data if secret else {}
+        return FetchRequest(
+            self._url,
+            self._repository.path,
+            Ref("branch", format_branch(device)),
+            credentials=_build_credentials(data),
+            ca=data.get("ca.crt"),
+            known_hosts=data.get("known_hosts"),
+        )
+
+
+def _build_credentials(data: Mapping[str, bytes]) -> Credentials | None:
+    """The keys are those of a GitSource's Secret."""
+    username, password, token, identity = (
+        data.get(key, b"").decode(errors="replace") for key in ("username", "password", "bearerToken", "identity")
+    )
+    if identity:
+        return Credentials(ssh_private_key=identity, passphrase=password.strip())
+    return Credentials(username.strip(), password.strip(), token.strip()) if password or token else None

@@ -1,0 +1,101 @@
+"""Reads the stored states of a device: as lines to compare, and as data. No I/O."""
+
+import difflib
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+
+from gitops_ctl.devices.config.driver import build_profile, load_driver
+from gitops_ctl.devices.config.explain.raw_data import import_resolvable
+from gitops_ctl.devices.config.history.model import HistoryEntry
+from gitops_ctl.devices.yang.data.tree import DataNode, Step, build_data_tree, format_key
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.secret_mask import SecretMask, has_masked
+from gitops_ctl.devices.yang.tables.importer import ImportResult
+from gitops_ctl.devices.yang.tree import ConfigNode
+
+
+@dataclass(frozen=True)
+class StoredState:
+    """An entry and its masked configuration."""
+
+    entry: HistoryEntry
+    content: bytes
+
+    @property
+    def profile(self) -> DeviceProfile:
+        return build_profile(self.entry.origin.release, self.entry.origin.platform)
+
+    @cached_property
+    def lines(self) -> list[str]:
+        driver = load_driver()
+        return driver.list_lines(driver.decode(self.content), self.profile)
+
+    @cached_property
+    def imported(self) -> ImportResult:
+        return import_resolvable(self.parse(), self.profile)
+
+    @cached_property
+    def data(self) -> DataNode:
+        return build_data_tree(self.profile.dialect.tables, self.imported.configuration)
+
+    def parse(self) -> ConfigNode:
+        """Return a new tree, because an import removes nodes from the one that it gets."""
+        driver = load_driver()
+        return driver.parse(driver.decode(self.content), SecretMask(b""), self.profile)
+
+
+def diff_states(old: StoredState, new: StoredState) -> list[str]:
+    """Return a line that starts with `-` or `+` for each value that differs or has moved, declared or not."""
+    blocks = difflib.SequenceMatcher(None, old.lines, new.lines).get_opcodes()
+    return [
+        f"{sign} {line}"
+        for operation, old_start, old_end, new_start, new_end in blocks
+        if operation != "equal"
+        for sign, lines in (("-", old.lines[old_start:old_end]), ("+", new.lines[new_start:new_end]))
+        for line in lines
+    ]
+
+
+def list_differences_without_data(old: StoredState, new: StoredState) -> Iterator[tuple[str, str]]:
+    """Yield the place and the cause of each difference that no edit of a key expresses."""
+    before, after = (dict(_list_values(state.parse(), "", is_secret=False)) for state in (old, new))
+    unmapped = {*old.imported.unmapped, *new.imported.unmapped}
+    found: dict[str, str] = {}
+    for path in (path for path in before | after if before.get(path) != after.get(path)):
+        if (after.get(path) or before[path])[0]:
+            found[path] = "the history does not have secrets"
+        elif above := [item for item in unmapped if f"{path}/".startswith(f"{item}/")]:
+            found[min(above)] = "the data has no key for it"
+    yield from found.items()
+    for node in (node for node in (new.data, *new.data.walk()) if node.members):
+        earlier = old.data.find(node.key) or node
+        for name in dict.fromkeys(member.name for member in node.members.values() if member.kind == "entry"):
+            shared = {step for step, member in node.members.items() if member.name == name and step in earlier.members}
+            if [step for step in node.members if step in shared] != [
+                step for step in earlier.members if step in shared
+            ]:
+                yield format_key((*node.key, Step(name))), "the order of its entries is not edited"
+
+
+def list_masked_lists(node: ConfigNode, path: str) -> Iterator[str]:
+    """Yield the start of the paths into each list that has an entry with a masked key."""
+    for child in node.children.values():
+        if any(map(has_masked, child.keys)):
+            yield f"{path}/{child.schema.name}["
+        yield from list_masked_lists(child, f"{path}/{child.format_step()}")
+
+
+def _list_values(node: ConfigNode, path: str, *, is_secret: bool) -> Iterator[tuple[str, tuple[bool, object]]]:
+    for tag, elements in (node.unmapped or {}).items():
+        yield f"{path}/{tag.rpartition('}')[2]}", (False, elements)
+    steps: dict[str, list[ConfigNode]] = {}
+    for child in node.children.values():
+        # Entries that a secret names share one step.
+        steps.setdefault(f"{path}/{child.format_step()}", []).append(child)
+    for below, children in steps.items():
+        hides = is_secret or children[0].secret
+        if children[0].schema.kind != "container":
+            yield below, (hides, [(child.keys, child.value) for child in children])
+        for child in children:
+            yield from _list_values(child, below, is_secret=hides)

@@ -1,0 +1,296 @@
+"""Decides when a device is read for the history, and listens for its changes.
+
+Each device has a task that reads it once in `POLL_S`. A subscription only makes that task due at once and tells it the
+user, so a lost notification or a device without any costs time, not correctness. The reconciler adds a read before a
+write, which would otherwise erase a change by hand, and one after it. A failure here never stops a write.
+"""
+
+import asyncio
+from collections.abc import Callable
+from contextlib import AsyncExitStack
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Final
+
+import structlog
+
+from gitops_ctl.core.backoff import compute_backoff_s
+from gitops_ctl.core.errors import GitopsError, TransientError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.devices.access.netconf.reply import NetconfRefused
+from gitops_ctl.devices.config.driver import build_profile
+from gitops_ctl.devices.config.history.model import HistoryEntry, StateOrigin, clean_text
+from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
+from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
+from gitops_ctl.devices.config.worker.model import LOGIN_RETRY_S, ConfigBlocked, WriteRecord
+from gitops_ctl.devices.drivers.base import ChangeSession
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+
+log = structlog.get_logger(__name__)
+
+POLL_S: Final = 3600.0
+_SETTLE_S: Final = 1.0
+"""The commands of one paste arrive as several notifications."""
+_RETRY_S: Final = 5.0
+_PUSH_RETRY_S: Final = 60.0
+_CONCURRENT_READS: Final = 8
+_MAX_USERS: Final = 8
+
+
+@dataclass(slots=True)
+class _FollowedDevice:
+    """The tasks of one device, and what they know.
+
+    Attributes:
+        users: named in the notifications that no read has followed yet.
+        changes, changed_by: the number of changes that the worker did not make, and the users of the
+            last. They are None before the first, and after the device was in sync again.
+        write: the worker's own, which no read has followed yet.
+        failures, losses: reads that failed, and subscriptions that ended early, in a row.
+        login_at_s: the earliest time for another login, after one was rejected.
+    """
+
+    reader: PeriodicTask
+    reading: asyncio.Task[None]
+    listening: asyncio.Task[None] | None = None
+    subscribe_at_s: float = 0.0
+    users: set[str] = field(default_factory=set)
+    changes: int = 0
+    changed_by: tuple[str, ...] | None = None
+    write: WriteRecord | None = None
+    failures: int = 0
+    losses: int = 0
+    login_at_s: float = 0.0
+    is_pushed: bool = False
+
+
+class HistoryRecorder:
+    """Follows the devices that it is told to. `on_change` is called after a change that the worker did not make."""
+
+    def __init__(
+        self, deps: ConfigWorkerDependencies, history: HistoryDependencies, *, on_change: Callable[[str], None]
+    ) -> None:
+        self._deps, self._history, self._on_change = deps, history, on_change
+        self._worker = deps.worker
+        self._devices: dict[str, _FollowedDevice] = {}
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._subscribed: set[str] = set()
+        self._reads = asyncio.Semaphore(_CONCURRENT_READS)
+        self._unpushed: dict[str, None] = {}
+        self._pusher = PeriodicTask("history push", self._push, clock=self._worker.clock, retry_s=_PUSH_RETRY_S)
+
+    async def run(self) -> None:
+        """Push until cancelled, and then end all sessions."""
+        try:
+            await self._pusher.run()
+        finally:
+            for task in self._tasks:
+                task.cancel()
+            await asyncio.gather(*self._tasks, return_exceptions=True)
+
+    def follow(self, name: str) -> None:
+        if name not in self._devices:
+            reader = PeriodicTask("history", partial(self._read, name), clock=self._worker.clock, subject=name)
+            delay_s = self._worker.intervals.spread_s * self._worker.client.draw()
+            self._devices[name] = _FollowedDevice(reader, self._track(asyncio.create_task(reader.run(delay_s=delay_s))))
+
+    def unfollow(self, name: str) -> None:
+        if (followed := self._devices.pop(name, None)) is not None:
+            for task in filter(None, (followed.reading, followed.listening)):
+                task.cancel()
+
+    def retry(self, name: str) -> None:
+        if (followed := self._devices.get(name)) is not None:
+            followed.login_at_s = 0.0
+            followed.reader.trigger()
+
+    def count_changes(self, name: str) -> int:
+        return followed.changes if (followed := self._devices.get(name)) else 0
+
+    def get_last_users(self, name: str) -> tuple[str, ...] | None:
+        """Return whom the device named for the last change that the worker did not make; None if none is known."""
+        return followed.changed_by if (followed := self._devices.get(name)) else None
+
+    def note_in_sync(self, name: str) -> None:
+        """A later difference is not that of an earlier user."""
+        if (followed := self._devices.get(name)) is not None:
+            followed.changed_by = None
+
+    def note_write(self, name: str, write: WriteRecord) -> None:
+        """Take the next state that is read for the result of this write."""
+        if (followed := self._devices.get(name)) is not None:
+            followed.write = write
+
+    async def record(self, device: DeviceAccess) -> None:
+        """Store the state that a device has now."""
+        if (followed := self._devices.get(name := device.context.key.name)) is None:
+            return
+        try:
+            await self._record(device, followed)
+        except (ConfigBlocked, GitopsError, OSError) as error:
+            self._report_failure(name, error)
+            followed.reader.trigger()
+
+    def _track(self, task: asyncio.Task[None]) -> asyncio.Task[None]:
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
+        return task
+
+    async def _read(self, name: str) -> float:
+        key, followed, clock = NamespacedName(self._worker.namespace, name), self._devices[name], self._worker.clock
+        if (left_s := followed.login_at_s - clock.boot_s()) > 0:
+            return left_s
+        await clock.sleep(_SETTLE_S if followed.users else 0)
+        async with self._reads:
+            # A write can hold the device for minutes, and would keep the other devices from their turn.
+            context = self._deps.devices.find_context(key)
+            if not self._deps.devices.is_ready or (context is not None and context.lock.locked()):
+                return _SETTLE_S
+            try:
+                async with access_device(self._deps, key) as device:
+                    await self._subscribe(device, followed)
+                    if device.physical_identity:
+                        await device.verify_chassis()
+                    await self._record(device, followed)
+            except (ConfigBlocked, GitopsError, OSError) as error:
+                return self._handle_failure(name, followed, error)
+        followed.failures = 0
+        return POLL_S * (1 - self._worker.client.draw() / 10)
+
+    def _handle_failure(self, name: str, followed: _FollowedDevice, error: Exception) -> float:
+        """Return the time until the next read. A notification does not shorten it after a rejected login."""
+        self._report_failure(name, error)
+        if followed.listening and isinstance(error, ConfigBlocked) and error.readiness.reason == "DeviceNotFound":
+            followed.listening.cancel()
+        if _is_lasting(error):
+            followed.login_at_s = self._worker.clock.boot_s() + POLL_S
+            return POLL_S
+        followed.failures += 1
+        return _back_off(followed.failures)
+
+    async def _record(self, device: DeviceAccess, followed: _FollowedDevice) -> None:
+        name, write = device.context.key.name, followed.write
+        own = {"", device.endpoint.login.username} if write else {""}
+        earlier, followed.users = followed.users, set()
+        try:
+            entry = await self._store(device, lambda: (earlier | followed.users) - own, write)
+        except (ConfigBlocked, GitopsError, OSError):
+            followed.users |= earlier
+            # Drift is compared at once also while nothing can be stored.
+            if not write and (users := tuple(sorted(earlier - own))) and users != followed.changed_by:
+                self._note_change(name, followed, users)
+            raise
+        followed.write = None
+        self._worker.count_result("history", True)
+        if self._history.push is not None and (entry is not None or not followed.is_pushed):
+            if not self._unpushed:  # otherwise the pusher is at work, or waits after a failure
+                self._pusher.trigger()
+            followed.is_pushed, self._unpushed[name] = True, None
+        if entry is not None and entry.is_outside_change:
+            self._note_change(name, followed, entry.origin.users)
+
+    def _note_change(self, name: str, followed: _FollowedDevice, users: tuple[str, ...]) -> None:
+        followed.changes, followed.changed_by = followed.changes + 1, users
+        self._on_change(name)
+
+    async def _store(
+        self, device: DeviceAccess, get_users: Callable[[], set[str]], write: WriteRecord | None
+    ) -> HistoryEntry | None:
+        """A notification that arrives during the read may be for this state or the next, so both name its user."""
+        if self._deps.copy_mask_key is not None:
+            await self._deps.copy_mask_key()
+        running = await device.read(device.driver.select_all())
+        if running.payload is None:
+            return None
+        origin = StateOrigin(
+            users=tuple(sorted(get_users())),
+            trigger=write.trigger if write else "",
+            commit=(write.commit or "") if write else "",
+            signer=write.signer if write else "",
+            release=clean_text(running.release),
+            platform=running.platform,
+        )
+
+        def store() -> HistoryEntry | None:
+            mask, profile = SecretMask(self._deps.load_mask_key()), build_profile(origin.release, origin.platform)
+            for secret in device.endpoint.login.secrets:
+                mask.remember(secret)
+            content = device.driver.format_masked(running.payload, mask, profile)
+            return self._history.append(device.context.key, content, origin, self._worker.clock.wall())
+
+        return await asyncio.to_thread(store)
+
+    async def _subscribe(self, device: DeviceAccess, followed: _FollowedDevice) -> None:
+        """Subscribe before the read, so that no change falls between the two."""
+        name, now_s = device.context.key.name, self._worker.clock.boot_s()
+        is_full = len(self._subscribed) >= self._history.max_subscriptions
+        if is_full or name in self._subscribed or now_s < followed.subscribe_at_s:
+            return
+        async with AsyncExitStack() as stack:
+            self._subscribed.add(name)
+            stack.callback(self._subscribed.discard, name)
+            try:
+                session = await stack.enter_async_context(device.driver.connect(self._history.netconf, device.endpoint))
+                if isinstance(session, ChangeSession) and await session.subscribe():
+                    listening = asyncio.create_task(self._listen(device, followed, session, stack.pop_all()))
+                    followed.listening = self._track(listening)
+                    await asyncio.sleep(0)  # a task that is cancelled before it starts would not close the session
+                    return
+            except (NetconfRefused, TransientError) as error:
+                # The read shows whether the device is away, or only has no second session or no notifications.
+                log.info("no subscription", device=name, error=error.message)
+                followed.subscribe_at_s = 0.0 if isinstance(error, TransientError) else now_s + POLL_S
+            else:
+                followed.subscribe_at_s = now_s + POLL_S
+
+    async def _listen(
+        self, device: DeviceAccess, followed: _FollowedDevice, session: ChangeSession, stack: AsyncExitStack
+    ) -> None:
+        clock = self._worker.clock
+        began_s = clock.boot_s()
+
+        async def receive() -> None:
+            while True:
+                user = clean_text(await session.wait_for_change())
+                if len(followed.users) < _MAX_USERS:
+                    followed.users.add(user)
+                followed.reader.trigger()
+
+        try:
+            async with stack:
+                await device.context.run_until_rotated(receive())
+        except GitopsError as error:
+            log.info("subscription ended", device=device.context.key.name, error=error.message)
+        followed.losses = followed.losses + 1 if clock.boot_s() - began_s < LOGIN_RETRY_S[0] else 1
+        await clock.sleep(_back_off(followed.losses))
+        followed.reader.trigger()
+
+    async def _push(self) -> float | None:
+        """Push one device. One that fails goes to the end, so that it does not hold up the others."""
+        if self._history.push is None or (name := next(iter(self._unpushed), None)) is None:
+            return None
+        del self._unpushed[name]
+        try:
+            await self._history.push(NamespacedName(self._worker.namespace, name))
+        except GitopsError:
+            self._unpushed[name] = None
+            self._worker.count_result("history-push", False)
+            raise
+        self._worker.count_result("history-push", True)
+        return 0.0
+
+    def _report_failure(self, name: str, error: Exception) -> None:
+        self._worker.count_result("history", False)
+        log.warning("configuration not recorded", device=name, error=str(error))
+
+
+def _is_lasting(error: Exception) -> bool:
+    """A rejected login is not tried again soon, or the device would lock the account."""
+    if isinstance(error, ConfigBlocked):
+        return error.retry_s == LOGIN_RETRY_S
+    return isinstance(error, GitopsError) and not isinstance(error, TransientError)
+
+
+def _back_off(failures: int) -> float:
+    return compute_backoff_s(failures, first_s=_RETRY_S, cap_s=LOGIN_RETRY_S[1])
