@@ -32,6 +32,7 @@ from tools.bench.documents import applications, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Report, table
 from tools.bench.fleet_change import measure_fleet_change, measure_fleet_growth
+from tools.bench.history import measure_history
 from tools.bench.image_size import measure_image_size
 from tools.bench.many_syncs import measure_empty_manager, measure_many_syncs
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
@@ -152,6 +153,11 @@ async def config_worker(report: Report, sizes: Sizes, directory: Path) -> None:
         await measure_config_worker(report, made, devices=sizes.of(200))
 
 
+async def history(report: Report, sizes: Sizes, directory: Path) -> None:
+    async with start_environment(directory) as made:
+        await measure_history(report, made, devices=sizes.of(200))
+
+
 async def network_check(report: Report, sizes: Sizes, _directory: Path) -> None:
     await measure_network_check(report, peers=sizes.of(1000), rounds=sizes.rounds)
 
@@ -216,6 +222,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "onboard": onboarding,
     "server": idle_server,
     "config-worker": config_worker,
+    "history": history,
     "fleet-change": fleet_change,
     "controller-report": controller_report,
     "many-syncs": many_syncs,

@@ -16,6 +16,7 @@ import aiohttp
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
 from gitops_ctl.devices.drivers.iosxe.config.profile import RELEASES
+from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.server.processes import ProcessGroup
@@ -30,7 +31,7 @@ from tools.bench.real_fleet import RealFleet, count_observations
 MAX_MEMORY_MIB = 250
 _BINDING = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings/gitops-ctl-config-status"
 _CLOSE = "close-session"
-_PROCESS = "worker-network"
+PROCESS = "worker-network"
 _VLANS = range(10, 60)
 _PORTS = range(1, 49)
 _UPLINKS = _PORTS[-2:]
@@ -43,23 +44,23 @@ async def measure_config_worker(report: Report, made: BenchEnvironment, *, devic
     names = [tree["metadata"]["name"] for tree in site.devices()]
     releases = dict(zip(names, cycle(RELEASES)))
     switches = [SimulatedSwitch(name, serial=serial(name), release=releases[name]) for name in names]
-    configs = f"/apis/config.cisco.vk/v1alpha1/namespaces/{site.spaces[0]}/iosxeconfigs"
+    configs = IOSXE_CONFIG.path(site.spaces[0])
     async with AsyncExitStack() as stack:
         server, family = stack.enter_context(SwitchServer()), ProcessGroup()
         stack.push_async_callback(family.stop)
         login = {key: value.decode() for key, value in server.build_credentials().items()}
-        await _install_fleet(made, Site(1, devices, 0, [server.add(switch).port for switch in switches], login))
+        await install_fleet(made, Site(1, devices, 0, [server.add(switch).port for switch in switches], login))
         for name in names:
-            await _declare(made, configs, name)
+            await declare_config(made, site.spaces[0], name)
         began = time.monotonic()
-        metrics = await _start_worker(made, family, site.spaces[0])
+        metrics = await start_worker(made, family, site.spaces[0])
         in_sync = f'gitops_ctl_device_worker_configs{{phase="InSync"}} {devices}.0'
         await until(lambda: _has_metric(metrics, in_sync), "every device is in sync", limit_s=900.0, poll_s=1.0)
         what = f"worker that configures {devices} devices of {len(RELEASES)} releases with {len(_PORTS)} ports"
         what += f" and {len(_VLANS)} VLANs"
         report.add(Figure(f"{what}, first apply", "s", (time.monotonic() - began,)))
         await _require_releases(made, configs, releases)
-        pid = family.pids[_PROCESS]
+        pid = family.pids[PROCESS]
         used_s = cpu_s(pid)
         requests = await _check_all(made, configs, switches, metrics)
         reads = requests.pop("get-config", 0)
@@ -71,7 +72,7 @@ async def measure_config_worker(report: Report, made: BenchEnvironment, *, devic
         )
 
 
-async def _install_fleet(made: BenchEnvironment, site: Site) -> None:
+async def install_fleet(made: BenchEnvironment, site: Site) -> None:
     fleet = RealFleet(made, site)
     await fleet.install()
     await made.start_manager(*OPTIONS)
@@ -87,7 +88,8 @@ async def _require_releases(made: BenchEnvironment, configs: str, releases: dict
         raise RuntimeError("the worker did not use the release of every device")
 
 
-async def _declare(made: BenchEnvironment, configs: str, name: str) -> None:
+async def declare_config(made: BenchEnvironment, namespace: str, name: str) -> None:
+    configs = IOSXE_CONFIG.path(namespace)
     trunk = {"mode": "trunk", "trunk_allowed_vlans": {"vlans": {"ids": list(_VLANS)}}}
     ports = [
         {
@@ -107,7 +109,7 @@ async def _declare(made: BenchEnvironment, configs: str, name: str) -> None:
     await made.client.patch_merge(f"{configs}/{name}", grant, subresource="status")
 
 
-async def _start_worker(made: BenchEnvironment, family: ProcessGroup, namespace: str) -> str:
+async def start_worker(made: BenchEnvironment, family: ProcessGroup, namespace: str, *flags: str) -> str:
     """Start the network plane and return the address of its metrics."""
     directory, metrics = made.directory / "workers", free_address()
     directory.mkdir(exist_ok=True)
@@ -120,7 +122,7 @@ async def _start_worker(made: BenchEnvironment, family: ProcessGroup, namespace:
         ca=made.plane.directory.certs / "ca.crt",
         path=directory / "worker.kubeconfig",
     )
-    options = {"network": (f"--metrics-address={metrics}", "--log-level=warning")}
+    options = {"network": (f"--metrics-address={metrics}", "--log-level=warning", *flags)}
     place = WorkerHost(namespace, directory, {"PYTHONDONTWRITEBYTECODE": ""}, options)
     await family.spawn(place.build_process("network", pod, kubeconfig=kubeconfig))
     return metrics
@@ -130,7 +132,7 @@ async def _check_all(
     made: BenchEnvironment, configs: str, switches: Sequence[SimulatedSwitch], metrics: str
 ) -> Counter[str]:
     """Ask for one check of each device and return the requests that the switches got."""
-    expected = count_observations(await _read_metrics(metrics), "config") + len(switches)
+    expected = count_observations(await read_metrics(metrics), "config") + len(switches)
     request: Any = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "bench"}}}
     for switch in switches:
         switch.requests.clear()
@@ -147,7 +149,7 @@ async def _check_all(
     return Counter(name for names in sessions if names != ["get", "get"] for name in names if name != _CLOSE)
 
 
-async def _read_metrics(address: str) -> str:
+async def read_metrics(address: str) -> str:
     try:
         async with aiohttp.ClientSession() as session, session.get(f"http://{address}/metrics") as response:
             return await response.text()
@@ -156,8 +158,8 @@ async def _read_metrics(address: str) -> str:
 
 
 async def _has_metric(address: str, line: str) -> bool:
-    return line in await _read_metrics(address)
+    return line in await read_metrics(address)
 
 
 async def _has_checked(address: str, count: float) -> bool:
-    return count_observations(await _read_metrics(address), "config") >= count
+    return count_observations(await read_metrics(address), "config") >= count
