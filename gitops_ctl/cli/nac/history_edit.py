@@ -1,7 +1,5 @@
 """What `nac restore` and `nac adopt` share: finding the device's data, and writing and reporting the edit."""
 
-import os
-import shutil
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, TypeVar
@@ -19,6 +17,7 @@ from gitops_ctl.cli.nac.options import (
 )
 from gitops_ctl.cli.nac.trees import find_resolved_files, open_work_tree
 from gitops_ctl.cli.output import echo
+from gitops_ctl.cli.prepare_change import replace_file
 from gitops_ctl.devices.config.history.data_edit import DataEdit, DataEditor, Files
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.devices.config.validation.project import validate_project
@@ -67,7 +66,7 @@ class DeviceData:
         if edit.left_out:
             echo("", "Left out:", *(f"  {key}: {cause}" for key, cause in edit.left_out.items()))
         for path, content in () if dry_run else edit.files.items():
-            _replace_file((self._checkout / path).resolve(), content)
+            replace_file((self._checkout / path).resolve(), content, before=self._files.contents[path])
         names = ", ".join(show_path(self._checkout, path) for path in edit.files)
         if not names:
             echo("", "No file is edited." if edit.left_out else "The data has this already; no file is edited.")
@@ -95,14 +94,3 @@ class DeviceData:
         return (
             None if any(problem.is_error for problem in validate_project(project)) else project.find_device(self._name)
         )
-
-
-def _replace_file(file: Path, content: bytes) -> None:
-    """A full disk must not leave half of a data file."""
-    fresh = file.with_name(f".{file.name}.{os.getpid()}.new")
-    try:
-        fresh.write_bytes(content)
-        shutil.copymode(file, fresh)
-        fresh.replace(file)
-    finally:
-        fresh.unlink(missing_ok=True)
