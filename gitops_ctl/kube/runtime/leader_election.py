@@ -145,6 +145,8 @@ class LeaderElector:
         self._observed: ObservedLease | None = None
         self._sent_s: float | None = None
         self._running = False
+        self._is_write_open = False
+        """The last write got no reply, as when `run` is cancelled in it. It may have been carried out."""
 
     def require(self) -> None:
         """Check that this process is the leader. Call before each batch of writes.
@@ -186,15 +188,26 @@ class LeaderElector:
         """
         if self._running:
             raise RuntimeError("release must be called after run has ended")
-        if not self.leading.is_set() or self._lease is None or self._remaining_s() <= 0.0:
+        self._check_deadline()
+        if self.lost.is_set() or not (self.leading.is_set() or self._is_write_open):
             return
         self._step_down("released")
-        spec = {**get_object(self._lease, "spec"), "holderIdentity": "", "leaseDurationSeconds": 1}
         try:
             async with self._client:
-                await self._put(spec)
+                if self._is_write_open:
+                    await self._read()
+                with suppress(Conflict):
+                    await self._clear_holder()
+                    return
+                await self._read()  # the open write has arrived in between
+                await self._clear_holder()
         except GitopsError as error:
             log.warning("lease not released", lease=self._name, code=error.code.name)
+
+    async def _clear_holder(self) -> None:
+        spec = get_object(self._lease or {}, "spec")
+        if get_str(spec, "holderIdentity") == self.identity:
+            await self._put({**spec, "holderIdentity": "", "leaseDurationSeconds": 1})
 
     async def _try_acquire_or_renew(self) -> None:
         """Read the Lease unless this process holds it, then acquire or renew it if possible."""
@@ -220,7 +233,7 @@ class LeaderElector:
         step = self._next_step()
         if self.lost.is_set() or step is LeaseStep.WAIT:
             return
-        sent_s = self._clock.boot_s()
+        sent_s, self._is_write_open = self._clock.boot_s(), True
         if self._lease is None:
             written = await self._create()
         elif step is LeaseStep.ACQUIRE:
@@ -266,7 +279,7 @@ class LeaderElector:
 
     def _record_write(self, lease: JsonObject, *, sent_s: float) -> None:
         now_s = self._clock.boot_s()
-        self._lease = lease
+        self._lease, self._is_write_open = lease, False
         self._observed = observe_lease(self._observed, lease=lease, now_s=now_s)
         self._check_deadline()
         if self.lost.is_set():

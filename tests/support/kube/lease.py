@@ -49,7 +49,7 @@ class LeaseClient:
 
     Attributes:
         mode: "ok"; "stall": nothing is carried out and no answer comes; "lost": carried out, no answer; "delay": carried out
-            when the test says so, no answer; "slow": carried out, answered when `answer` is set.
+            when the test says so, no answer; "slow": a write is carried out, and answered when `answer` is set.
         writes: writes that were sent.
     """
 
@@ -76,7 +76,7 @@ class LeaseClient:
         return
 
     async def find(self, _: str) -> JsonObject | None:
-        if self.mode != "ok":
+        if self.mode not in ("ok", "slow"):
             await self.clock.sleep(self.limits.timeout_s)
             raise Unavailable("no answer")
         return copy.deepcopy(self.store.lease)

@@ -207,6 +207,21 @@ async def test_H14_a_leader_that_stops_releases_the_lease_and_the_standby_takes_
     await standby.end()
 
 
+@pytest.mark.parametrize("seconds_led", [0, 20])
+async def test_a_leader_that_stops_during_a_write_releases_the_lease(seconds_led: int) -> None:
+    store = LeaseStore()
+    process = Process(store, "a")
+    await pass_time(process, seconds=seconds_led)
+    writes, process.client.mode = process.client.writes, "slow"
+    await pass_time(process, seconds=3)
+    assert process.client.writes == writes + 1
+    await process.end()
+    process.client.mode = "ok"
+    await process.leader.release()
+    assert store.lease is not None
+    assert store.lease["spec"]["holderIdentity"] == ""
+
+
 @pytest.mark.parametrize("hours", [1, -1])
 async def test_H15_a_jump_of_the_wall_clock_changes_nothing(hours: int) -> None:
     store = LeaseStore()
