@@ -118,7 +118,8 @@ def _build_lldp(device: dict[str, Any]) -> etree._Element:
         details = xml.add_child(xml.root, "lldp-intf-details")
         xml.add_leaves(details, if_name=record["interface"])
         neighbor = xml.add_child(details, "lldp-neighbor-details")
-        xml.add_leaves(neighbor, identifier=1, chassis_id="0200.0000.0001", port_id="1", system_name=record["id"])
+        xml.add_leaves(neighbor, identifier=1, chassis_id="0200.0000.0001", system_name=record["id"])
+        xml.add_leaves(neighbor, port_id=record.get("port", "1"))
         xml.add_path(neighbor, "enabled-capabilities", **dict.fromkeys(record.get("roles", ("bridge",))))
     return xml.root
 

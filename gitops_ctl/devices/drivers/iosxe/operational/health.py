@@ -49,6 +49,7 @@ _OSPF_UP: Final = ("full", "two-way")
 """Two routers on a segment of which neither is the designated router stay in two-way (RFC 2328, 10.4)."""
 _LACP_HOLD_S: Final = 90
 _LACP_STATES: Final = {"bndl": "bundled", "susp": "suspended", "hot-sby": "standby", "indiv": "individual"}
+_NO_ADDRESS: Final = str(IPv4Address(0))
 _NO_PARTNER: Final = "00:00:00:00:00:00"
 
 
@@ -113,6 +114,12 @@ def parse_health(trees: XmlTrees) -> DeviceReading[list[HealthEntry]]:
                 by_name.get(entry.interface) or by_short_name.get(_abbreviate(entry.interface))
             )
             entries.append(entry._replace(interface=local.name, local_address=local.local_address) if local else entry)
+    # By LLDP an access point looks like a switch; by CDP it does not.
+    cdp = [entry for entry in entries if entry.type == "CDP"]
+    hosts = {entry.interface for entry in cdp} - {entry.interface for entry in cdp if not entry.is_edge}
+    entries = [
+        item._replace(is_edge=True) if item.type == "LLDP" and item.interface in hosts else item for item in entries
+    ]
     links = {entry.interface for entry in entries if entry.is_up and not entry.is_edge}
     entries += (entry._replace(is_edge=False) if entry.name in links else entry for entry in interfaces)
     return DeviceReading([*entries, *_parse_routes(trees)], tuple(reader.gaps))
@@ -143,7 +150,8 @@ def _parse_interfaces(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEnt
         kind, number = split_interface(name)
         # Each dial-in session has a Virtual-Access interface.
         is_port = (kind.endswith(("ethernet", "gige")) and "." not in number) or kind == "virtual-access"
-        yield HealthEntry("Interface", name, state, is_up, name, local_address=get_leaf(entry, "ipv4"), is_edge=is_port)
+        address = "" if (ipv4 := get_leaf(entry, "ipv4")) == _NO_ADDRESS else ipv4
+        yield HealthEntry("Interface", name, state, is_up, name, local_address=address, is_edge=is_port)
 
 
 def _parse_bgp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
@@ -230,8 +238,8 @@ def _parse_bfd(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
         for entry in _walk(container, f"sessions/session/{kind}s/{kind}"):
             name = normalize_address(reader.read_str(entry, "ip", subject="a BFD neighbor"))
             state = reader.read_str(entry, "state", subject=f"BFD neighbor {name}")
-            where = get_leaf(entry, "interface"), _get_vrf(entry, "vrf")
-            yield HealthEntry("BFD", name, state.capitalize(), state == "up", *where, address=name)
+            where, source = (get_leaf(entry, "interface"), _get_vrf(entry, "vrf")), get_leaf(entry, "src-ip")
+            yield HealthEntry("BFD", name, state.capitalize(), state == "up", *where, family=source, address=name)
 
 
 def _parse_lacp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
@@ -248,7 +256,9 @@ def _parse_lacp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
 
 def _parse_cdp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
     for entry in _walk(reader.find_container(trees, "cdp-oper", "cdp-neighbor-details"), "cdp-neighbor-detail"):
-        is_host = not {"Host", "Phone"}.isdisjoint(get_leaf(entry, "capability").split())
+        roles = set(get_leaf(entry, "capability").split())
+        # An access point announces Trans-Bridge, and some models Router too.
+        is_host = not roles.isdisjoint(("Host", "Phone")) or ("Trans-Bridge" in roles and "Switch" not in roles)
         name, interface = get_leaf(entry, "device-name"), get_leaf(entry, "local-intf-name")
         yield HealthEntry("CDP", name, "present", True, interface, is_edge=is_host)
 
@@ -256,11 +266,18 @@ def _parse_cdp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
 def _parse_lldp(reader: LeafReader, trees: XmlTrees) -> Iterator[HealthEntry]:
     for port in _walk(reader.find_container(trees, "lldp-oper", "lldp-entries"), "lldp-intf-details"):
         for entry in _walk(port, "lldp-neighbor-details"):
-            roles = {etree.QName(role).localname for listed in _walk(entry, "enabled-capabilities") for role in listed}
-            # A phone is a bridge too, for the computer behind it.
-            is_host = "telephone" in roles or roles.isdisjoint(("bridge", "router"))
             name = get_leaf(entry, "system-name") or get_leaf(entry, "chassis-id")
-            yield HealthEntry("LLDP", name, "present", True, get_leaf(port, "if-name"), is_edge=is_host)
+            yield HealthEntry("LLDP", name, "present", True, get_leaf(port, "if-name"), is_edge=_is_lldp_host(entry))
+
+
+def _is_lldp_host(entry: etree._Element) -> bool:
+    roles = {etree.QName(role).localname for listed in _walk(entry, "enabled-capabilities") for role in listed}
+    if not roles:  # some switches announce none either, but they do not name a port by a MAC address
+        return get_leaf(entry, "port-id-type") == "port-mac" or get_leaf(entry, "port-id") == get_leaf(
+            entry, "chassis-id"
+        )
+    # A phone is a bridge too, for the computer behind it.
+    return "telephone" in roles or roles.isdisjoint(("bridge", "router"))
 
 
 def _parse_routes(trees: XmlTrees) -> Iterator[HealthEntry]:

@@ -5,6 +5,7 @@ from copy import deepcopy
 import pytest
 
 from gitops_ctl.api.cisco.network_checks import MAX_SETTLE_S, Expectation
+from gitops_ctl.devices.access.operational.health import ChangeImpact
 from gitops_ctl.devices.config.worker.network.compare import LINK_SETTLE_S, compute_settle_s, find_unmet, list_losses
 from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
@@ -68,6 +69,32 @@ def test_every_protocol_is_read_with_full_interface_names():
         *(f"LACP Port-channel1 on {SECOND_UPLINK}", f"CDP core-1 on {UPLINK}", f"LLDP core-2 on {SECOND_UPLINK}"),
         *("Route 0.0.0.0/0", "Route 10.1.0.0/16", "Route 10.2.0.0/16 in VRF guests"),
     }
+
+
+@pytest.mark.parametrize(
+    ("cdp", "lldp", "is_edge"),
+    [
+        ("", {"roles": (), "port": "MGI10"}, False),
+        ("", {"roles": (), "port": "0200.0000.0001"}, True),
+        ("Router Trans-Bridge ", None, True),
+        ("Trans-Bridge Source-Route-Bridge IGMP ", {"roles": ("bridge",)}, True),
+        ("Trans-Bridge Switch ", {"roles": ("bridge",)}, False),
+    ],
+)
+def test_access_points_are_hosts_and_a_switch_without_capabilities_is_not(cdp, lldp, is_edge):
+    neighbor = {"id": "box", "interface": "GigabitEthernet1/0/2"}
+    state = {"cdp": [neighbor | {"capability": cdp}] if cdp else [], "lldp": [neighbor | lldp] if lldp else []}
+    on_port = [entry for entry in read(lambda old: old.update(state)) if entry.interface == neighbor["interface"]]
+    assert {(entry.is_edge, entry.local_address) for entry in on_port} == {(is_edge, "")}
+
+
+def test_multihop_bfd_sessions_with_one_neighbor_are_told_apart_by_their_source():
+    def read_sessions(*states):
+        sessions = [{"ip": "10.9.0.1", "src-ip": f"10.0.0.{n}", "state": state} for n, state in enumerate(states, 1)]
+        return read(lambda state: state.update(bfd=sessions))
+
+    assert len(list_losses(read_sessions("up", "up"), read_sessions("down", "up"), ChangeImpact())) == 1
+    assert list_losses(read_sessions("up", "down"), read_sessions("up", "down"), ChangeImpact()) == []
 
 
 @pytest.mark.parametrize(("partner", "is_up"), [("00:00:5e:00:53:01", True), ("00:00:00:00:00:00", False)])
