@@ -11457,7 +11457,8 @@ spec:
                       description: Something that must be up after a write.
                       properties:
                         type:
-                          description: The protocol of a neighbor, `Interface` or `Route`.
+                          description: The protocol of a neighbor, `Interface`, `Route`, or `Ping` for an address that must
+                            answer the device.
                           enum:
                           - BGP
                           - OSPF
@@ -11468,10 +11469,11 @@ spec:
                           - CDP
                           - Interface
                           - Route
+                          - Ping
                           type: string
                         name:
-                          description: A neighbor by its address, its ID or the local interface; an interface; or a prefix
-                            such as `0.0.0.0/0`.
+                          description: A neighbor by its address, its ID or the local interface; an interface; a prefix; or
+                            an address to ping.
                           maxLength: 100
                           minLength: 1
                           pattern: ^[^\x00-\x20\x7f]+$
@@ -11481,7 +11483,7 @@ spec:
                           minLength: 1
                           pattern: ^[^\x00-\x20\x7f]+$
                           type: string
-                          description: VRF of a BGP neighbor or a route. Defaults to the global table.
+                          description: VRF of a BGP neighbor, a route or a ping. Defaults to the global table.
                         minPrefixes:
                           maximum: 100000000
                           minimum: 1

@@ -10,12 +10,13 @@ from gitops_ctl.api.fields import UNIQUE, Count, DnsName, Generation, Timestamp
 
 MAX_SETTLE_S: Final = 480
 MAX_EXPECTATIONS: Final = 256
+MAX_PINGS: Final = 8
 MAX_GROUP_MEMBERS: Final = 8
 MAX_FINDINGS: Final = 20
 MAX_FINDING_LENGTH: Final = 256
 
 CheckMode = Literal["undo", "report", "skip"]
-EntryType = Literal["BGP", "OSPF", "ISIS", "BFD", "LACP", "LLDP", "CDP", "Interface", "Route"]
+EntryType = Literal["BGP", "OSPF", "ISIS", "BFD", "LACP", "LLDP", "CDP", "Interface", "Route", "Ping"]
 
 _Name = Annotated[str, Field(min_length=1, max_length=100, pattern=patterns.NO_SPACES)]
 _Finding = Annotated[str, Field(max_length=MAX_FINDING_LENGTH)]
@@ -25,11 +26,11 @@ class Expectation(Model):
     """Something that must be up after a write."""
 
     type: EntryType
-    """The protocol of a neighbor, `Interface` or `Route`."""
+    """The protocol of a neighbor, `Interface`, `Route`, or `Ping` for an address that must answer the device."""
     name: _Name
-    """A neighbor by its address, its ID or the local interface; an interface; or a prefix such as `0.0.0.0/0`."""
+    """A neighbor by its address, its ID or the local interface; an interface; a prefix; or an address to ping."""
     vrf: _Name | None = None
-    """VRF of a BGP neighbor or a route. Defaults to the global table."""
+    """VRF of a BGP neighbor, a route or a ping. Defaults to the global table."""
     min_prefixes: Annotated[int, Field(ge=1, le=100_000_000)] | None = None
     """Least number of prefixes that are accepted from a BGP neighbor, in one address family."""
 

@@ -9,9 +9,10 @@ from contextlib import AbstractAsyncContextManager
 from typing import TYPE_CHECKING, Final, Protocol, runtime_checkable
 
 from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.devices.access.netconf.editor import Datastore
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
-from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry, RouteQuery
+from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry, PingTarget, RouteQuery
 from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.drivers.model import Payload, SyncState, TransactionMode
 from gitops_ctl.devices.drivers.registry import Capability
@@ -86,6 +87,14 @@ class HealthSession(Protocol):
 
     async def read_health(self, routes: Sequence[RouteQuery]) -> DeviceReading[list[HealthEntry]]:
         """Return all neighbors and interfaces, and those of the routes that exist. What is unreadable is a gap."""
+
+
+@runtime_checkable
+class PingSession(Protocol):
+    """Optional for a session: pings from the device. Without it, their expectations cannot be read."""
+
+    async def ping(self, targets: Sequence[PingTarget], clock: Clock) -> DeviceReading[list[HealthEntry]]:
+        """Return an entry for each target, which is up if one echo was answered."""
 
 
 @runtime_checkable

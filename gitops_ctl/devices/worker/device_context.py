@@ -6,6 +6,7 @@ credential.
 """
 
 import asyncio
+import math
 from collections.abc import Callable, Coroutine
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
@@ -129,6 +130,7 @@ class DeviceContext:
         lock: held during every session with the device, except for an install stream and the steps of applications.
         credentials: the loaded credentials; None before the first load.
         write_lease: the mutation Lease as the last configuration write left it, which saves the next one a read.
+        written_until_s: when the last configuration write ended; infinite during one.
     """
 
     def __init__(
@@ -144,6 +146,7 @@ class DeviceContext:
         self.lock = asyncio.Lock()
         self.credentials: DeviceCredentials | None = None
         self.write_lease: JsonObject = EMPTY
+        self.written_until_s = -math.inf
         self.on_reload: Callable[[], None] = lambda: None
         """Called when different credentials were loaded."""
         self.on_new_login: Callable[[], None] = lambda: None

@@ -13,14 +13,14 @@ SHUT: Final = "shut down"
 
 
 class HealthEntry(NamedTuple):
-    """One neighbor, interface, member of a port channel, or route.
+    """One neighbor, interface, member of a port channel, route, or target of a ping.
 
     Attributes:
         name: the neighbor's ID in its protocol, the interface, the port channel, or the prefix.
         state: in the protocol's words.
         interface: the full name of the local interface, if the protocol reports one.
         vrf: empty for the global table.
-        family: tells several sessions with one neighbor apart: an address family, a version or a level.
+        family: tells several sessions with one neighbor apart: an address family, a version, a level or a source.
         address, local_address: of the neighbor, and of the interface.
         hold_s: the longest time for which the entry stays up after the neighbor has fallen silent.
         received, sent: numbers of prefixes, if the protocol counts them.
@@ -59,6 +59,13 @@ class RouteQuery(NamedTuple):
 
     vrf: str
     prefix: str
+
+
+class PingTarget(NamedTuple):
+    """An address for the device to ping."""
+
+    vrf: str
+    address: str
 
 
 @dataclass(frozen=True, slots=True)

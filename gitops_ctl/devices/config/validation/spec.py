@@ -5,6 +5,7 @@ from dataclasses import replace
 from ipaddress import ip_address, ip_network
 from typing import Final
 
+from gitops_ctl.api.cisco.network_checks import MAX_PINGS
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
@@ -68,20 +69,26 @@ def _find_nulls(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def _check_expectations(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
+    pings = 0
     for position, expected in enumerate(get_objects(obj, "spec", "checks", "expect")):
         kind, name = get_str(expected, "type"), get_str(expected, "name")
         pointer = f"/spec/checks/expect/{position}"
-        for key, kinds in (("minPrefixes", ("BGP",)), ("vrf", ("BGP", "Route"))):
+        if kind == "Ping" and (pings := pings + 1) == MAX_PINGS + 1:
+            message = f"more than {MAX_PINGS} pings may not end before the rollback timer"
+            yield ObjectDiagnostic(ErrorCode.RULE, message, pointer, "remove this ping and those after it")
+        for key, kinds in (("minPrefixes", ("BGP",)), ("vrf", ("BGP", "Route", "Ping"))):
             if key in expected and kind not in kinds:
                 message = f"{key} is only for the type {' or '.join(kinds)}"
                 yield ObjectDiagnostic(ErrorCode.RULE, message, f"{pointer}/{key}", f"remove {key}")
         try:
-            if name and kind == "BGP":
+            if name and kind in ("BGP", "Ping"):
                 ip_address(name)
             elif name and kind == "Route":
                 ip_network(name if "/" in name else "")
         except ValueError:
-            form = "an address, such as 10.0.0.2" if kind == "BGP" else "a prefix with its length, such as 10.1.0.0/16"
+            form = (
+                "a prefix with its length, such as 10.1.0.0/16" if kind == "Route" else "an address, such as 10.0.0.2"
+            )
             yield ObjectDiagnostic(
                 ErrorCode.RULE, f"{name[:60]!r} cannot name a {kind} entry", f"{pointer}/name", f"write {form}"
             )

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
 from dataclasses import dataclass, field
 from typing import Final, TypeVar
 
@@ -134,8 +134,10 @@ class DeviceAccess:
 
 
 @asynccontextmanager
-async def access_device(deps: ConfigWorkerDependencies, key: NamespacedName) -> AsyncIterator[DeviceAccess]:
-    """Wait until nothing else in this worker talks to the device, and keep it that way for the block.
+async def access_device(
+    deps: ConfigWorkerDependencies, key: NamespacedName, *, is_exclusive: bool = True
+) -> AsyncIterator[DeviceAccess]:
+    """If `is_exclusive`, wait until nothing else in this worker talks to the device, and keep it that way for the block.
 
     Raises:
         ConfigBlocked: the device is gone, is being upgraded, or has no usable credentials.
@@ -146,7 +148,7 @@ async def access_device(deps: ConfigWorkerDependencies, key: NamespacedName) -> 
     )
     if context is None:
         raise missing
-    async with context.lock, SessionKeeper(deps.netconf) as keeper:
+    async with context.lock if is_exclusive else nullcontext(), SessionKeeper(deps.netconf) as keeper:
         device = context.device
         if device is None or device.deleting or device.retired is not None:
             raise missing

@@ -22,6 +22,7 @@ from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.group_reader import GroupReader
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked, Readiness, WriteRecord, encode_record
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
+from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
 from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec, PreparedWrite
 from gitops_ctl.devices.config.worker.refusal import locate_refusal
 from gitops_ctl.devices.config.worker.status import FinishedWrite, record_write
@@ -162,6 +163,8 @@ class DeviceWriter:
             with suppress(ConfigBlocked):
                 return None if await self._device.read_state(check.read_before) else check
             return None
+        if not impact.is_harmless:
+            check.neighbors = ManagedNeighbors(self._device.deps, self._device.context.key)
         if problem := await self._device.read_state(check.read_before):
             message = f"the network's state is unknown, so a change could not be checked: {problem}"
             raise ConfigBlocked(TransactionReason.NETWORK_UNREADABLE.value, message)
@@ -196,11 +199,13 @@ class DeviceWriter:
         clock = self._worker.clock
         started_s, before = clock.boot_s(), self._store.status
         renewal = asyncio.create_task(self._renew_lease())
+        self._device.context.written_until_s = math.inf
         try:
             try:
                 outcome = await transaction
             finally:
                 renewal.cancel()
+                self._device.context.written_until_s = clock.boot_s()
         except Exception:
             if not before.attempt and self._stored_step is None:
                 self._store.defer(before)  # running is untouched, so there is nothing to recover

@@ -6,11 +6,13 @@ from typing import Final
 
 from lxml import etree
 
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused, RpcError, redact_device_text
-from gitops_ctl.devices.access.operational.health import HealthEntry, RouteQuery
+from gitops_ctl.devices.access.operational.health import HealthEntry, PingTarget, RouteQuery
 from gitops_ctl.devices.access.operational.model import DeviceReading
 from gitops_ctl.devices.drivers.iosxe.config.profile import find_platform
 from gitops_ctl.devices.drivers.iosxe.operational.health import read_health
+from gitops_ctl.devices.drivers.iosxe.operational.ping import ping_targets
 from gitops_ctl.devices.drivers.model import SyncState
 from gitops_ctl.devices.drivers.netconf import NetconfConfigSession
 
@@ -38,6 +40,9 @@ class IosXeSession(NetconfConfigSession):
 
     async def read_health(self, routes: Sequence[RouteQuery]) -> DeviceReading[list[HealthEntry]]:
         return await read_health(self.session, routes)
+
+    async def ping(self, targets: Sequence[PingTarget], clock: Clock) -> DeviceReading[list[HealthEntry]]:
+        return await ping_targets(self.session, targets, clock)
 
     async def read_sync_state(self) -> SyncState:
         if not self.session.offers(CISCO_IA):

@@ -203,6 +203,20 @@ def _build_routes(prefixes: dict[str, list[str]]) -> etree._Element:
     return xml.root
 
 
+def _build_pings(jobs: list[dict[str, Any]]) -> etree._Element:
+    """An echo without an answer takes two seconds, and the first is lost to ARP."""
+    xml = _XmlBuilder("livetools-oper", "livetools-oper-data")
+    for job in jobs:
+        lost = 1 if job["isAnswered"] else job["echoes"]
+        is_done = job["ageS"] >= 2 * lost
+        result = xml.add_path(xml.root, "ip-ping-result", job_id=job["id"], error="ip-ping-no-err")
+        xml.add_path(result, "job-info", status="job-completed" if is_done else "job-in-progress")
+        echoes = xml.add_child(result, "resp-info")
+        for number in range(job["echoes"] if is_done else 0):
+            xml.add_path(echoes, "echo-info", seq_num=number, status="echo-failed" if number < lost else "echo-success")
+    return xml.root
+
+
 _PROTOCOLS: dict[str, tuple[str, Callable[[Any], etree._Element]]] = {
     "bgp-state-data": ("bgp", _build_bgp),
     "ospf-oper-data": ("ospf", _build_ospf),
@@ -210,6 +224,7 @@ _PROTOCOLS: dict[str, tuple[str, Callable[[Any], etree._Element]]] = {
     "bfd-state": ("bfd", _build_bfd),
     "lag-oper-data": ("lacp", _build_lacp),
     "routing-state": ("routes", _build_routes),
+    "livetools-oper-data": ("pings", _build_pings),
 }
 
 

@@ -12,8 +12,7 @@ from gitops_ctl.api.cisco.network_checks import MAX_FINDING_LENGTH, MAX_FINDINGS
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.conditions import format_list, truncate
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry, RouteQuery, normalize_address
-from gitops_ctl.devices.access.operational.model import DeviceReading
+from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry
 from gitops_ctl.devices.config.worker.network.compare import (
     compute_settle_s,
     describe_expectation,
@@ -21,8 +20,10 @@ from gitops_ctl.devices.config.worker.network.compare import (
     is_named,
     list_losses,
 )
+from gitops_ctl.devices.config.worker.network.neighbors import ManagedNeighbors
+from gitops_ctl.devices.config.worker.network.reader import read_with_expected
 from gitops_ctl.devices.config.worker.transaction.model import TransactionReason
-from gitops_ctl.devices.drivers.base import ConfigSession, HealthSession
+from gitops_ctl.devices.drivers.base import ConfigSession
 
 _RECOVERY_S: Final = 30
 """A session that the change has reset may take this long to come back."""
@@ -36,6 +37,7 @@ class NetworkCheck:
 
     Attributes:
         previous: the result that status has.
+        neighbors: are asked too, unless it is None.
         result: of the last `judge`.
     """
 
@@ -45,11 +47,13 @@ class NetworkCheck:
     clock: Clock
     previous: NetworkCheckResult | None = None
     on_wait: Callable[[int], None] = lambda _seconds: None
+    neighbors: ManagedNeighbors | None = None
     settle_s: int = 0
     grace_s: int = 0
     result: NetworkCheckResult | None = None
     _before: list[HealthEntry] = field(default_factory=list)
     _tolerated: set[str] = field(default_factory=set)
+    _compared: int = 0
 
     @property
     def is_needed(self) -> bool:
@@ -57,7 +61,8 @@ class NetworkCheck:
 
     async def read_before(self, session: ConfigSession) -> str:
         """Remember what is up. Return what could not be read, or ""."""
-        reading, settings = await self._read(session), self.settings
+        settings = self.settings
+        reading = await read_with_expected(session, settings.expect, self.clock)
         self._before = [
             entry
             for entry in reading.value
@@ -65,7 +70,11 @@ class NetworkCheck:
         ]
         unmet = {describe_expectation(item) for item in settings.expect if find_unmet(item, reading.value)}
         self._tolerated = unmet.intersection(self._get_proven())
-        self.settle_s = settings.settle_seconds or compute_settle_s(self._before, self.impact)
+        compared = self._before + (
+            await self.neighbors.read_before(reading.value, settings.ignore) if self.neighbors else []
+        )
+        self._compared = len(compared)
+        self.settle_s = settings.settle_seconds or compute_settle_s(compared, self.impact)
         self.grace_s = _FIRST_CONTACT_S if unmet - self._tolerated else min(self.settle_s, _RECOVERY_S)
         return reading.gap_summary
 
@@ -74,7 +83,7 @@ class NetworkCheck:
         await self.clock.sleep(self.settle_s)
 
     async def judge(self, session: object) -> tuple[TransactionReason, str] | None:
-        reading = await self._read(session)
+        reading = await read_with_expected(session, self.settings.expect, self.clock)
         if not reading.is_complete:
             self._record("Unreadable", list(reading.gaps))
             return TransactionReason.NETWORK_UNREADABLE, f"the network's state is unknown: {reading.gap_summary}"
@@ -82,17 +91,13 @@ class NetworkCheck:
         unmet = {name: f"expected {name}, but it is {state}" for name, state in states.items() if state}
         losses = list_losses(self._before, reading.value, self.impact)
         losses += (text for name, text in unmet.items() if name not in self._tolerated)
+        if not losses and self.neighbors is not None:
+            losses = await self.neighbors.list_losses(reading.value, withdraws=self.impact.withdraws)
         if losses:
             self._record("Degraded", losses)
             return TransactionReason.NETWORK_DEGRADED, format_list(losses)
         self._record("Passed", list(unmet.values()), proven=tuple(states))
         return None
-
-    async def _read(self, session: object) -> DeviceReading[list[HealthEntry]]:
-        if not isinstance(session, HealthSession):
-            return DeviceReading([], ("the device's driver reads no neighbors",))
-        routes = (item for item in self.settings.expect if item.type == "Route")
-        return await session.read_health([RouteQuery(item.vrf or "", normalize_address(item.name)) for item in routes])
 
     def _get_proven(self) -> tuple[str, ...]:
         return self.previous.proven if self.previous is not None else ()
@@ -108,7 +113,7 @@ class NetworkCheck:
             result=result,
             at=to_rfc3339(self.clock.wall()),
             settle_seconds=self.settle_s,
-            compared=len(self._before),
+            compared=self._compared,
             findings=tuple(truncate(text, limit=MAX_FINDING_LENGTH) for text in findings[:MAX_FINDINGS]),
             proven=self._get_proven() if proven is None else proven,
         )

@@ -14,6 +14,7 @@ from gitops_ctl.devices.model.interfaces import is_same_interface
 LINK_SETTLE_S: Final = 10
 """A port that the change breaks is down by then."""
 _TIMER_MARGIN_S: Final = 5
+ROUTING_TYPES: Final = ("BGP", "OSPF", "ISIS", "BFD")
 _LINK_TYPES: Final = ("Interface", "LACP", "LLDP", "CDP")
 
 
@@ -95,7 +96,7 @@ def describe_expectation(expected: Expectation) -> str:
 def find_unmet(expected: Expectation, entries: Iterable[HealthEntry]) -> str:
     """Return what the device has instead of an expected entry, or "" if it has that."""
     found = [entry for entry in entries if entry.type == expected.type and is_named(entry, expected.name)]
-    if expected.type in ("BGP", "Route"):
+    if expected.type in ("BGP", "Route", "Ping"):
         found = [entry for entry in found if entry.vrf == (expected.vrf or "")]
     if not (up := [entry for entry in found if entry.is_up]):
         return found[0].state if found else "missing"

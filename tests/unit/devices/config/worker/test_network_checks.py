@@ -248,3 +248,24 @@ def test_a_write_starts_only_if_its_timer_and_its_check_end_inside_the_window(tm
             await rig.wait_for_reason(reason)
 
     run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize(
+    ("release", "vrf", "reason"),
+    [
+        ("17.15", "guests", "InSync"),
+        ("17.15", "default", "NetworkDegraded"),
+        ("17.12", "guests", "NetworkStateUnreadable"),
+    ],
+)
+def test_an_expected_ping_must_be_answered_in_its_vrf(tmp_path, release, vrf, reason):
+    expect = [{"type": "Ping", "name": "2001:DB8::53", "vrf": "guests"}, {"type": "Ping", "name": "192.0.2.53"}]
+
+    async def scenario(rig):
+        rig.switch.operational["reachable"] = {"default": ["192.0.2.53"]}
+        rig.switch.operational["reachable"].setdefault(vrf, []).append("2001:db8::53")
+        await declare(rig, build_vlans(10), expect=expect)
+        await rig.wait_for_reason(reason, within_s=120)
+        assert bool(rig.read_vlans()) is (reason == "InSync")
+
+    run_with_worker(tmp_path, scenario, release=release)
