@@ -11429,9 +11429,13 @@ spec:
                   mode:
                     default: report
                     description: '`undo` takes back a change that loses something, `report` only reports the loss, `skip`
-                      reads nothing.'
+                      reads nothing.
+
+
+                      `undo-fleet` also takes back a confirmed change if its commit then breaks the network at another device.'
                     enum:
                     - undo
+                    - undo-fleet
                     - report
                     - skip
                     type: string
@@ -11919,11 +11923,13 @@ spec:
                       maxLength: 256
                       type: string
                     trigger:
-                      description: 'Cause of the write: a changed spec, drift on the device, or a changed Secret.'
+                      description: 'Cause of the write: a changed spec, drift on the device, a changed Secret, or a failure
+                        on another device.'
                       enum:
                       - Change
                       - Drift
                       - SecretRotation
+                      - Undo
                       type: string
                     counts:
                       description: Number of changes by operation.
@@ -12374,6 +12380,38 @@ spec:
                       type: string
                     maxItems: 256
                     type: array
+                required:
+                - generation
+                - result
+                - at
+                type: object
+                x-kubernetes-map-type: atomic
+              undo:
+                description: The answer to the request to take back a change whose commit broke the network at another device.
+                properties:
+                  generation:
+                    description: Generation of the spec that was to be taken back.
+                    maximum: 9007199254740992
+                    minimum: 0
+                    type: integer
+                  result:
+                    description: '`Skipped` means that nothing was sent. After `Failed`, no other device of the commit goes
+                      back.'
+                    enum:
+                    - Undone
+                    - Skipped
+                    - Failed
+                    type: string
+                  message:
+                    description: Human-readable explanation of the result.
+                    maxLength: 1000
+                    type: string
+                  at:
+                    description: Time of the result.
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
                 required:
                 - generation
                 - result

@@ -24,6 +24,7 @@ from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.mask_key import MaskKeyCopy, MaskKeyFile, fetch_shared_key
 from gitops_ctl.devices.config.worker.step_files import StepFiles
+from gitops_ctl.devices.config.worker.undo import UndoFiles
 from gitops_ctl.devices.config.worker.worker import ConfigWorker
 from gitops_ctl.devices.upgrades.worker.executor import UpgradeExecutor
 from gitops_ctl.devices.worker.device_context import (
@@ -173,6 +174,7 @@ class NetworkPlane:
                 netconf=netconf,
                 events=EventRecorder(deps.client, instance=deps.identity.pod_name, controller=_CONTROLLER),
                 steps=StepFiles(volume / "steps"),
+                undo_files=UndoFiles(volume / "undo"),
                 load_mask_key=key.load,
                 copy_mask_key=self._key_copy.update if deps.share.number == 1 else fetch_key,
                 observe_write=metrics.observe_config_write,

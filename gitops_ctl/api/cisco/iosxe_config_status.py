@@ -10,7 +10,7 @@ from typing import Annotated, Final, Literal
 from pydantic import Field
 
 from gitops_ctl.api.base import Model
-from gitops_ctl.api.cisco.network_checks import NetworkCheckResult
+from gitops_ctl.api.cisco.network_checks import NetworkCheckResult, UndoStatus
 from gitops_ctl.api.fields import (
     ATOMIC,
     UNIQUE,
@@ -288,8 +288,8 @@ class ApplyRecord(Model):
     """Commit that introduced that spec."""
     signer: ShortText = ""
     """Person who signed that commit."""
-    trigger: Literal["Change", "Drift", "SecretRotation"] = "Change"
-    """Cause of the write: a changed spec, drift on the device, or a changed Secret."""
+    trigger: Literal["Change", "Drift", "SecretRotation", "Undo"] = "Change"
+    """Cause of the write: a changed spec, drift on the device, a changed Secret, or a failure on another device."""
     counts: ChangeCounts = ChangeCounts()
     result: OutcomeResult
     """Result of the write."""
@@ -351,6 +351,7 @@ class IOSXEConfigStatus(Model):
     """The manager's decision on whether the worker may write to the device. Only the manager sets it."""
     outcome: Annotated[Outcome, ATOMIC] | None = None
     network_check: Annotated[NetworkCheckResult, ATOMIC] | None = None
+    undo: Annotated[UndoStatus, ATOMIC] | None = None
     ownership: Annotated[str, Field(max_length=MAX_OWNERSHIP_LENGTH)] | None = None
     """The leaves and list entries that this object owns on the device, encoded by the worker."""
     attempt: Annotated[str, Field(max_length=MAX_ATTEMPT_LENGTH)] | None = None

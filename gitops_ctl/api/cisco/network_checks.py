@@ -6,7 +6,7 @@ from pydantic import Field
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model
-from gitops_ctl.api.fields import UNIQUE, Count, DnsName, Generation, Timestamp
+from gitops_ctl.api.fields import UNIQUE, Count, DnsName, Generation, LongText, Timestamp
 
 MAX_SETTLE_S: Final = 480
 MAX_EXPECTATIONS: Final = 256
@@ -15,7 +15,7 @@ MAX_GROUP_MEMBERS: Final = 8
 MAX_FINDINGS: Final = 20
 MAX_FINDING_LENGTH: Final = 256
 
-CheckMode = Literal["undo", "report", "skip"]
+CheckMode = Literal["undo", "undo-fleet", "report", "skip"]
 EntryType = Literal["BGP", "OSPF", "ISIS", "BFD", "LACP", "LLDP", "CDP", "Interface", "Route", "Ping"]
 
 _Name = Annotated[str, Field(min_length=1, max_length=100, pattern=patterns.NO_SPACES)]
@@ -48,7 +48,10 @@ class NetworkChecks(Model):
     """How the device's neighbors and interfaces are compared before and after a write."""
 
     mode: CheckMode = "report"
-    """`undo` takes back a change that loses something, `report` only reports the loss, `skip` reads nothing."""
+    """`undo` takes back a change that loses something, `report` only reports the loss, `skip` reads nothing.
+
+    `undo-fleet` also takes back a confirmed change if its commit then breaks the network at another device.
+    """
     settle_seconds: Annotated[int, Field(ge=1, le=MAX_SETTLE_S)] | None = None
     """Time between the write and the comparison. Defaults to the longest hold time of the device's neighbors."""
     ignore: Annotated[tuple[_Name, ...], Field(max_length=256)] = ()
@@ -56,6 +59,19 @@ class NetworkChecks(Model):
     expect: Annotated[tuple[Expectation, ...], Field(max_length=MAX_EXPECTATIONS)] = ()
     """What must be up after a write, even if it was not before."""
     group: ChangeGroup | None = None
+
+
+class UndoStatus(Model):
+    """The answer to the request to take back a change whose commit broke the network at another device."""
+
+    generation: Generation
+    """Generation of the spec that was to be taken back."""
+    result: Literal["Undone", "Skipped", "Failed"]
+    """`Skipped` means that nothing was sent. After `Failed`, no other device of the commit goes back."""
+    message: LongText = ""
+    """Human-readable explanation of the result."""
+    at: Timestamp
+    """Time of the result."""
 
 
 class NetworkCheckResult(Model):

@@ -165,7 +165,7 @@ def _select(obj: JsonObject, *names: str) -> JsonObject:
 
 def _build_config_status(status: JsonObject, _backup: Backup) -> JsonObject:
     """Keep ownership, CLI blocks, failures and halts. That the device had the spec must be shown again."""
-    kept = _omit(status, "phase", "plan", "drift", "families", "lastDeviceCheck", "attempt", "outcome")
+    kept = _omit(status, "phase", "plan", "drift", "families", "lastDeviceCheck", "attempt", "outcome", "undo")
     outcome, grant = get_object(status, "outcome"), get_object(status, "grant")
     has_failed = get_str(outcome, "result") in ("Failed", "RolledBack")
     if has_failed:

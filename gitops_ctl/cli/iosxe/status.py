@@ -19,6 +19,7 @@ _STATUS_DRIFT_ENTRIES: Final = 5
 _EXPLAINED_FIELDS: Final = (
     *("phase", "lastAppliedCommit", "lastDeviceCheck", "deviceRelease", "devicePlatform", "transactionMode", "unsaved"),
     *("grant", "plan", "outcome", "families", "drift", "retained", "rewritten", "cli", "history", "conditions"),
+    "undo",
 )
 
 

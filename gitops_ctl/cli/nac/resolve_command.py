@@ -63,7 +63,7 @@ _name_option: Final = partial(click.option, default="", callback=_check_name)
 )
 @click.option(
     "--checks",
-    type=click.Choice(["undo", "report", "skip"]),
+    type=click.Choice(["undo", "undo-fleet", "report", "skip"]),
     help="What happens if a change loses a neighbor; set in every file. Default: that of the existing files, or report.",
 )
 @click.option(

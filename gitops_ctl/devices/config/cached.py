@@ -1,5 +1,6 @@
 """Trimmed informer entries of IOSXEConfigs. The configuration and the ownership record, which are large, are not kept."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from gitops_ctl.api.base import digest_spec, parse_or_none
@@ -12,7 +13,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Outcome,
     PublishedPlan,
 )
-from gitops_ctl.api.cisco.network_checks import ChangeGroup
+from gitops_ctl.api.cisco.network_checks import ChangeGroup, UndoStatus
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
@@ -40,6 +41,8 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
     uid, generation = get_str(obj, "metadata", "uid"), get_int(obj, "metadata", "generation")
     plan = parse_or_none(PublishedPlan, get_object(status, "plan"))
     same = previous if previous and (previous.marked.uid, previous.state.generation) == (uid, generation) else None
+    undo, mode = parse_or_none(UndoStatus, get_object(status, "undo")), get_str(obj, "spec", "checks", "mode")
+    writes = [write for write in get_objects(status, "history") if write.get("trigger") != "Undo"]
     state = ConfigState(
         key=key,
         generation=generation,
@@ -50,12 +53,13 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
         content=same.state.content if same else _digest_content(obj),
         group=same.state.group if same else parse_or_none(ChangeGroup, get_object(obj, "spec", "checks", "group")),
         plan=plan if plan is not None and plan.generation == generation else None,
-        outcome=_read_outcome(status, generation),
+        outcome=_read_outcome(status, writes, generation),
         grant=parse_or_none(Grant, get_object(status, "grant")),
-        failed_write=_read_failed_write(status),
-        failed_commits=frozenset(
-            get_str(write, "commit") for write in get_objects(status, "history") if _is_failure(write)
-        ),
+        failed_write=parse_or_none(ApplyRecord, writes[0]) if writes and _is_failure(writes[0]) else None,
+        failed_commits=frozenset(get_str(write, "commit") for write in writes if _is_failure(write)),
+        undo=undo if undo is not None and undo.generation == generation else None,
+        changed_at=_find_change_time(writes, generation) if mode == "undo-fleet" else "",
+        is_checked=mode in ("undo", "undo-fleet"),
         lacks_timer=get_str(status, "transactionMode") in ("CandidateWithoutTimer", "WritableRunning"),
         is_writing=bool(get_str(status, "attempt")),
         wants_slot=_wants_slot(status, generation),
@@ -81,20 +85,22 @@ def _wants_slot(status: JsonObject, generation: int) -> bool:
     return is_current and get_str(ready, "reason") in (REASON_SLOT_PENDING, REASON_PROGRESSING)
 
 
-def _read_outcome(status: JsonObject, generation: int) -> Outcome | None:
+def _read_outcome(status: JsonObject, writes: Sequence[JsonObject], generation: int) -> Outcome | None:
     outcome = parse_or_none(Outcome, get_object(status, "outcome"))
     if outcome is None or outcome.generation != generation:
         return None
-    writes = (write for write in get_objects(status, "history") if get_int(write, "generation") == generation)
-    triggers = {get_str(write, "trigger", default="Change") for write in writes}
+    triggers = {
+        get_str(write, "trigger", default="Change") for write in writes if write.get("generation") == generation
+    }
     # A repair on a device that already had the change says nothing about that change, so it passes no canary.
     is_repair = outcome.result == "Applied" and bool(triggers) and "Change" not in triggers
     return outcome.model_copy(update={"result": "Unchanged"}) if is_repair else outcome
 
 
-def _read_failed_write(status: JsonObject) -> ApplyRecord | None:
-    last = next(iter(get_objects(status, "history")), EMPTY)
-    return parse_or_none(ApplyRecord, last) if _is_failure(last) else None
+def _find_change_time(writes: Sequence[JsonObject], generation: int) -> str:
+    changes = (write for write in writes if get_str(write, "trigger", default="Change") == "Change")
+    last = next(changes, EMPTY)
+    return get_str(last, "at") if (last.get("generation"), last.get("result")) == (generation, "Applied") else ""
 
 
 def _is_failure(write: JsonObject) -> bool:

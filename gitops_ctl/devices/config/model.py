@@ -6,8 +6,15 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Final, NamedTuple
 
-from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Grant, GrantedConsent, Outcome, PublishedPlan
-from gitops_ctl.api.cisco.network_checks import ChangeGroup
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    ApplyRecord,
+    Grant,
+    GrantedConsent,
+    GrantState,
+    Outcome,
+    PublishedPlan,
+)
+from gitops_ctl.api.cisco.network_checks import ChangeGroup, UndoStatus
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.drivers.registry import find_kind_driver
 
@@ -46,6 +53,9 @@ class GrantReason(enum.StrEnum):
     NOT_STARTED = "NotStarted"
     SUPERSEDED = "Superseded"
     COMMIT_FAILED = "CommitFailed"
+    UNDO = "Undo"
+    UNDO_PENDING = "UndoPending"
+    UNDO_NOT_STARTED = "UndoNotStarted"
     NOT_DECLARED = "NotDeclared"
     REPORT_ONLY = "ReportOnly"
     PAUSED = "Paused"
@@ -53,6 +63,11 @@ class GrantReason(enum.StrEnum):
 
 SLOT_REASONS: Final = frozenset({GrantReason.CANARY, GrantReason.ADMITTED, GrantReason.REPAIR, GrantReason.RETRY})
 """Reasons of a grant that lets the worker change the device, and so counts against the budgets."""
+
+BUSY_REASONS: Final = SLOT_REASONS | {GrantReason.UNDO}
+"""Those, and the reason that lets it take a change back, which counts too."""
+
+_HARM_REASONS: Final = ("NetworkDegraded", "ManagementPathLost")
 
 SETTLED_REASONS: Final = frozenset({GrantReason.COMPLETED, GrantReason.REPAIR})
 """Reasons of a grant for a generation that the device has had."""
@@ -68,9 +83,19 @@ WARNING_REASONS: Final = frozenset(
         GrantReason.NOT_DECLARED,
         GrantReason.NOT_STARTED,
         GrantReason.RESTORED,
+        GrantReason.UNDO,
+        GrantReason.UNDO_NOT_STARTED,
     }
 )
 """Reasons that need a person's attention."""
+
+
+class GrantDecision(NamedTuple):
+    """The part of a grant that says whether, and why, the worker may write."""
+
+    state: GrantState
+    reason: str
+    message: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -81,9 +106,11 @@ class ConfigState:
         created: creation timestamp; the older of two objects wins a conflict.
         keys: top-level keys of the configuration.
         content: digest of the configuration, the CLI blocks and the Secret references.
-        plan, outcome: None unless they are about the current generation.
+        plan, outcome, undo: None unless they are about the current generation.
         failed_write: the last write, of whichever generation, if it failed or rolled back.
         failed_commits: of all writes in the history that failed or rolled back.
+        changed_at: when the current generation was written, if `checks.mode` is `undo-fleet`.
+        is_checked: `checks.mode` is that or `undo`.
         lacks_timer: the device was read and offers no confirmed commit.
         is_writing: the worker has recorded an attempt, of whichever generation.
         wants_slot: the worker is waiting for a slot, or is about to use one.
@@ -103,6 +130,9 @@ class ConfigState:
     grant: Grant | None = None
     failed_write: ApplyRecord | None = None
     failed_commits: frozenset[str] = frozenset()
+    undo: UndoStatus | None = None
+    changed_at: str = ""
+    is_checked: bool = False
     lacks_timer: bool = False
     is_writing: bool = False
     wants_slot: bool = False
@@ -127,6 +157,11 @@ class ConfigState:
     def has_failed(self) -> bool:
         """True if the current generation failed or rolled back."""
         return self.outcome is not None and self.outcome.result in ("Failed", "RolledBack")
+
+    @property
+    def is_harmed(self) -> bool:
+        """True if the current generation broke the network. A device that refuses it proves nothing about the others."""
+        return self.has_failed and self.outcome is not None and self.outcome.reason in _HARM_REASONS
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -15,7 +15,7 @@ from gitops_ctl.devices.config.authorization import ConfigAuthorizer
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
 from gitops_ctl.devices.config.events import emit_grant_event
-from gitops_ctl.devices.config.model import SLOT_REASONS, ConfigState, DeviceState, GrantReason
+from gitops_ctl.devices.config.model import BUSY_REASONS, ConfigState, DeviceState, GrantReason
 from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
 from gitops_ctl.devices.config.plan.notices import NoticeDelay
@@ -148,9 +148,9 @@ class GrantReconciler:
         others: list[NamespacedName] = []
         for key, grant in grants.items():
             stored = entries[key].value.state.current_grant
-            if grant.reason in SLOT_REASONS:
+            if grant.reason in BUSY_REASONS:
                 admitted.append(key)
-            elif stored is not None and stored.state == "Granted":
+            elif stored is not None and (stored.state == "Granted" or stored.reason == GrantReason.UNDO):
                 withdrawn.append(key)
             else:
                 others.append(key)

@@ -1,6 +1,6 @@
 """Reads the windows of the Syncs whose IOSXEConfigs have something to write."""
 
-from collections.abc import Iterable
+from collections.abc import Collection
 from datetime import timedelta
 from typing import Final
 
@@ -25,16 +25,18 @@ class WindowReader:
         self._client = client
         self._known: dict[NamespacedName, tuple[float, WriteWindow]] = {}
 
-    async def read(self, configs: Iterable[CachedConfig]) -> dict[NamespacedName, WriteWindow]:
+    async def read(self, configs: Collection[CachedConfig]) -> dict[NamespacedName, WriteWindow]:
         """Return the windows by IOSXEConfig. An owner that is forged gets no grant anyway.
 
         Raises:
             TransientError, BlockedError: a Sync cannot be read.
         """
+        may_undo = any(config.state.is_harmed for config in configs)
         syncs = {
             config.state.key: NamespacedName(owner.namespace, owner.sync)
             for config in configs
-            if config.state.may_need_slot and (owner := config.marked.owner) is not None
+            if (config.state.may_need_slot or (may_undo and config.state.changed_at))
+            and (owner := config.marked.owner) is not None
         }
         now_s = self._client.clock.boot_s()
         self._known = {key: known for key, known in self._known.items() if now_s - known[0] < _MAX_AGE_S}

@@ -124,13 +124,21 @@ def _assess_live_spec(config: JsonObject, grant: JsonObject) -> _Finding:
     if policy == "revert" and _is_current(config, outcome):
         return _assess_outcome(config, outcome, ready, phase)
     if get_str(grant, "reason") in WARNING_REASONS:
-        return _describe(Stage.HALTED if get_str(grant, "state") == "Halted" else Stage.BLOCKED, grant)
+        return _assess_warning(config, grant)
     if get_str(grant, "reason") == GrantReason.SUPERSEDED:
         return _describe(Stage.SUPERSEDED, grant)
     if policy != "revert":
         return _assess_comparison(status, ready, phase)
     is_writing = phase in ("Planning", "Applying", "Verifying")
     return _describe(Stage.WRITING, ready) if is_writing else _describe(Stage.WAITING, grant)
+
+
+def _assess_warning(config: JsonObject, grant: JsonObject) -> _Finding:
+    if get_str(grant, "state") != "Halted":
+        return _describe(Stage.BLOCKED, grant)
+    undo = get_object(config, "status", "undo")
+    is_undone = _is_current(config, undo) and get_str(undo, "result") == "Undone"
+    return _describe(Stage.ROLLED_BACK, {**undo, "reason": "Undone"}) if is_undone else _describe(Stage.HALTED, grant)
 
 
 def _assess_comparison(status: JsonObject, ready: JsonObject, phase: str) -> _Finding:
@@ -160,8 +168,10 @@ def _find_record(status: JsonObject, commits: Collection[str]) -> _Finding | Non
     """Return what the status still says about commits whose spec has been replaced."""
     for write in get_objects(status, "history"):
         stage = _BY_RESULT.get(get_str(write, "result"), Stage.FAILED)
-        # A repair that fails does not take back the change before it.
-        if get_str(write, "commit") in commits and not (stage.is_failure and get_str(write, "trigger") == "Drift"):
+        # A repair or an undo that fails does not take back the change before it.
+        trigger = get_str(write, "trigger")
+        is_void = (stage.is_failure and trigger == "Drift") or (stage is Stage.FAILED and trigger == "Undo")
+        if get_str(write, "commit") in commits and not is_void:
             return _describe(stage, write) if stage.is_failure else _Finding(stage, at=get_str(write, "at"))
     halt = get_object(status, "grant", "halt")
     if get_str(halt, "commit") in commits:

@@ -35,7 +35,8 @@ class StateOrigin:
 
     def describe(self, *, is_first: bool) -> str:
         if self.trigger:
-            cause = {"Drift": "drift repaired", "SecretRotation": "secret changed"}.get(self.trigger, "applied")
+            causes = {"Drift": "drift repaired", "SecretRotation": "secret changed", "Undo": "undone"}
+            cause = causes.get(self.trigger, "applied")
             commit = f": commit {self.commit[:12]}" if self.commit else ""
             others = f"; also changed by {', '.join(self.users)}" if self.users else ""
             return cause + commit + (self.signer and f", {self.signer}") + others

@@ -21,27 +21,26 @@ written to, because every step would then rewrite the status of all the others.
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta
-from typing import Final, NamedTuple
+from datetime import timedelta
+from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import (
-    REASON_OPT_IN_MISSING,
     Grant,
-    GrantState,
     Halt,
     Outcome,
 )
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.config.model import (
-    HALTED_CHANGE,
+    BUSY_REASONS,
     LARGE_CHANGE,
     SETTLED_REASONS,
     SLOT_REASONS,
     ConfigState,
     Declaration,
     DeviceState,
+    GrantDecision,
     GrantReason,
 )
 from gitops_ctl.devices.config.plan.budgets import Budgets
@@ -49,20 +48,21 @@ from gitops_ctl.devices.config.plan.claims import KeyClaims
 from gitops_ctl.devices.config.plan.groups import Groups, is_under_way
 from gitops_ctl.devices.config.plan.halts import Halts, build_halt
 from gitops_ctl.devices.config.plan.messages import (
+    describe_blocker,
     describe_closed_window,
+    describe_halt,
     describe_missing_consents,
     describe_overdue,
-    format_consent,
+    describe_undo,
     format_retry,
 )
 from gitops_ctl.devices.config.plan.restore import decide_restore_state, describe_restore_hold
-from gitops_ctl.devices.config.plan.state import FleetState, holds_slot
+from gitops_ctl.devices.config.plan.state import START_TIMEOUT, FleetState, has_expired, holds_slot
+from gitops_ctl.devices.config.plan.undo import FleetUndo
 from gitops_ctl.devices.model.policy.evaluate import get_protection, get_risk_groups, matches_fleet
 
-START_TIMEOUT: Final = timedelta(minutes=10)
-"""A slot that the worker has not used within this time goes to another device."""
 UNPLANNED_TIMEOUT: Final = timedelta(seconds=30)
-"""The same for a device without a plan, whose worker may not be running.
+"""Like `START_TIMEOUT`, for a device without a plan, whose worker may not be running.
 
 It counts from the last success of the commit, because a worker that makes progress may have many slots in its queue.
 """
@@ -70,12 +70,6 @@ It counts from the last success of the commit, because a worker that makes progr
 _MESSAGE_LIMIT: Final = 1000
 _UNKNOWN_DEVICE: Final = DeviceState()
 _MEMBER_READY: Final = SLOT_REASONS | {GrantReason.NO_CHANGES, GrantReason.COMPLETED}
-
-
-class _Decision(NamedTuple):
-    state: GrantState
-    reason: str
-    message: str = ""
 
 
 @dataclass(slots=True)
@@ -107,7 +101,7 @@ class _Planner:
         self._claims = KeyClaims(self._configs, fleet.declarations)
         self._budgets = Budgets(fleet.policy)
         self._groups = Groups(self._configs)
-        self._decided: dict[NamespacedName, _Decision | None] = {}
+        self._decided: dict[NamespacedName, GrantDecision | None] = {}
         """Before any slot is given. None if the object only needs one, and no entry if its grant must stay."""
         self._admitted: set[NamespacedName] = set()
         self._waves: dict[str | None, _Wave] = {}
@@ -127,7 +121,9 @@ class _Planner:
             for config in self._configs
             if config.key in self._fleet.declarations and not _is_writing_under_grant(config)
         }
-        decisions: dict[NamespacedName, _Decision] = {}
+        undo = FleetUndo(self._fleet, self._configs, lambda commit: self._halts.get(commit) is not None)
+        self._decided |= undo.decide(self._decided)
+        decisions: dict[NamespacedName, GrantDecision] = {}
         queued: list[ConfigState] = []
         for config in self._configs:
             is_frozen = config.key not in self._decided
@@ -138,18 +134,26 @@ class _Planner:
                 queued.append(config)
             if config.is_writing or _has_slot(decision) or (is_frozen and holds_slot(config)):
                 self._occupy(config)
-        unplanned = {config.key: config for config in queued if config.plan is None and config.outcome is None}
-        for config in self._sort_queue([config for config in queued if config.key not in unplanned]):
-            decisions[config.key] = self._admit(config) if config.outcome is None else self._admit_again(config)
-        for config in sorted(unplanned.values(), key=self._rank):
-            decision = self._admit(config)
-            decisions[config.key] = decision if _has_slot(decision) else self._await_plan()
+        for config, decision in undo.ready:
+            if self._budgets.admit([(config.device, self._get_device(config).labels)]):
+                decisions[config.key] = decision
+        decisions |= self._admit_all(queued)
         grants = (
             (config, self._build_grant(config, decisions[config.key]))
             for config in self._configs
             if config.key in decisions
         )
         return {config.key: grant for config, grant in grants if grant != config.grant}
+
+    def _admit_all(self, queued: Sequence[ConfigState]) -> dict[NamespacedName, GrantDecision]:
+        decisions: dict[NamespacedName, GrantDecision] = {}
+        unplanned = {config.key: config for config in queued if config.plan is None and config.outcome is None}
+        for config in self._sort_queue([config for config in queued if config.key not in unplanned]):
+            decisions[config.key] = self._admit(config) if config.outcome is None else self._admit_again(config)
+        for config in sorted(unplanned.values(), key=self._rank):
+            decision = self._admit(config)
+            decisions[config.key] = decision if _has_slot(decision) else self._await_plan()
+        return decisions
 
     def _find_failed_commit(self, config: ConfigState) -> str | None:
         """Return the commit of the last write, if that failed and Git still declares the same spec."""
@@ -209,20 +213,22 @@ class _Planner:
         if config.grant is not None and config.grant.state == "Granted" and config.outcome is None:
             self._waves.setdefault(config.grant.commit, _Wave()).has_active_write = True
 
-    def _decide(self, config: ConfigState) -> _Decision | None:
+    def _decide(self, config: ConfigState) -> GrantDecision | None:
         """Decide everything that does not depend on a free slot; None if the object only needs one."""
         declaration = self._fleet.declarations[config.key]
         if problem := self._check_declaration(config, declaration):
             return problem
         if config.drift_policy == "pause":
-            return _Decision("ReadOnly", GrantReason.PAUSED, "driftPolicy is pause: the device is not contacted")
+            return GrantDecision("ReadOnly", GrantReason.PAUSED, "driftPolicy is pause: the device is not contacted")
         if problem := self._check_device(config):
             return problem
         if config.drift_policy != "revert":
-            return _Decision("ReadOnly", GrantReason.REPORT_ONLY, "driftPolicy is report: the device is not written to")
+            return GrantDecision(
+                "ReadOnly", GrantReason.REPORT_ONLY, "driftPolicy is report: the device is not written to"
+            )
         return self._check_restore(config, declaration) or self._decide_write(config, declaration)
 
-    def _decide_by_group(self, config: ConfigState) -> _Decision | None:
+    def _decide_by_group(self, config: ConfigState) -> GrantDecision | None:
         """A member gets or keeps a slot only while all the others can go too."""
         decision = self._decided[config.key]
         if config.group is None or (decision is not None and not _has_slot(decision)):
@@ -230,8 +236,8 @@ class _Planner:
         if not (message := self._groups.describe_wait(config, self._find_member_obstacle)):
             return decision
         if config.has_failed:
-            return _Decision("Granted", GrantReason.RETRY_ALLOWED, message)
-        return _Decision("Waiting", GrantReason.GROUP_PENDING, message)
+            return GrantDecision("Granted", GrantReason.RETRY_ALLOWED, message)
+        return GrantDecision("Waiting", GrantReason.GROUP_PENDING, message)
 
     def _find_member_obstacle(self, member: ConfigState) -> str:
         if member.key not in self._decided:
@@ -241,14 +247,14 @@ class _Planner:
             return ""
         return f"it failed; run {format_retry(member)}" if member.has_failed else decision.reason
 
-    def _check_restore(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+    def _check_restore(self, config: ConfigState, declaration: Declaration) -> GrantDecision | None:
         if config.plan is None or decide_restore_state(config, declaration) != "Held":
             return None  # without a plan a held object gets no slot, and so no write
-        if blocker := self._describe_blocker(config):
-            return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
-        return _Decision("Waiting", GrantReason.RESTORED, describe_restore_hold(config, declaration))
+        if blocker := describe_blocker(config, self._get_device(config)):
+            return GrantDecision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
+        return GrantDecision("Waiting", GrantReason.RESTORED, describe_restore_hold(config, declaration))
 
-    def _decide_write(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+    def _decide_write(self, config: ConfigState, declaration: Declaration) -> GrantDecision | None:
         if config.outcome is None:
             return self._decide_by_plan(config, declaration)
         decision = self._decide_by_outcome(config, config.outcome, declaration)
@@ -257,68 +263,59 @@ class _Planner:
         closed = self._fleet.get_window(config).closed
         return decision._replace(message=closed) if closed else self._decide_by_slot(config)
 
-    def _check_declaration(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+    def _check_declaration(self, config: ConfigState, declaration: Declaration) -> GrantDecision | None:
         if declaration.is_outdated and self._find_origin(config)[0] is not None:
-            return _Decision("Waiting", GrantReason.SUPERSEDED, f"Git has a newer spec: {declaration.problem}")
+            return GrantDecision("Waiting", GrantReason.SUPERSEDED, f"Git has a newer spec: {declaration.problem}")
         if declaration.problem:
-            return _Decision("Denied", GrantReason.NOT_DECLARED, declaration.problem)
+            return GrantDecision("Denied", GrantReason.NOT_DECLARED, declaration.problem)
         if config.key in self._claims.conflicts:
-            return _Decision("Waiting", GrantReason.CONFLICT, self._claims.conflicts[config.key])
+            return GrantDecision("Waiting", GrantReason.CONFLICT, self._claims.conflicts[config.key])
         return None
 
-    def _check_device(self, config: ConfigState) -> _Decision | None:
+    def _check_device(self, config: ConfigState) -> GrantDecision | None:
         device, policy = self._fleet.devices.get(config.device), self._fleet.policy
         if device is None:
-            return _Decision("Waiting", GrantReason.DEVICE_NOT_FOUND, f"CiscoDevice {config.device} does not exist")
+            return GrantDecision("Waiting", GrantReason.DEVICE_NOT_FOUND, f"CiscoDevice {config.device} does not exist")
         if policy is not None and not matches_fleet(policy, device.labels):
             message = f"the labels of CiscoDevice {config.device} do not match the fleet policy's fleetSelector"
-            return _Decision("Waiting", GrantReason.DEVICE_NOT_MANAGED, message)
+            return GrantDecision("Waiting", GrantReason.DEVICE_NOT_MANAGED, message)
         declared = self._fleet.declarations[config.key].device_access
         if declared and device.access not in declared and config.drift_policy == "revert":
             message = f"the identity, address or credentials of CiscoDevice {config.device} differ from those in Git"
-            return _Decision("Waiting", GrantReason.DEVICE_DIFFERS, message)
+            return GrantDecision("Waiting", GrantReason.DEVICE_DIFFERS, message)
         return None
 
-    def _decide_by_outcome(self, config: ConfigState, outcome: Outcome, declaration: Declaration) -> _Decision:
+    def _decide_by_outcome(self, config: ConfigState, outcome: Outcome, declaration: Declaration) -> GrantDecision:
         wave = self._get_wave(config)
-        consent = "" if self._describe_blocker(config) else describe_missing_consents(config, declaration)
-        note = consent or self._groups.describe_split(config)
+        consent = (
+            "" if describe_blocker(config, self._get_device(config)) else describe_missing_consents(config, declaration)
+        )
+        note = consent or describe_undo(config) or self._groups.describe_split(config)
         if config.is_settled:
-            return _Decision("Granted", GrantReason.COMPLETED, note)
+            return GrantDecision("Granted", GrantReason.COMPLETED, note)
         if outcome.result == "Blocked":
             message = f"{outcome.reason}: {outcome.message}"
-            return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, f"{consent}; {message}" if consent else message)
+            return GrantDecision("Waiting", GrantReason.DEVICE_BLOCKED, f"{consent}; {message}" if consent else message)
         # A failure can precede any grant (invalid data). If a whole wave fails that way, only one device may retry.
         halt = self._find_halt(config, declaration)
         if halt is None or _is_granted(config) or wave.retried is config:
-            return _Decision("Granted", GrantReason.RETRY_ALLOWED, note or f"to try again, run {format_retry(config)}")
+            return GrantDecision(
+                "Granted", GrantReason.RETRY_ALLOWED, note or f"to try again, run {format_retry(config)}"
+            )
         return self._describe_halt(halt, config, declaration)
-
-    def _describe_blocker(self, config: ConfigState) -> str:
-        """Return what would refuse the plan even with its consents, which are not asked for until it is gone."""
-        is_opted_in = self._get_device(config).allows_unconfirmed_writes
-        blockers = config.plan.blockers or () if config.plan else ()
-        found = (item for item in blockers if not (is_opted_in and item.reason == REASON_OPT_IN_MISSING))
-        return next((f"{item.reason}: {item.message}" for item in found), "")
 
     def _find_halt(self, config: ConfigState, declaration: Declaration) -> Halt | None:
         """Return the halt of the object's commit, unless a consent lets the object through."""
         halt = self._halts.get(self._find_origin(config)[0])
         return halt if halt is not None and halt.digest != declaration.allowed_halt else None
 
-    def _describe_halt(self, halt: Halt, config: ConfigState, declaration: Declaration) -> _Decision:
-        result = "rolled back" if halt.result == "RolledBack" else "failed"
-        retried = self._get_wave(config).retried
-        retry = f", or retry with {format_retry(retried)}" if retried is not None else ""
-        message = (
-            f"IOSXEConfig {halt.config} {result} on this commit ({halt.reason}); commit a fix or a revert for this "
-            f"device too{retry}. To write it as it is, {format_consent(HALTED_CHANGE, halt.digest, config, declaration)}"
-        )
-        return _Decision("Halted", GrantReason.COMMIT_FAILED, message)
+    def _describe_halt(self, halt: Halt, config: ConfigState, declaration: Declaration) -> GrantDecision:
+        message = describe_halt(halt, config, declaration, self._get_wave(config).retried)
+        return GrantDecision("Halted", GrantReason.COMMIT_FAILED, message)
 
-    def _decide_by_plan(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+    def _decide_by_plan(self, config: ConfigState, declaration: Declaration) -> GrantDecision | None:
         if config.plan is not None and config.plan.counts.total == 0:
-            return _Decision("Granted", GrantReason.NO_CHANGES)
+            return GrantDecision("Granted", GrantReason.NO_CHANGES)
         # The device that failed may always try again, for example after its object was created anew. So may its group.
         halt = self._find_halt(config, declaration)
         if halt is not None and halt.config != str(config.key) and not self._groups.is_retried(config, halt.config):
@@ -337,36 +334,38 @@ class _Planner:
         if grant is None or grant.reason not in SLOT_REASONS:
             return grant is None
         since = max(grant.since or "", self._get_wave(config).progressed_at)
-        return not _has_expired(since, self._fleet.now, UNPLANNED_TIMEOUT)
+        return not has_expired(since, self._fleet.now, UNPLANNED_TIMEOUT)
 
-    def _await_plan(self) -> _Decision:
+    def _await_plan(self) -> GrantDecision:
         hint = "" if self._fleet.policy is not None else "; workers are started once there is a valid fleet policy"
-        return _Decision(
+        return GrantDecision(
             "Waiting", GrantReason.PLAN_PENDING, f"waiting for the network worker to read the device{hint}"
         )
 
-    def _find_obstacle(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
-        if blocker := self._describe_blocker(config):
-            return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
+    def _find_obstacle(self, config: ConfigState, declaration: Declaration) -> GrantDecision | None:
+        if blocker := describe_blocker(config, self._get_device(config)):
+            return GrantDecision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
         if consent := describe_missing_consents(config, declaration):
-            return _Decision("Waiting", GrantReason.CONSENT_REQUIRED, consent)
+            return GrantDecision("Waiting", GrantReason.CONSENT_REQUIRED, consent)
         if closed := self._fleet.get_window(config).closed:
-            return _Decision("Waiting", GrantReason.WINDOW_CLOSED, describe_closed_window(closed, config, declaration))
+            return GrantDecision(
+                "Waiting", GrantReason.WINDOW_CLOSED, describe_closed_window(closed, config, declaration)
+            )
         if self._get_device(config).is_upgrading:
-            return _Decision("Waiting", GrantReason.UPGRADE_IN_PROGRESS, "a software rollout holds the device")
+            return GrantDecision("Waiting", GrantReason.UPGRADE_IN_PROGRESS, "a software rollout holds the device")
         return None
 
-    def _decide_by_slot(self, config: ConfigState) -> _Decision | None:
+    def _decide_by_slot(self, config: ConfigState) -> GrantDecision | None:
         grant = config.current_grant
         if grant is None:
             return None
-        if grant.reason in SLOT_REASONS and not _has_expired(grant.since, self._fleet.now, START_TIMEOUT):
-            return _Decision("Granted", grant.reason, grant.message)
+        if grant.reason in SLOT_REASONS and not has_expired(grant.since, self._fleet.now, START_TIMEOUT):
+            return GrantDecision("Granted", grant.reason, grant.message)
         if grant.reason in SLOT_REASONS or (
             grant.reason == GrantReason.NOT_STARTED and not config.is_checked_since_grant
         ):
             message = "the network worker did not start the granted write; other devices go first until it responds"
-            return _Decision("Waiting", GrantReason.NOT_STARTED, message)
+            return GrantDecision("Waiting", GrantReason.NOT_STARTED, message)
         return None
 
     def _is_proven(self, config: ConfigState) -> bool:
@@ -400,26 +399,28 @@ class _Planner:
         risk_groups = len(get_risk_groups(policy, labels)) if policy is not None else 0
         return self._is_proven(config), is_protected, risk_groups
 
-    def _admit(self, config: ConfigState) -> _Decision:
+    def _admit(self, config: ConfigState) -> GrantDecision:
         wave, is_proven = self._get_wave(config), self._is_proven(config)
         is_joining = config.key in self._admitted or self._groups.has_started(config)
         if not is_proven and wave.has_active_write and not is_joining:
             message = "waiting for the first device of this commit to succeed"
-            return _Decision("Waiting", GrantReason.CANARY_PENDING, message + self._overdue_note)
+            return GrantDecision("Waiting", GrantReason.CANARY_PENDING, message + self._overdue_note)
         if shortage := self._take_slot(config):
-            return _Decision("Waiting", GrantReason.BUDGET_EXHAUSTED, shortage)
+            return GrantDecision("Waiting", GrantReason.BUDGET_EXHAUSTED, shortage)
         wave.has_active_write = True
         if is_proven:
-            return _Decision("Granted", GrantReason.ADMITTED, "the canary succeeded, and the budgets have capacity")
-        return _Decision("Granted", GrantReason.CANARY, "this device goes first; the others of its commit wait for it")
+            return GrantDecision("Granted", GrantReason.ADMITTED, "the canary succeeded, and the budgets have capacity")
+        return GrantDecision(
+            "Granted", GrantReason.CANARY, "this device goes first; the others of its commit wait for it"
+        )
 
-    def _admit_again(self, config: ConfigState) -> _Decision:
+    def _admit_again(self, config: ConfigState) -> GrantDecision:
         """Admit a repair or a retry. Without a slot it stays Granted, so that the worker keeps asking."""
         if shortage := self._take_slot(config):
-            return _Decision(
+            return GrantDecision(
                 "Granted", GrantReason.COMPLETED if config.is_settled else GrantReason.RETRY_ALLOWED, shortage
             )
-        return _Decision(
+        return GrantDecision(
             "Granted", GrantReason.REPAIR if config.is_settled else GrantReason.RETRY, "the budgets have capacity"
         )
 
@@ -440,7 +441,7 @@ class _Planner:
         )
         return f"waiting for {what}; the limits are {limits}{self._overdue_note}"
 
-    def _build_grant(self, config: ConfigState, decision: _Decision) -> Grant:
+    def _build_grant(self, config: ConfigState, decision: GrantDecision) -> Grant:
         declaration, stored = self._fleet.declarations[config.key], config.current_grant
         commit, signer = self._find_origin(config)
         # `since` times a slot and a worker's silence, so it restarts when either begins.
@@ -471,8 +472,8 @@ class _Planner:
         )
 
 
-def _has_slot(decision: _Decision | None) -> bool:
-    return decision is not None and decision.reason in SLOT_REASONS
+def _has_slot(decision: GrantDecision | None) -> bool:
+    return decision is not None and decision.reason in BUSY_REASONS
 
 
 def _is_granted(config: ConfigState) -> bool:
@@ -481,8 +482,5 @@ def _is_granted(config: ConfigState) -> bool:
 
 def _is_writing_under_grant(config: ConfigState) -> bool:
     """A grant is never changed during its write, even if the spec is: the write has to end in a known state first."""
-    return config.is_writing and config.grant is not None and config.grant.state == "Granted"
-
-
-def _has_expired(since: str | None, now: datetime, timeout: timedelta) -> bool:
-    return now - from_rfc3339(since) >= timeout if since else False
+    grant = config.grant
+    return config.is_writing and grant is not None and (grant.state == "Granted" or grant.reason == GrantReason.UNDO)

@@ -4,9 +4,9 @@ import shlex
 from collections.abc import Collection
 from typing import Final
 
-from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING, ConsentType, Halt, PublishedPlan
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.model import HALTED_CHANGE, ConfigState, Declaration, get_rollback_advice
+from gitops_ctl.devices.config.model import HALTED_CHANGE, ConfigState, Declaration, DeviceState, get_rollback_advice
 
 _CONSENT_COMMANDS: Final = {
     "MassRemoval": "mass-removal",
@@ -41,6 +41,36 @@ def format_consent(consent: str, digest: str, config: ConfigState, declaration: 
     void = declaration.void_consents.get(consent)
     note = f" (the consent in Git does not count: {void})" if void else ""
     return f"run `{command} --name {config.key.name}` and sign the change{note}"
+
+
+def describe_blocker(config: ConfigState, device: DeviceState) -> str:
+    """Return what would refuse the plan even with its consents, which are not asked for until it is gone."""
+    blockers = config.plan.blockers or () if config.plan else ()
+    found = (
+        item for item in blockers if not (device.allows_unconfirmed_writes and item.reason == REASON_OPT_IN_MISSING)
+    )
+    return next((f"{item.reason}: {item.message}" for item in found), "")
+
+
+def describe_halt(halt: Halt, config: ConfigState, declaration: Declaration, retried: ConfigState | None) -> str:
+    """Say which failure stops an object, and the ways on."""
+    result = "rolled back" if halt.result == "RolledBack" else "failed"
+    undone = ", so this device went back" if config.undo is not None and config.undo.result == "Undone" else ""
+    retry = f", or retry with {format_retry(retried)}" if retried is not None else ""
+    return (
+        f"IOSXEConfig {halt.config} {result} on this commit ({halt.reason}){undone}; commit a fix or a revert for this "
+        f"device too{retry}. To write it as it is, {format_consent(HALTED_CHANGE, halt.digest, config, declaration)}"
+    )
+
+
+def describe_undo(config: ConfigState) -> str:
+    """Say why a device still has a commit that it was to take back; "" if it was not."""
+    is_kept = config.undo is not None and config.undo.result != "Undone"
+    return (
+        f"the commit failed elsewhere, and was not taken back here: {config.undo.message}"
+        if config.undo and is_kept
+        else ""
+    )
 
 
 def describe_closed_window(closed: str, config: ConfigState, declaration: Declaration) -> str:

@@ -2,13 +2,14 @@
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.model import (
-    SLOT_REASONS,
+    BUSY_REASONS,
     ConfigState,
     Declaration,
     DeviceState,
@@ -17,7 +18,11 @@ from gitops_ctl.devices.config.model import (
 )
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 
-_WAITS_FOR_UPGRADES: Final = frozenset({GrantReason.BUDGET_EXHAUSTED, GrantReason.UPGRADE_IN_PROGRESS})
+START_TIMEOUT: Final = timedelta(minutes=10)
+"""A slot that the worker has not used within this time goes to another device."""
+_WAITS_FOR_UPGRADES: Final = frozenset(
+    {GrantReason.BUDGET_EXHAUSTED, GrantReason.UPGRADE_IN_PROGRESS, GrantReason.UNDO_PENDING}
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -40,9 +45,9 @@ class FleetState:
     deleted: Collection[Halt] = ()
     windows: Mapping[NamespacedName, WriteWindow] = field(default_factory=dict)
 
-    def get_window(self, config: ConfigState) -> WriteWindow:
-        """A consent is for writing one spec, and not for repairing it ever after."""
-        is_allowed = self.declarations[config.key].ignores_window and not config.is_settled
+    def get_window(self, config: ConfigState, *, is_undo: bool = False) -> WriteWindow:
+        """A consent is for writing one spec and taking it back, and not for repairing it ever after."""
+        is_allowed = self.declarations[config.key].ignores_window and (is_undo or not config.is_settled)
         return WriteWindow() if is_allowed else self.windows.get(config.key, WriteWindow())
 
 
@@ -57,7 +62,7 @@ def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Gra
         if config.key in fleet.declarations:
             stored = config.current_grant
             reasons = [grant.reason for grant in (stored, grants.get(config.key)) if grant is not None]
-            if not SLOT_REASONS.isdisjoint(reasons):
+            if not BUSY_REASONS.isdisjoint(reasons):
                 reserved.add(config.device)
             elif config.wants_slot or not _WAITS_FOR_UPGRADES.isdisjoint(reasons[-1:]):
                 is_waiting = True
@@ -66,5 +71,12 @@ def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Gra
 
 def holds_slot(config: ConfigState) -> bool:
     """Return True if the object's device is being written to, or has been granted a write that is still to come."""
-    grant, is_due = config.current_grant, config.outcome is None or config.wants_slot
-    return config.is_writing or (grant is not None and grant.reason in SLOT_REASONS and is_due)
+    grant = config.current_grant
+    if config.is_writing or grant is None or grant.reason not in BUSY_REASONS:
+        return config.is_writing
+    return config.undo is None if grant.reason == GrantReason.UNDO else config.outcome is None or config.wants_slot
+
+
+def has_expired(since: str | None, now: datetime, timeout: timedelta) -> bool:
+    """Return True if a grant has been in its state for at least `timeout`."""
+    return now - from_rfc3339(since) >= timeout if since else False

@@ -8,12 +8,34 @@ from gitops_ctl.devices.config.worker.transaction.model import CliBlock, Prepare
 from gitops_ctl.devices.config.worker.unverified import describe_unverified, is_accepted
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.model import Payload
-from gitops_ctl.devices.yang.plan.model import Change, Plan
+from gitops_ctl.devices.yang.plan.model import Change, EditNode, Plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.plan.review import WriteReview
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tree import ConfigNode
+
+
+class WayBack:
+    """The edits that take one plan's write back."""
+
+    def __init__(self, driver: ConfigDriver, plan: Plan, profile: DeviceProfile) -> None:
+        self._plan = plan
+        # Older nodes are sent as the device showed them.
+        self._parse = partial(
+            driver.parse, mask=plan.desired.mask, profile=replace(profile, release=profile.model_release)
+        )
+
+    def plan(self, before: Payload | None, now: Payload | None) -> EditNode:
+        """Return the edit from `now` to `before`, which also removes what the plan wrote and no read shows."""
+        plan = self._plan
+        assume = plan.desired.schema.rules.assume_written
+        old = assume(self._parse(before), plan.previous_ownership, plan.desired)
+        return plan_reverse(old, assume(self._parse(now), plan.ownership, plan.desired), plan.edit)
+
+    def compare(self, before: Payload | None, now: Payload | None) -> EditNode:
+        """Return the edit for the differences that two reads show."""
+        return plan_reverse(self._parse(before), self._parse(now), self._plan.edit)
 
 
 class PlanSteps:
@@ -36,10 +58,7 @@ class PlanSteps:
         self._driver = driver
         self._plan = plan
         self._parse = parse or partial(driver.parse, mask=plan.desired.mask, profile=profile)
-        # The way back sends older nodes as the device showed them.
-        self._parse_as_shown = partial(
-            driver.parse, mask=plan.desired.mask, profile=replace(profile, release=profile.model_release)
-        )
+        self._way_back = WayBack(driver, plan, profile)
         self._is_repair = is_repair
         self._stages = driver.split_edit(plan.edit)
         self._review = WriteReview(plan, profile, lambda change: is_accepted(change, accepted), is_repair=is_repair)
@@ -92,8 +111,5 @@ class PlanSteps:
         return self._review.is_applied(self._parse(payload))
 
     def _build_reverse(self, before: Payload | None, now: Payload | None) -> Payload | None:
-        plan = self._plan
-        assume = plan.desired.schema.rules.assume_written
-        old = assume(self._parse_as_shown(before), plan.previous_ownership, plan.desired)
-        edit = plan_reverse(old, assume(self._parse_as_shown(now), plan.ownership, plan.desired), plan.edit)
+        edit = self._way_back.plan(before, now)
         return self._driver.build_edit(edit) if edit.children else None

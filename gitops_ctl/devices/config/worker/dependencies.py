@@ -1,5 +1,6 @@
 """Clients and callbacks of the configuration worker."""
 
+import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from datetime import datetime
@@ -8,7 +9,9 @@ from typing import Protocol
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.config.history.model import HistoryEntry, StateOrigin
+from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.step_files import StepFiles
+from gitops_ctl.devices.config.worker.undo import UndoFiles
 from gitops_ctl.devices.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.kube.runtime.events import EventRecorder
 
@@ -61,6 +64,7 @@ class ConfigWorkerDependencies:
     netconf: NetconfClient
     events: EventRecorder
     steps: StepFiles
+    undo_files: UndoFiles
     load_mask_key: Callable[[], bytes]
     observe_write: Callable[[str, str, float], None] = lambda _trigger, _result, _seconds: None
     copy_mask_key: Callable[[], Awaitable[None]] | None = None
@@ -70,3 +74,12 @@ class ConfigWorkerDependencies:
     def worker(self) -> NetworkWorkerDependencies:
         """The network worker's clients and settings."""
         return self.devices.deps
+
+    async def fetch_mask_key(self) -> bytes:
+        """Return the key for the fingerprints of secrets; raises ConfigBlocked."""
+        try:
+            if self.copy_mask_key is not None:
+                await self.copy_mask_key()
+            return await asyncio.to_thread(self.load_mask_key)
+        except OSError as error:
+            raise ConfigBlocked("VolumeUnusable", f"the worker cannot keep its key on its volume: {error}") from None

@@ -11,6 +11,7 @@ from gitops_ctl.devices.config.worker.status import describe_loss
 from gitops_ctl.kube.runtime.events import EventKind
 
 _SUCCESS_REASONS: Final = {"Change": "Applied", "Drift": "DriftRepaired", "SecretRotation": "SecretRotated"}
+_UNDO_REASONS: Final = {"Undone": "Undone", "Skipped": "UndoSkipped", "Failed": "UndoFailed"}
 # Access to a new Secret always lags a moment behind the spec that names it.
 _PROGRESS_REASONS: Final = frozenset(
     {"Progressing", "Saving", "Verifying", "GrantPending", "SlotPending", "SecretForbidden"}
@@ -28,6 +29,9 @@ class ConfigEvent:
 
 def list_events(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> Iterator[ConfigEvent]:
     """Yield the Events that describe the step from `old` to `new`."""
+    if new.undo is not None and new.undo != old.undo:
+        yield ConfigEvent("Warning", _UNDO_REASONS[new.undo.result], new.undo.message)
+        return
     if new.history and new.history != old.history:
         yield _describe_write(new.history[0], new)
         return

@@ -7,7 +7,7 @@ import msgspec
 
 from gitops_ctl.api.cisco.iosxe_config_status import Phase
 
-Trigger = Literal["Change", "Drift", "SecretRotation"]
+Trigger = Literal["Change", "Drift", "SecretRotation", "Undo"]
 
 DEVICE_RETRY_S: Final = (2.0, 300.0)
 CLUSTER_RETRY_S: Final = (2.0, 15.0)

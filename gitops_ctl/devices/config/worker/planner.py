@@ -27,13 +27,14 @@ from gitops_ctl.devices.config.worker.blockers import (
     find_write_blocker,
     list_secret_blockers,
 )
-from gitops_ctl.devices.config.worker.change_steps import PlanSteps
+from gitops_ctl.devices.config.worker.change_steps import PlanSteps, WayBack
 from gitops_ctl.devices.config.worker.cli_blocks import list_unsent_blocks
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.plan_memo import PlanMemo, PlanSummary
 from gitops_ctl.devices.config.worker.secret_refs import SecretValues
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import CliBlock, PreparedChange, RunningConfig
+from gitops_ctl.devices.config.worker.undo import UndoRecord, UndoSteps
 from gitops_ctl.devices.config.worker.unverified import is_accepted
 from gitops_ctl.devices.drivers.base import ManagementPath
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
@@ -225,6 +226,17 @@ class ConfigPlanner:
             return PreparedWrite(
                 comparison, steps, steps.prepare(comparison.cli), _encode_within_limit(steps.pending_ownership)
             )
+
+        return await self._run(prepare)
+
+    async def prepare_undo(self, record: UndoRecord) -> UndoSteps:
+        """Make the plan of a confirmed write once more, for its way back."""
+
+        def prepare() -> UndoSteps:
+            before = self._driver.decode(record.before) if record.before else None
+            moved = self._store.sibling_keys - self._store.inline.keys()
+            plan = self._plan(before, release_keys(self._profile.dialect.read_ownership(record.ownership), moved))
+            return UndoSteps(self._driver, WayBack(self._driver, plan, self._profile), before)
 
         return await self._run(prepare)
 

@@ -8,8 +8,8 @@ import asyncio
 from collections.abc import AsyncIterator, Callable
 from concurrent.futures import Executor
 from contextlib import ExitStack, asynccontextmanager, closing, suppress
-from dataclasses import dataclass, field
-from typing import Final, NamedTuple
+from dataclasses import dataclass
+from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, PublishedPlan
 from gitops_ctl.core.backoff import compute_backoff_s
@@ -29,12 +29,11 @@ from gitops_ctl.devices.config.worker.decision import (
     DecisionInputs,
     decide,
     describe_failure,
-    describe_grant,
     find_failure,
     read_opt_in,
 )
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
-from gitops_ctl.devices.config.worker.device_access import ChassisCheck, DeviceAccess, access_device
+from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
 from gitops_ctl.devices.config.worker.device_profile import format_profile, get_profile, observe_device
 from gitops_ctl.devices.config.worker.model import (
     CLUSTER_RETRY_S,
@@ -45,14 +44,15 @@ from gitops_ctl.devices.config.worker.model import (
     WriteRecord,
     decode_record,
 )
-from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.plan_memo import PlanMemo
 from gitops_ctl.devices.config.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.recorder import HistoryRecorder
+from gitops_ctl.devices.config.worker.schedule import ConfigSchedule, ScheduleInputs, keeps_waiting
 from gitops_ctl.devices.config.worker.secret_refs import read_secret_values
 from gitops_ctl.devices.config.worker.store import ConfigStore
 from gitops_ctl.devices.config.worker.transaction.model import decode_attempt
+from gitops_ctl.devices.config.worker.undo import UndoImpossible, UndoRecord, is_undo_due
 from gitops_ctl.devices.config.worker.writer import DeviceWriter, PlanOutdated, encode_filter
 from gitops_ctl.devices.yang.profile import DeviceProfile
 
@@ -64,40 +64,6 @@ MAX_CONCURRENT_CHECKS: Final = 16
 That part takes most of the CPU, so a busy worker or API server slows down new writes, and not those under a timer.
 """
 _STARTUP_POLL_S: Final = 0.5
-
-
-class _Inputs(NamedTuple):
-    """What the last reconcile saw. A change of any of them makes the next one due."""
-
-    uid: str
-    generation: int
-    request: str
-    sibling_keys: frozenset[str]
-    login_changes: int
-    outside_changes: int
-
-
-@dataclass(slots=True)
-class _Schedule:
-    """When an object's device is contacted next. It is kept in memory only; a restart checks every device once.
-
-    Attributes:
-        awaits_grant: the last reconcile could not go on without another grant.
-        lacks_rollback, opt_in: the last plan needs the device's opt-in, and what the grant said about it then.
-        unusable_secrets: the state of the Secrets that blocked the last plan, and the time of the next comparison.
-        open_check: the check that is to report on the last write, and the earliest time for that.
-    """
-
-    inputs: _Inputs
-    due_s: float = 0.0
-    failures: int = 0
-    awaits_grant: bool = False
-    lacks_rollback: bool = False
-    opt_in: bool | None = None
-    unusable_secrets: tuple[object, float] = (None, 0.0)
-    open_check: tuple[NetworkCheck, float] | None = None
-    chassis: ChassisCheck = field(default_factory=ChassisCheck)
-    memo: PlanMemo = field(default_factory=PlanMemo)
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,7 +94,7 @@ class ConfigReconciler:
         self._stopped = stopped
         self._executor = executor
         self._checks = asyncio.Semaphore(MAX_CONCURRENT_CHECKS)
-        self._schedules: dict[NamespacedName, _Schedule] = {}
+        self._schedules: dict[NamespacedName, ConfigSchedule] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Reconcile one object and return the seconds until its next check."""
@@ -148,6 +114,7 @@ class ConfigReconciler:
             self._schedules.pop(key, None)
             self._reader.forget(key)
             self._deps.steps.remove(key.name)
+            self._deps.undo_files.remove(key.name)
             return None
         with closing(ConfigStore(self._deps, self._reader, obj, on_attempt=on_attempt)) as store:
             return await self._reconcile(key, store)
@@ -157,34 +124,22 @@ class ConfigReconciler:
         context = self._deps.devices.find_context(NamespacedName(key.namespace, store.spec.device_ref.name))
         login_changes = context.login_changes if context else 0
         changes = self._recorder.count_changes(store.spec.device_ref.name) if self._recorder else 0
-        inputs = _Inputs(store.uid, store.generation, store.request, store.sibling_keys, login_changes, changes)
+        is_due = is_undo_due(store.status, store.generation)
+        inputs = ScheduleInputs(
+            store.uid, store.generation, store.request, store.sibling_keys, login_changes, changes, is_due
+        )
         schedule = self._schedules.get(key)
         if schedule is None or schedule.inputs != inputs:
             is_same_spec = schedule is not None and schedule.inputs[:2] == inputs[:2]
             open_check = schedule.open_check if schedule is not None and is_same_spec else None
-            schedule = self._schedules[key] = _Schedule(inputs, open_check=open_check)
-        if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):
+            schedule = self._schedules[key] = ConfigSchedule(inputs, open_check=open_check)
+        if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await keeps_waiting(store, schedule):
             return left_s
         schedule.due_s, schedule.awaits_grant, schedule.lacks_rollback = 0.0, False, False
         run = _Reconcile(self._deps, store, schedule, self._executor, self._recorder)
         delay_s = await run.run()
         schedule.due_s = client.clock.boot_s() + (delay_s or 0.0)
         return delay_s
-
-
-async def _keeps_waiting(store: ConfigStore, schedule: _Schedule) -> bool:
-    """Handle a changed grant without reading the device, unless the grant may now let a write through."""
-    grant = store.status.grant
-    if schedule.lacks_rollback and schedule.opt_in != read_opt_in(grant, store.generation):
-        schedule.unusable_secrets = (None, 0.0)
-        return False
-    if not schedule.awaits_grant:
-        return True
-    if grant is not None and grant.permits_write(store.generation):
-        return False
-    if store.status.phase == "Pending":
-        await store.update(store.apply_readiness(store.status, describe_grant(grant, store.generation)))
-    return True
 
 
 class _Reconcile:
@@ -194,7 +149,7 @@ class _Reconcile:
         self,
         deps: ConfigWorkerDependencies,
         store: ConfigStore,
-        schedule: _Schedule,
+        schedule: ConfigSchedule,
         executor: Executor,
         recorder: HistoryRecorder | None,
     ) -> None:
@@ -210,12 +165,11 @@ class _Reconcile:
     async def run(self) -> float | None:
         store = self._store
         try:
-            if attempt := store.read_attempt():
-                return await self._recover(attempt)
-            if store.spec.drift_policy == "pause":
-                await store.report(store.status.model_copy(update={"plan": None}), PAUSED)
-                return None
-            return await self._check_if_due(await self._create_planner(self._schedule.memo))
+            return await self._act()
+        except UndoImpossible as error:
+            now = self._worker.clock.wall()
+            await store.update(statuses.set_undo_result(store.status, store.generation, "Skipped", str(error), now))
+            return 0.0
         except PlanOutdated:
             await store.update(store.status)
             return self._back_off(*DEVICE_RETRY_S)
@@ -226,6 +180,17 @@ class _Reconcile:
         except InvalidSpec as invalid:
             await self._report_unsent("Failed", Readiness("Failed", INVALID_REASON, str(invalid), "Stalled"))
             return self._draw_interval()
+
+    async def _act(self) -> float | None:
+        store = self._store
+        if attempt := store.read_attempt():
+            return await self._recover(attempt)
+        if store.spec.drift_policy == "pause":
+            await store.report(store.status.model_copy(update={"plan": None}), PAUSED)
+            return None
+        if is_undo_due(store.status, store.generation) and not self._worker.read_only:
+            return await self._undo()
+        return await self._check_if_due(await self._create_planner(self._schedule.memo))
 
     async def _recover(self, attempt: str) -> float:
         """Finish a write that was interrupted. This comes before anything else, also for a paused object."""
@@ -244,12 +209,33 @@ class _Reconcile:
                 candidate = await self._create_planner()
                 await candidate.render(get_profile(self._store.status))
                 planner = None if candidate.unread_secrets else candidate
+        is_undo, key = record.trigger == "Undo", await self._deps.fetch_mask_key()
+        undone = await self._read_undo_record(record.generation, key) if is_undo else None
         async with access_device(self._deps, self._device_key) as device, self._record_result(device, record):
-            secrets = planner.mask.values if planner else ()
-            writer = DeviceWriter(self._store, device, record, mask_key=await self._load_key(), secrets=secrets)
-            delay_s = await writer.recover(planner.has_desired_state if planner else None)
+            writer = DeviceWriter(
+                self._store, device, record, mask_key=key, secrets=planner.mask.values if planner else ()
+            )
+            delay_s = await writer.recover(planner.has_desired_state if planner and not is_undo else None, undone)
             await self._store.update(self._store.status)
             return delay_s
+
+    async def _undo(self) -> float:
+        store, planner = self._store, await self._create_planner()
+        if (undone := await self._read_undo_record(store.generation, planner.mask_key)) is None:
+            raise UndoImpossible("the change had CLI blocks, or the worker was restarted during it or lost its volume")
+        for blocker in planner.unread_secrets.values():
+            raise ConfigBlocked(blocker.reason, blocker.message, retry_s=CLUSTER_RETRY_S)
+        await planner.render(get_profile(store.status))
+        steps, record = await planner.prepare_undo(undone), undone.build_write()
+        async with access_device(self._deps, self._device_key) as device, self._record_result(device, record):
+            writer = DeviceWriter(store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
+            delay_s = await writer.undo(undone, steps)
+            await store.update(store.status)
+            return delay_s
+
+    async def _read_undo_record(self, generation: int, key: bytes) -> UndoRecord | None:
+        store = self._store
+        return await asyncio.to_thread(self._deps.undo_files.read, store.key.name, generation, uid=store.uid, key=key)
 
     async def _check_if_due(self, planner: ConfigPlanner) -> float:
         secrets, compare_at_s = self._schedule.unusable_secrets
@@ -287,7 +273,11 @@ class _Reconcile:
         try:
             yield
         finally:
-            is_applied = any(item.result == "Applied" for item in store.status.history if item not in earlier)
+            is_applied = any(
+                item.result == "Applied" or item.reason == "Undone"
+                for item in store.status.history
+                if item not in earlier
+            )
             if recorder is not None and (is_applied or store.status.attempt):
                 recorder.note_write(self._device_key.name, record)
         if recorder is not None and not store.status.attempt:
@@ -412,18 +402,10 @@ class _Reconcile:
         return ConfigPlanner(
             self._store,
             secrets,
-            mask_key=await self._load_key(),
+            mask_key=await self._deps.fetch_mask_key(),
             executor=self._executor,
             memo=memo,
         )
-
-    async def _load_key(self) -> bytes:
-        try:
-            if self._deps.copy_mask_key is not None:
-                await self._deps.copy_mask_key()
-            return await asyncio.to_thread(self._deps.load_mask_key)
-        except OSError as error:
-            raise ConfigBlocked("VolumeUnusable", f"the worker cannot keep its key on its volume: {error}") from None
 
     async def _build_record(
         self, planner: ConfigPlanner, plan: PublishedPlan, trigger: Trigger, stored_filter: str

@@ -198,8 +198,7 @@ class HistoryRecorder:
         self, device: DeviceAccess, get_users: Callable[[], set[str]], write: WriteRecord | None
     ) -> HistoryEntry | None:
         """A notification that arrives during the read may be for this state or the next, so both name its user."""
-        if self._deps.copy_mask_key is not None:
-            await self._deps.copy_mask_key()
+        key = await self._deps.fetch_mask_key()
         running = await device.read(device.driver.select_all())
         if running.payload is None:
             return None
@@ -213,7 +212,7 @@ class HistoryRecorder:
         )
 
         def store() -> HistoryEntry | None:
-            mask, profile = SecretMask(self._deps.load_mask_key()), build_profile(origin.release, origin.platform)
+            mask, profile = SecretMask(key), build_profile(origin.release, origin.platform)
             for secret in device.endpoint.login.secrets:
                 mask.remember(secret)
             content = device.driver.format_masked(running.payload, mask, profile)

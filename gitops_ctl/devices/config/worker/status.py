@@ -23,7 +23,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     OutcomeResult,
     ResendCause,
 )
-from gitops_ctl.api.cisco.network_checks import NetworkCheckResult
+from gitops_ctl.api.cisco.network_checks import NetworkCheckResult, UndoStatus
 from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.conditions import Condition, format_list, merge_conditions, truncate
@@ -35,6 +35,8 @@ from gitops_ctl.devices.config.worker.decision import find_failure, is_settled
 from gitops_ctl.devices.config.worker.model import Readiness, WriteRecord
 from gitops_ctl.devices.config.worker.transaction import model
 from gitops_ctl.devices.config.worker.transaction.model import TransactionReason, TransactionResult
+from gitops_ctl.devices.config.worker.transaction.steps import RESTORED_NOTE
+from gitops_ctl.devices.config.worker.undo import UndoRecord
 from gitops_ctl.devices.yang.plan.model import Change
 
 UnsentResult = Literal["Blocked", "Failed"]
@@ -58,6 +60,7 @@ class FinishedWrite:
         ownership: the settled ownership. None keeps the one that was recorded before the write, which holds either way.
         pointer: the value that the device refused, if it is known.
         checked: the result of the check of the network, if the transaction made one.
+        undone: the change that an undo takes back, if its record is still there.
     """
 
     record: WriteRecord
@@ -65,6 +68,7 @@ class FinishedWrite:
     ownership: str | None = None
     pointer: str = ""
     checked: NetworkCheckResult | None = None
+    undone: UndoRecord | None = None
 
     @property
     def result(self) -> OutcomeResult:
@@ -187,6 +191,7 @@ def record_adoption(status: IOSXEConfigStatus, record: WriteRecord, ownership: s
         "last_applied_commit": record.commit,
         "last_applied_hash": record.spec_hash,
         "drift": _forget_old_repairs(status.drift or DriftStatus(), now),
+        "undo": status.undo if is_settled(status, record.generation) else None,
     }
     return status.model_copy(update=update)
 
@@ -206,6 +211,8 @@ def record_write(
     update: dict[str, object] = {"attempt": None, "cli": cli}
     if outcome.result is TransactionResult.APPLIED:
         update["unsaved"] = None if outcome.saved else True
+    if record.trigger == "Undo":
+        return _record_undo(status.model_copy(update=update), write, now)
     if write.ownership is not None:
         update["ownership"] = write.ownership or None
     if outcome.saved and not any(record.counts.values()) and find_failure(status, record.generation):
@@ -225,8 +232,45 @@ def record_write(
             "last_applied_commit": record.commit,
             "last_applied_hash": record.spec_hash,
             "drift": _count_repair(status.drift or DriftStatus(), record, interval_s, now),
+            "undo": None if record.trigger == "Change" else status.undo,
         }
     return status.model_copy(update=update)
+
+
+def set_undo_result(
+    status: IOSXEConfigStatus,
+    generation: int,
+    result: Literal["Undone", "Skipped", "Failed"],
+    message: str,
+    now: datetime,
+) -> IOSXEConfigStatus:
+    """Answer the manager's request for an undo."""
+    message = truncate(message, limit=_MAX_MESSAGE_LENGTH)
+    undo = UndoStatus(generation=generation, result=result, message=message, at=to_rfc3339(now))
+    return status.model_copy(update={"undo": undo})
+
+
+def _record_undo(status: IOSXEConfigStatus, write: FinishedWrite, now: datetime) -> IOSXEConfigStatus:
+    """A device that has gone back is like one that never had the generation. Any other keeps its outcome."""
+    record, outcome, undone = write.record, write.outcome, write.undone
+    is_undone = outcome.result is TransactionResult.APPLIED
+    if write.result == "Blocked" or (record.reported == "Failed" and not is_undone):
+        return status
+    result = {"result": "RolledBack", "reason": "Undone"} if is_undone else {"result": "Failed"}
+    entry = _build_history_entry(write, now).model_copy(update=result)
+    update: dict[str, object] = {"history": (entry, *status.history[: MAX_HISTORY_ENTRIES - 1])}
+    if not is_undone:
+        message = f"{outcome.reason}: {outcome.message.removesuffix(RESTORED_NOTE)}"
+        return set_undo_result(status.model_copy(update=update), record.generation, "Failed", message, now)
+    update |= {
+        "outcome": None,
+        "plan": None,
+        "ownership": (undone.ownership or None) if undone else status.ownership,
+        "last_applied_commit": undone.applied_commit if undone else None,
+        "last_applied_hash": undone.applied_hash if undone else None,
+    }
+    message = "the commit broke the network at another device, so this one has its configuration from before it"
+    return set_undo_result(status.model_copy(update=update), record.generation, "Undone", message, now)
 
 
 def _names_secret(change: Change) -> bool:

@@ -16,7 +16,7 @@ from typing import Final
 from gitops_ctl.api.predicates import reconcile_triggers
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.devices.config.model import LARGE_CHANGE
+from gitops_ctl.devices.config.model import LARGE_CHANGE, GrantReason
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.reconciler import MAX_CONCURRENT_CHECKS, ConfigReconciler
@@ -181,7 +181,7 @@ def _summarize(obj: JsonObject) -> ConfigSummary:
         phase=get_str(status, "phase"),
         is_current=status.get("observedGeneration") == generation and "attempt" not in status,
         awaits_grant=generation != grant.get("generation"),
-        may_write=has_slot or "attempt" in status,
+        may_write=has_slot or "attempt" in status or grant.get("reason") == GrantReason.UNDO,
         is_paused=get_str(obj, "spec", "driftPolicy") == "pause",
         inputs=(*reconcile_triggers(obj), grant),
     )

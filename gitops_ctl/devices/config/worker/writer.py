@@ -4,9 +4,10 @@ import asyncio
 import base64
 import math
 import zlib
-from collections.abc import Awaitable, Iterable
+from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from typing import Final
 
 import msgspec
@@ -17,7 +18,7 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.worker.cli_blocks import mark_blocks
-from gitops_ctl.devices.config.worker.decision import describe_failure, find_failure, permits_plan
+from gitops_ctl.devices.config.worker.decision import describe_failure, find_failure, permits_plan, read_opt_in
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess
 from gitops_ctl.devices.config.worker.group_reader import GroupReader
 from gitops_ctl.devices.config.worker.model import CLUSTER_RETRY_S, ConfigBlocked, Readiness, WriteRecord, encode_record
@@ -42,6 +43,7 @@ from gitops_ctl.devices.config.worker.transaction.model import (
 )
 from gitops_ctl.devices.config.worker.transaction.run import recover_transaction, run_transaction
 from gitops_ctl.devices.config.worker.transaction.state import TransactionContext
+from gitops_ctl.devices.config.worker.undo import UndoImpossible, UndoRecord, UndoSteps, is_undo_due
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.worker.network.maintenance import LeaseUnavailable, hold_for_write, release_after_write
@@ -77,7 +79,8 @@ class DeviceWriter:
         self._record = record
         self._worker = device.deps.worker
         self._locked: PreparedWrite | None = None
-        self._published: PublishedPlan | None = None
+        self._is_permitted: Callable[[], bool] | None = None
+        """Judges the grant before the first step. A recovery needs none."""
         self._stored_step: TransactionStep | None = None
         self._renew_at_s = -math.inf
         self._lease_lock = asyncio.Lock()
@@ -125,10 +128,11 @@ class DeviceWriter:
             self._locked = await planner.prepare(comparison, is_repair=self._record.trigger != "Change")
             return replace(self._locked.change, check=enforced)
 
-        self._published = published
+        store, earlier = self._store, self._store.status
+        self._is_permitted = lambda: permits_plan(store.status.grant, published, planned.mode)
         await self._device.verify_chassis()
         check = await self._start_check(planned)
-        enforced = check if check is not None and check.settings.mode == "undo" else None
+        enforced = check if check is not None and check.settings.mode != "report" else None
         self._require_window(enforced.settle_s + enforced.grace_s if enforced else 0)
         await self._hold_lease()
         outcome = await self._run(run_transaction(self._build_context(), prepare))
@@ -138,6 +142,8 @@ class DeviceWriter:
             after = outcome.running if comparison.changes else comparison.observation.payload
             with suppress(InvalidSpec):  # the outcome must be recorded; the next check reports the limit
                 ownership = await planner.settle(self._locked.steps, after)
+            if self._record.trigger == "Change" and comparison.changes:
+                await asyncio.to_thread(self._keep_way_back, earlier, comparison, after)
         if outcome.result is TransactionResult.REJECTED:
             pointer = locate_refusal(planned.changes, outcome.error_paths, outcome.message, planner.root_name)
         elif self._locked is not None and self._locked.steps.failed_value is not None:
@@ -148,6 +154,47 @@ class DeviceWriter:
         return await self._finish(
             FinishedWrite(record=self._record, outcome=outcome, ownership=ownership, pointer=pointer, checked=checked)
         )
+
+    def _keep_way_back(self, earlier: IOSXEConfigStatus, comparison: Comparison, after: Payload | None) -> None:
+        """Nothing takes a CLI block back, so a change with one is not undone in part either."""
+        store, driver, files = self._store, self._device.driver, self._device.deps.undo_files
+        if store.spec.checks is None or store.spec.checks.mode != "undo-fleet" or comparison.cli:
+            files.remove(store.key.name)
+            return
+        before = comparison.observation.payload
+        record = UndoRecord(
+            write=self._record,
+            before=b"" if before is None else driver.encode(before),
+            before_digest=driver.compute_digest(before, self._mask_key),
+            after_digest=driver.compute_digest(after, self._mask_key),
+            ownership=earlier.ownership or "",
+            applied_commit=earlier.last_applied_commit,
+            applied_hash=earlier.last_applied_hash,
+        )
+        files.write(store.key.name, record, uid=store.uid, key=self._mask_key)
+
+    async def undo(self, undone: UndoRecord, steps: UndoSteps) -> float:
+        """Take a confirmed change back, under the same protection as a write.
+
+        Raises:
+            UndoImpossible: the device is not as the change left it.
+            PlanOutdated: the manager no longer asks for it.
+        """
+        store = self._store
+
+        async def prepare(observation: RunningConfig) -> PreparedChange:
+            if not self._has_digest(undone.after_digest, observation.payload):
+                raise UndoImpossible("the device was changed again after the commit")
+            if not observation.mode.has_rollback_timer and not read_opt_in(store.status.grant, store.generation):
+                raise UndoImpossible("the device offers no confirmed commit, and no longer has allowUnconfirmedWrites")
+            return await asyncio.to_thread(steps.prepare, observation.payload)
+
+        self._is_permitted = lambda: is_undo_due(store.status, store.generation)
+        await self._device.verify_chassis()
+        self._require_window(0)
+        await self._hold_lease()
+        outcome = await self._run(run_transaction(self._build_context(), prepare))
+        return await self._finish(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
 
     async def _start_check(self, planned: Comparison) -> NetworkCheck | None:
         """Read the network before the write. A check that only reports must never keep the write from being sent."""
@@ -184,8 +231,10 @@ class DeviceWriter:
         message = f"waiting {seconds} s to see whether the device keeps its neighbors"
         self._store.defer(self._store.apply_readiness(self._store.status, Readiness("Verifying", "Checking", message)))
 
-    async def recover(self, is_applied: AppliedCheck | None) -> float:
+    async def recover(self, is_applied: AppliedCheck | None, undone: UndoRecord | None = None) -> float:
         """Finish the recorded transaction. `is_applied` recognizes the change also where the device rewrote it."""
+        if undone is not None:
+            is_applied = partial(self._has_digest, undone.before_digest)
         if self._record.reported:
             # No timer is running any more. Leave the Lease alone for as long as the device is unreachable.
             await self._device.verify_chassis()
@@ -193,7 +242,10 @@ class DeviceWriter:
         outcome = await self._run(
             recover_transaction(self._build_context(), decode_attempt(self._record.transaction), is_applied)
         )
-        return await self._finish(FinishedWrite(record=self._record, outcome=outcome))
+        return await self._finish(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
+
+    def _has_digest(self, digest: str, payload: Payload | None) -> bool:
+        return self._device.driver.compute_digest(payload, self._mask_key) == digest
 
     async def _run(self, transaction: Awaitable[TransactionOutcome]) -> TransactionOutcome:
         clock = self._worker.clock
@@ -242,9 +294,10 @@ class DeviceWriter:
         store, step = self._store, attempt.step
         await self._hold_lease()
         phase: Final = "Verifying" if step in (TransactionStep.CONFIRMING, TransactionStep.ROLLING_BACK) else "Applying"
-        readiness = Readiness(phase, step.value, f"writing generation {self._record.generation} to the device")
+        action = "undoing generation {} on" if self._record.trigger == "Undo" else "writing generation {} to"
+        readiness = Readiness(phase, step.value, f"{action.format(self._record.generation)} the device")
         status = self._build_status(attempt, readiness)
-        if is_first := self._published is not None and self._stored_step is None:
+        if is_first := self._is_permitted is not None and self._stored_step is None:
             store.catch_up()
             self._require_grant()
         is_awaited = is_first and attempt.group_stage
@@ -255,16 +308,14 @@ class DeviceWriter:
         self._stored_step = step
 
     def _require_grant(self) -> None:
-        assert self._locked is not None
-        assert self._published is not None
-        store = self._store
-        if not store.is_current or not permits_plan(store.status.grant, self._published, self._locked.comparison.mode):
+        assert self._is_permitted is not None
+        if not self._store.is_current or not self._is_permitted():
             raise PlanOutdated
 
     async def _claim(self, status: IOSXEConfigStatus) -> None:
         """Store the first step. The manager withdraws a grant only while none is stored, so one of the two wins."""
-        assert self._locked is not None
-        status = status.model_copy(update={"ownership": self._locked.pending_ownership or None})
+        if self._locked is not None:
+            status = status.model_copy(update={"ownership": self._locked.pending_ownership or None})
         with suppress(Conflict, NotFound):
             await self._store.update(status, exclusive=True)
             return

@@ -57,7 +57,7 @@ class ManagedNeighbors:
         # The far end of a session cannot always be told from its address, so one removal excuses its whole protocol.
         impact = ChangeImpact(ends=lambda entry: entry.type in ended or entry.address in addresses, withdraws=withdraws)
         names = sorted(filter(self._is_untouched, self._find_devices(own) & self._before.keys()))
-        losses = []
+        losses: list[str] = []
         for name, reading in zip(names, await asyncio.gather(*map(self._read, names)), strict=True):
             before = [entry._replace(received=None) if withdraws else entry for entry in self._before[name]]
             found = list_losses(before, reading.value, impact) if reading.is_complete else [reading.gap_summary]

@@ -22,6 +22,7 @@ _RESULT_BY_CAUSE: Final = {
     TransactionReason.COMMIT_REFUSED: TransactionResult.REJECTED,
     **dict.fromkeys(RETRIED_CAUSES, TransactionResult.BLOCKED),
 }
+RESTORED_NOTE: Final = "; the device has its previous configuration"
 _MAX_PATHS: Final = 10
 _SYNCING: Final = "the device is copying command-line changes into its datastore"
 
@@ -79,7 +80,7 @@ def report_restored(state: TransactionState) -> TransactionOutcome:
     cause = state.attempt.cause or TransactionReason.INTERRUPTED
     result = _RESULT_BY_CAUSE.get(cause, TransactionResult.ROLLED_BACK)
     detail = state.attempt.detail or "the transaction was interrupted"
-    return state.build_outcome(result, cause, f"{detail}; the device has its previous configuration")
+    return state.build_outcome(result, cause, detail + RESTORED_NOTE)
 
 
 async def confirm_commit(state: TransactionState, session: ConfigSession) -> bool:

@@ -3,7 +3,7 @@
 import pytest
 
 from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent, PlanBlocker
-from gitops_ctl.devices.config.plan.fleet import START_TIMEOUT
+from gitops_ctl.devices.config.plan.state import START_TIMEOUT
 from tests.support.devices.config.configs import an_outcome
 from tests.support.devices.config.fleet import DIGEST, FIRST, OTHER_DIGEST, SECOND, Fleet, a_plan, a_policy, key
 

@@ -4,7 +4,7 @@ from datetime import timedelta
 
 import pytest
 
-from gitops_ctl.devices.config.plan.fleet import START_TIMEOUT
+from gitops_ctl.devices.config.plan.state import START_TIMEOUT
 from tests.support.devices.config.fleet import SECOND, Fleet, a_plan, a_policy, key
 
 

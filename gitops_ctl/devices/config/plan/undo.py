@@ -1,0 +1,82 @@
+"""Decides which devices take a commit back after it has broken the network at another one.
+
+Those with `checks.mode: undo-fleet` do, one at a time and the last one first, because a later change may rely on an
+earlier one. A device that cannot is passed over. If one tries and fails, the way back is as suspect as the change, and
+the others stay. A device that has gone back has no outcome, so it is halted like one that never had the change.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping
+from typing import Final
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.devices.config.model import ConfigState, GrantDecision, GrantReason
+from gitops_ctl.devices.config.plan.state import START_TIMEOUT, FleetState, has_expired
+
+_NOT_STARTED: Final = GrantDecision(
+    "Halted",
+    GrantReason.UNDO_NOT_STARTED,
+    "the commit broke the network elsewhere, and the worker did not get to take it back here; commit a revert",
+)
+
+
+class FleetUndo:
+    """The decisions for the devices that still have a harmful commit.
+
+    Attributes:
+        ready: the objects that only need a slot, with their decision once they have it.
+    """
+
+    def __init__(self, fleet: FleetState, configs: Iterable[ConfigState], is_halted: Callable[[str], bool]) -> None:
+        self._fleet = fleet
+        self._waves: dict[str, list[ConfigState]] = defaultdict(list)
+        self._causes = {
+            commit: cause for commit, cause in find_harmful_commits(fleet.configs).items() if is_halted(commit)
+        }
+        for config in configs if self._causes else ():
+            if config.current_grant is not None and (commit := config.current_grant.commit) in self._causes:
+                self._waves[commit].append(config)
+        self.ready: list[tuple[ConfigState, GrantDecision]] = []
+
+    def decide(self, decided: Mapping[NamespacedName, GrantDecision | None]) -> dict[NamespacedName, GrantDecision]:
+        """Return what replaces the decisions that were made without regard to an undo."""
+        decisions: dict[NamespacedName, GrantDecision] = {}
+        for commit, wave in self._waves.items():
+            if any(config.undo is not None and config.undo.result == "Failed" for config in wave):
+                continue
+            cause = f"the commit broke the network at IOSXEConfig {self._causes[commit].key}"
+            # A write that is under way may still succeed, and is then the last one.
+            is_waiting = any(config.is_writing and not config.has_failed for config in wave)
+            pending = (config for config in wave if config.changed_at and config.is_settled and config.undo is None)
+            for config in sorted(pending, key=lambda config: (config.changed_at, config.key), reverse=True):
+                if config.key not in decided:
+                    is_waiting = True
+                elif (usual := decided[config.key]) is None or usual.state == "Granted":
+                    decisions[config.key] = decision = self._decide(config, cause, is_waiting=is_waiting)
+                    is_waiting |= decision is not _NOT_STARTED
+        return decisions
+
+    def _decide(self, config: ConfigState, cause: str, *, is_waiting: bool) -> GrantDecision:
+        grant = config.current_grant
+        assert grant is not None
+        has_slot = grant.reason == GrantReason.UNDO
+        if grant.reason == GrantReason.UNDO_NOT_STARTED or (
+            has_slot and has_expired(grant.since, self._fleet.now, START_TIMEOUT)
+        ):
+            return _NOT_STARTED
+        if closed := self._fleet.get_window(config, is_undo=True).closed:
+            return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; it is not taken back yet: {closed}")
+        granted = GrantDecision("Halted", GrantReason.UNDO, f"{cause}, so this device goes back")
+        if has_slot and not is_waiting:
+            return granted
+        if not is_waiting:
+            self.ready.append((config, granted))
+        return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; this device goes back when it is its turn")
+
+
+def find_harmful_commits(configs: Iterable[ConfigState]) -> dict[str, ConfigState]:
+    """Return the commits that have broken the network, each with the first object that still reports that."""
+    harmed = sorted((config for config in configs if config.is_harmed), key=lambda config: config.key, reverse=True)
+    return {
+        config.current_grant.commit: config for config in harmed if config.current_grant and config.current_grant.commit
+    }
