@@ -64,6 +64,7 @@ class ErrorCode(enum.Enum):
     CONFIGURATION_INVALID = ErrorSpec(1043, "configuration-invalid", "DocumentInvalid", "correct the key or value that the message names")
     NAC_RESOLVED_STALE = ErrorSpec(1044, "nac-resolved-stale", "DocumentInvalid", "run gitops-ctl nac resolve again and commit the files that it writes")
     DEVICES_DISAGREE = ErrorSpec(1045, "devices-disagree", "DocumentInvalid", "correct the setting on one of the devices that the message names")
+    NAC_RULE_VIOLATED = ErrorSpec(1046, "nac-rule-violated", "DocumentInvalid", "correct the data, or the rule that the message names")
     AUTHORITY_MISSING = ErrorSpec(1047, "authority-missing", "AuthorityMissing", "undo the change, or have an authorized person endorse it")
 
     # 105x: rendering

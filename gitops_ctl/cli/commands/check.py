@@ -79,6 +79,11 @@ def change_directory(context: click.Context, _parameter: click.Parameter, direct
 @click.option("--changed", is_flag=True, help="Report only problems in files that Git shows as changed.")
 @click.option("--strict", is_flag=True, help="Treat warnings as errors.")
 @click.option(
+    "--nac-validate",
+    is_flag=True,
+    help="Also run the repository's nac-validate rules and schema. This runs Python code from the repository.",
+)
+@click.option(
     "--nodes",
     "nodes_file",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
@@ -114,6 +119,7 @@ def check(  # noqa: PLR0913 - one parameter per option
     against: str | None,
     changed: bool,
     strict: bool,
+    nac_validate: bool,
     no_cache: bool,
     nodes_file: Path | None,
     cluster: bool,
@@ -152,7 +158,7 @@ def check(  # noqa: PLR0913 - one parameter per option
     )
     try:
         with pause_gc():
-            findings = _find_problems(request, target, use_cache=not no_cache)
+            findings = _find_problems(request, target, use_cache=not no_cache, runs_rules=nac_validate)
     except OSError as error:
         raise Refused(
             f"cannot read the file: {error.strerror}", code=ErrorCode.USAGE, subject=str(error.filename)
@@ -196,7 +202,7 @@ def _check_renders(
     return check_renders(request, sync_files, crd_files, target=target, against=against)
 
 
-def _find_problems(request: CheckRequest, target: CheckScope, *, use_cache: bool) -> CheckResult:
+def _find_problems(request: CheckRequest, target: CheckScope, *, use_cache: bool, runs_rules: bool) -> CheckResult:
     """Run the check and return its result, with paths relative to the current directory."""
     cache = CheckCache(target.root, scope="\0".join(target.directories)) if use_cache else None
     report = check_repository(request, cache=cache)
@@ -209,6 +215,10 @@ def _find_problems(request: CheckRequest, target: CheckScope, *, use_cache: bool
         from gitops_ctl.cli.check_nac import check_raw_data  # noqa: PLC0415
 
         shown = sort_diagnostics([*shown, *check_raw_data(target, report, use_cache=use_cache)])
+    if runs_rules:
+        from gitops_ctl.cli.check_rules import check_rules  # noqa: PLC0415
+
+        shown = sort_diagnostics([*shown, *check_rules(target)])
     prefix = _build_path_prefix(target.root)
     return CheckResult(
         problems=tuple(replace(problem, file=prefix + problem.file) for problem in shown),

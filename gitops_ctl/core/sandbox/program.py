@@ -84,6 +84,14 @@ def run_program(  # noqa: PLR0913 - all but two are named
                     os.waitpid(-process.pid, 0)
 
 
+def run_unconfined(
+    program: str, arguments: Sequence[str], *, directory: Path, environment: Mapping[str, str]
+) -> ChildOutput:
+    """Run a program that a user of the command line asked for, with that user's rights and without limits."""
+    done = subprocess.run((program, *arguments), cwd=directory, env=environment, capture_output=True, check=False)
+    return ChildOutput(done.returncode, done.stdout, done.stderr)
+
+
 def _apply_limits(pid: int, limits: ProgramLimits) -> None:
     """The CPU limit also ends a program whose parent was killed."""
     if sys.platform != "linux":
