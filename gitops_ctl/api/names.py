@@ -184,6 +184,9 @@ POLICY_PATH: Final = ".gitops-ctl/trust.yaml"
 CILIUM_DEFAULT_REPOSITORY: Final = "https://helm.cilium.io"
 CILIUM_DEFAULT_RELEASE: Final = "cilium"
 
+ANNOTATION_SAMPLE_ROUTING: Final = f"{CONFIG_GROUP}/sample-routing"
+"""With `true` on a CiscoDevice, its network samples always have its routing neighbors."""
+
 ANNOTATION_NAC_SOURCE: Final = f"{CONFIG_GROUP}/nac-source"
 """The project that a file was resolved from, as a path relative to the directory of the file."""
 

@@ -10,6 +10,7 @@ from typing import Final
 
 from msgspec import Struct, field
 
+from gitops_ctl.api.names import ANNOTATION_SAMPLE_ROUTING
 from gitops_ctl.core.json_fields import (
     Record,
     decode_list,
@@ -242,6 +243,10 @@ class Device(Struct, frozen=True):
         """True if the worker no longer has the claim journal that it used for this device."""
         journal = self.worker_report.journal if self.worker_report is not None else None
         return journal is not None and journal.state != JOURNAL_READY
+
+    @property
+    def samples_routing(self) -> bool:
+        return self.annotations.get(ANNOTATION_SAMPLE_ROUTING) == "true"
 
     def condition(self, kind: str) -> DeviceCondition | None:
         """Return the condition of the given type, if any."""

@@ -12,6 +12,7 @@ from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES
 from gitops_ctl.devices.model.strict_json import MalformedError, StrictReader, decode_object
 
 GRAPH_KEY: Final = "graph.json"
+_ROUTING_SOURCES: Final = ("bgp", "ospf", "isis")
 _MAX_BYTES: Final = 256 * 1024
 _MAX_ENTRIES: Final = 1024
 _MAX_LENGTH: Final = 256
@@ -19,34 +20,42 @@ _MAX_LENGTH: Final = 256
 
 @dataclass(frozen=True, slots=True)
 class PeerMapping:
-    """The physical identity behind a name in CDP or LLDP. An external peer is not a device of the fleet."""
+    """The physical identity behind the name or the ID of a neighbor. An external peer is not a device of the fleet."""
 
     source: str
     name: str
     identity: str
     is_external: bool
+    domain: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class DeclaredLink:
-    """A cable as seen from `local`. Both ends are canonical physical identities."""
+    """A cable or a routing session, as seen from `local`. Both ends are canonical physical identities.
+
+    Attributes:
+        protocol, domain: of a session, and its VRF at `local`. Both are empty for a cable.
+    """
 
     local: str
     interface: str
     peer: str
     remote_interface: str
+    protocol: str = ""
+    domain: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class DeclaredGraph:
-    """The mappings by source and case-folded name, and the links."""
+    """The mappings by source, case-folded name and routing domain, and the links."""
 
-    mappings: Mapping[tuple[str, str], PeerMapping]
+    mappings: Mapping[tuple[str, str, str], PeerMapping]
     links: tuple[DeclaredLink, ...]
 
-    def find_mapping(self, source: str, name: str) -> PeerMapping | None:
-        """Return the mapping of a neighbor. A sample lists one that both protocols report only under CDP."""
-        return self.mappings.get((source, name.casefold())) or self.mappings.get(("lldp", name.casefold()))
+    def find_mapping(self, source: str, name: str, domain: str = "") -> PeerMapping | None:
+        """Return the mapping of a neighbor. A sample lists one that both CDP and LLDP report only under CDP."""
+        other = "lldp" if source in DISCOVERY_SOURCES else source
+        return self.mappings.get((source, name.casefold(), domain)) or self.mappings.get((other, name.casefold(), ""))
 
 
 def parse_graph(text: str) -> DeclaredGraph:
@@ -65,10 +74,10 @@ def parse_graph(text: str) -> DeclaredGraph:
 def _read_graph(reader: StrictReader) -> DeclaredGraph:
     if reader.read_str("version") != "v1":
         raise MalformedError("/version", "version must be v1")
-    mappings: dict[tuple[str, str], PeerMapping] = {}
+    mappings: dict[tuple[str, str, str], PeerMapping] = {}
     for index, entry in enumerate(reader.read_list("peerMappings", minimum=0, maximum=_MAX_ENTRIES)):
         mapping = _read_mapping(entry, f"/peerMappings/{index}")
-        if mappings.setdefault((mapping.source, mapping.name.casefold()), mapping) is not mapping:
+        if mappings.setdefault((mapping.source, mapping.name.casefold(), mapping.domain), mapping) is not mapping:
             raise MalformedError(f"/peerMappings/{index}", f"{mapping.name!r} is mapped twice for {mapping.source}")
     links: dict[tuple[DeclaredLink, str], None] = {}
     for index, entry in enumerate(reader.read_list("declaredLinks", minimum=0, maximum=_MAX_ENTRIES)):
@@ -81,32 +90,39 @@ def _read_graph(reader: StrictReader) -> DeclaredGraph:
 
 def _read_mapping(entry: JsonValue, pointer: str) -> PeerMapping:
     reader = StrictReader(entry, pointer)
-    source, name = _read_source(reader, required=True), _read_text(reader, "observedPeer")
+    (source, domain), name = _read_source(reader, required=True), _read_text(reader, "observedPeer")
     mapping = PeerMapping(
-        source, name, _read_identity(reader, "physicalID"), reader.read_bool("external", default=False)
+        source, name, _read_identity(reader, "physicalID"), reader.read_bool("external", default=False), domain
     )
     reader.end()
     return mapping
 
 
 def _read_link(entry: JsonValue, pointer: str) -> tuple[DeclaredLink, str]:
-    """Return a link and its source, which only tells two entries apart."""
+    """Return a link and its source, which only tells two entries of a cable apart."""
     reader = StrictReader(entry, pointer)
     local, peer = _read_identity(reader, "local"), _read_identity(reader, "peer")
-    link = DeclaredLink(local, _read_text(reader, "interface"), peer, _read_text(reader, "remoteInterface"))
-    source = _read_source(reader, required=False)
+    source, domain = _read_source(reader, required=False)
+    if source in _ROUTING_SOURCES:  # a BGP session has no interface
+        near, far = (
+            reader.read_str(name, default="").strip()[:_MAX_LENGTH] for name in ("interface", "remoteInterface")
+        )
+        link = DeclaredLink(local, "" if source == "bgp" else near, peer, far, source, domain)
+    else:
+        link = DeclaredLink(local, _read_text(reader, "interface"), peer, _read_text(reader, "remoteInterface"))
     reader.end()
     return link, source
 
 
-def _read_source(reader: StrictReader, *, required: bool) -> str:
+def _read_source(reader: StrictReader, *, required: bool) -> tuple[str, str]:
+    """Return the protocol, and the routing domain."""
     source = reader.read_str("source", default=None if required else "")
-    if source not in DISCOVERY_SOURCES and (required or source):
-        raise MalformedError(reader.pointer_for("source"), "source must be cdp or lldp")
-    if reader.read_str("routingDomain", default=""):
-        message = "routingDomain is not supported: links are compared with CDP and LLDP neighbors only"
-        raise MalformedError(reader.pointer_for("routingDomain"), message)
-    return source
+    if source not in (*DISCOVERY_SOURCES, *_ROUTING_SOURCES) and (required or source):
+        raise MalformedError(reader.pointer_for("source"), "source must be cdp, lldp, bgp, ospf or isis")
+    domain = reader.read_str("routingDomain", default="")
+    if domain and source not in _ROUTING_SOURCES:
+        raise MalformedError(reader.pointer_for("routingDomain"), "routingDomain needs the source bgp, ospf or isis")
+    return source, "" if domain == "default" else domain
 
 
 def _read_text(reader: StrictReader, name: str) -> str:

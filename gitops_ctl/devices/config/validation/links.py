@@ -64,7 +64,7 @@ def list_cables(documents: Iterable[Document]) -> list[Cable]:
         links = [link for text in graphs if text for link in parse_graph(text).links]
     except Refused:
         return []  # the rule of the ConfigMap reports it
-    known = (link for link in links if link.local in names and link.peer in names)
+    known = (link for link in links if link.local in names and link.peer in names and not link.protocol)
     return [Cable(names[link.local], link.interface, names[link.peer], link.remote_interface) for link in known]
 
 

@@ -9,13 +9,14 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Final, NamedTuple
 
+from gitops_ctl.api.names import ANNOTATION_SAMPLE_ROUTING
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_objects, get_str
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.graph import DeclaredGraph, DeclaredLink, PeerMapping
 from gitops_ctl.devices.model.interfaces import is_same_interface
-from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES
+from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES, FULL
 
 _CLOCK_SKEW_S: Final = 30
 
@@ -73,9 +74,12 @@ class _Fleet:
     def __init__(self, graph: DeclaredGraph) -> None:
         self._graph = graph
         self._external = {item.identity for item in graph.mappings.values() if item.is_external}
+        self._cables = [link for link in graph.links if not link.protocol]
         self._names: dict[str, str] = {}
         self._adjacencies: dict[str, list[_Adjacency]] = {}
         """Only for devices with a usable sample."""
+        self._sessions: dict[str, list[tuple[JsonObject, PeerMapping | None]]] = {}
+        """The routing neighbors of those that sample them."""
 
     def add(self, device: Device, *, now: datetime, freshness_s: int) -> Iterator[Finding]:
         """Record a device, and yield why its neighbors are unknown if they are."""
@@ -84,6 +88,7 @@ class _Fleet:
         problem = _find_sample_problem(sample, now=now, freshness_s=freshness_s)
         if identity and self._names.setdefault(identity, name) != name:
             self._adjacencies.pop(identity, None)
+            self._sessions.pop(identity, None)
             problem = "DuplicateDeviceIdentity", f"{self._names[identity]} has the same physical identity"
         if problem is not None:
             yield Finding(Severity.UNKNOWN, problem[0], name, "", "", problem[1])
@@ -93,9 +98,17 @@ class _Fleet:
             for item in get_objects(sample, "neighbors")
             if (peer := get_str(item, "id")) and get_str(item, "source") in DISCOVERY_SOURCES
         ]
+        if device.samples_routing:
+            self._sessions[identity] = [
+                (item, self._graph.find_mapping(*(get_str(item, key) for key in ("source", "id", "routingDomain"))))
+                for item in get_objects(sample, "neighbors")
+                if get_str(item, "source") not in DISCOVERY_SOURCES
+            ]
 
     def is_observed(self, link: DeclaredLink) -> bool:
         """Return True if the local device reports the peer on the declared interface."""
+        if link.protocol:
+            return FULL in self._list_states(link)
         return any(item.leads_to(link.peer) for item in self._list_on(link.local, link.interface))
 
     def check_link(self, link: DeclaredLink) -> Iterator[Finding]:
@@ -106,6 +119,8 @@ class _Fleet:
             yield Finding(Severity.ERROR, "DeclaredDeviceUnknown", *where, f"the fleet has no device {absent}")
         elif link.local not in self._adjacencies:
             return
+        elif link.protocol:
+            yield from self._check_session(link, where)
         elif not self.is_observed(link):
             seen = format_list([item.name for item in self._list_on(link.local, link.interface)]) or "no neighbor"
             yield Finding(Severity.ERROR, "DeclaredLinkMissing", *where, f"the interface has {seen}")
@@ -117,6 +132,28 @@ class _Fleet:
                 message = f"the peer does not report this device on {link.remote_interface}"
                 yield Finding(Severity.WARNING, "AsymmetricLink", *where, message)
 
+    def _check_session(self, link: DeclaredLink, where: tuple[str, str, str]) -> Iterator[Finding]:
+        """A session that is up at one end is up at the other, whose VRF may have another name."""
+        if link.local not in self._sessions:
+            message = f'annotate the CiscoDevice with {ANNOTATION_SAMPLE_ROUTING}: "true"'
+            yield Finding(Severity.UNKNOWN, "RoutingNotSampled", *where, message)
+        elif FULL not in (states := self._list_states(link)):
+            vrf = f" in VRF {link.domain}" if link.domain else ""
+            message = (
+                f"the {link.protocol} session{vrf} is {format_list(states) or 'missing, or its peer has no mapping'}"
+            )
+            yield Finding(Severity.ERROR, "DeclaredLinkMissing", *where, message)
+
+    def _list_states(self, link: DeclaredLink) -> list[str]:
+        return [
+            get_str(item, "state")
+            for item, mapping in self._sessions.get(link.local, ())
+            if mapping is not None
+            and (mapping.identity, mapping.source, get_str(item, "routingDomain"))
+            == (link.peer, link.protocol, link.domain)
+            and (not link.interface or is_same_interface(get_str(item, "interface"), link.interface))
+        ]
+
     def check_neighbors(self) -> Iterator[Finding]:
         """Yield the neighbors that are not mapped, or not on a declared link."""
         for identity, adjacencies in self._adjacencies.items():
@@ -124,13 +161,14 @@ class _Fleet:
                 where = self._names[identity], item.interface
                 if item.mapping is None:
                     yield Finding(Severity.WARNING, "UnknownPeer", *where, item.name, "no peer mapping has this name")
-                elif self._graph.links and not self._is_declared(identity, item):
+                elif self._cables and not self._is_declared(identity, item):
                     peer = self._get_name(item.mapping.identity)
                     yield Finding(Severity.WARNING, "UnexpectedObservedLink", *where, peer, "the link is not declared")
 
     def check_mappings(self) -> Iterator[Finding]:
         """Yield the mappings that name the wrong kind of peer, or that no device needs."""
         used = {item.mapping for adjacencies in self._adjacencies.values() for item in adjacencies}
+        used |= {mapping for sessions in self._sessions.values() for _, mapping in sessions}
         for mapping in self._graph.mappings.values():
             where = "", "", mapping.name
             if mapping.is_external and mapping.identity in self._names:
@@ -139,7 +177,9 @@ class _Fleet:
             elif not mapping.is_external and mapping.identity not in self._names:
                 message = f"the fleet has no device {mapping.identity}, and the mapping is not external"
                 yield Finding(Severity.ERROR, "MappedPeerUnavailable", *where, message)
-            elif mapping not in used and len(self._adjacencies) == len(self._names):
+            elif mapping not in used and len(
+                self._adjacencies if mapping.source in DISCOVERY_SOURCES else self._sessions
+            ) == len(self._names):
                 yield Finding(
                     Severity.WARNING, "UnusedPeerMapping", *where, f"no device reports it by {mapping.source}"
                 )
@@ -157,7 +197,7 @@ class _Fleet:
             end.local == identity
             and adjacency.leads_to(end.peer)
             and is_same_interface(end.interface, adjacency.interface)
-            for link in self._graph.links
+            for link in self._cables
             if identity in (link.local, link.peer)
             for end in (link, _reverse(link))
         )

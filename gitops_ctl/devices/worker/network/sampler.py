@@ -4,6 +4,8 @@ A sample is written only into a `healthObservation` that the manager has created
 incomplete sample, and is not contacted again until the next one is due.
 """
 
+from dataclasses import replace
+
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
@@ -54,6 +56,7 @@ class NetworkSampler:
         requirements = get_sample_requirements(
             device.uid, self._cached.rollouts(), policy_s=self._deps.freshness_s, is_ready=device.phase == "Ready"
         )
+        requirements = replace(requirements, has_routing=requirements.has_routing or device.samples_routing)
         if (left_s := self._get_seconds_left(device, credentials, requirements)) > 0:
             return left_s
         sample = await self._collect(device, credentials, requirements)

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from gitops_ctl.api.names import ANNOTATION_SAMPLE_ROUTING
 from gitops_ctl.cli.main import run
 from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Neighbor
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
@@ -98,6 +99,31 @@ def test_a_sample_in_doubt_proves_neither_a_link_nor_its_absence(verify, flaw, r
     assert (list_findings(result), json.loads(result[1])["observedLinks"]) == ((1, [(reason, FIRST)]), 0)
 
 
+@pytest.mark.parametrize(
+    ("state", "vrf", "is_sampled", "reasons"),
+    [
+        ("full", "red", True, []),
+        ("init", "red", True, ["DeclaredLinkMissing"]),
+        ("full", "", True, ["DeclaredLinkMissing"]),
+        ("full", "red", False, ["RoutingNotSampled"] * 2),
+    ],
+)
+def test_a_declared_session_must_be_up_in_its_routing_domain(verify, state, vrf, is_sampled, reasons):
+    link, peer = {"local": "FOC0001", "peer": "FOC0002"}, {"observedPeer": "10.255.0.2", "physicalID": "FOC0002"}
+    graph = {
+        "version": "v1",
+        "peerMappings": [{"source": source, **peer} for source in ("ospf", "bgp")],
+        "declaredLinks": [
+            {**link, "source": "ospf", "interface": "Vl10", "routingDomain": "red"},
+            {**link, "source": "bgp"},
+        ],
+    }
+    first = a_switch(1, Neighbor("ospf", "10.255.0.2", "Vlan10", state, vrf), Neighbor("bgp", "10.255.0.2", "", "full"))
+    first["metadata"].setdefault("annotations", {})[ANNOTATION_SAMPLE_ROUTING] = str(is_sampled).lower()
+    _, findings = list_findings(verify(first, a_switch(2), graph=json.dumps(graph)))
+    assert findings == [(reason, FIRST) for reason in reasons]
+
+
 def test_a_sample_that_the_manager_has_not_accepted_does_not_count(verify):
     first = a_switch(1, TO_SECOND, TO_CORE)
     health = first["status"]["healthObservation"]
@@ -140,7 +166,7 @@ def test_an_interface_may_be_abbreviated(other, is_same):
     [
         ('"v1"', '"v2"', "/version"),
         ('"declaredLinks"', '"links"', "/links"),
-        ('"lldp"', '"ospf"', "/peerMappings/2/source"),
+        ('"lldp"', '"eigrp"', "/peerMappings/2/source"),
         ("access-2.example", "ACCESS-1.example", "/peerMappings/1"),
         ('"peer": "FOC0002"', '"peer": "FOC 2"', "/declaredLinks/0/peer"),
         ('"Eth1/1"', '""', "/declaredLinks/1/remoteInterface"),
