@@ -31,7 +31,7 @@ proposers:
   - name: gitops-ctl
     keys:
       - ssh: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJJBKBqIuiEbuG0SVvpfxWQ2Fnr7yJLRcJSJjjzFstkn"
-    paths: ["clusters/**", "values/**"]
+    paths: ["clusters/**", "network/**", "values/**"]
 roles:
   network: [network-author]
   platform: [platform-author]

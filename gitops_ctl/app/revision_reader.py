@@ -13,6 +13,7 @@ from gitops_ctl.documents.check.checker import check_own_source
 from gitops_ctl.documents.diagnostic import sort_diagnostics
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
+from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revoked
 
@@ -59,6 +60,16 @@ class RevisionReader:
         """Return True if the newest policy revokes a signer of an older commit. Thread-safe."""
         with self.open_store(revision) as store:
             return is_signer_revoked(store, taken, tip=revision.commit, policy_path=revision.policy_path)
+
+    def list_unproposable(self, revision: AcceptedRevision, commit: str, proposer: str) -> list[str]:
+        """Return the files of a commit that the revision's policy does not let a proposer change. Thread-safe."""
+        known = load_policy(self.read_file(revision, revision.policy_path)).proposers.get(proposer)
+        with self.open_store(revision) as store:
+            links = store.links(commit)
+            changes = diff_trees(store, store.links(links.parents[0]).tree if links.parents else None, links.tree)
+        return [
+            change.path for change in changes if not (known and any(glob.matches(change.path) for glob in known.paths))
+        ]
 
     def read_file(self, revision: AcceptedRevision, path: str) -> bytes:
         """Return the content of a file in a revision, or b"" if it does not exist. Thread-safe."""

@@ -124,8 +124,8 @@ spec:
                 pattern: ^[a-z0-9]([-a-z0-9./]*[a-z0-9])?$
                 type: string
               changes:
-                description: Edits to propose. An empty list withdraws the proposal and closes its pull request, unless a
-                  user changed it.
+                description: Edits to propose. Without these and `revert`, the pull request is closed, unless a user changed
+                  it.
                 items:
                   description: One edit to one file.
                   properties:
@@ -191,6 +191,12 @@ spec:
                   type: object
                 maxItems: 64
                 type: array
+              revert:
+                maxLength: 40
+                minLength: 40
+                pattern: ^[0-9a-f]{40}$
+                type: string
+                description: A commit of the base branch to take back, instead of `changes`.
               expires:
                 format: date-time
                 maxLength: 35

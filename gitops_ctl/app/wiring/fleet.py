@@ -112,6 +112,7 @@ def _build_configs(shared: SharedDependencies, topology: ManagedTopologyControll
         client=shared.client,
         revisions=shared.revisions,
         read=shared.reader,
+        list_unproposable=shared.reader.list_unproposable,
         inventory=TopologyInventory(topology.caches, topology.options),
         emit=shared.build_emitter("Grant"),
         require_crd=partial(require_crd, shared.client, IOSXEConfig),

@@ -10,7 +10,7 @@ from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.trust.attribution.declared import OwnedObject, ReadDocuments
-from gitops_ctl.trust.provenance import AcceptedRevisions
+from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 
 class DeviceInventory(Protocol):
@@ -35,6 +35,7 @@ class ConfigDependencies:
 
     Attributes:
         read: loads the documents of an accepted revision.
+        list_unproposable: returns the files of a commit that a proposer may not change. It is called in a thread.
         require_crd: raises unless the cluster's IOSXEConfig CRD has every field of this release.
         namespace: only objects of this namespace are reconciled; empty for all.
     """
@@ -42,6 +43,7 @@ class ConfigDependencies:
     client: KubeClient
     revisions: AcceptedRevisions
     read: ReadDocuments
+    list_unproposable: Callable[[AcceptedRevision, str, str], list[str]]
     inventory: DeviceInventory
     emit: Emit
     require_crd: Callable[[], Awaitable[None]]

@@ -20,6 +20,7 @@ from gitops_ctl.devices.config.plan.fleet import plan_grants
 from gitops_ctl.devices.config.plan.halts import build_deletion_halt
 from gitops_ctl.devices.config.plan.notices import NoticeDelay
 from gitops_ctl.devices.config.plan.state import FleetState, holds_slot, list_reserved_devices
+from gitops_ctl.devices.config.revert import RevertProposer
 from gitops_ctl.devices.config.windows import WindowReader
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.cache import CacheEntry
@@ -50,6 +51,7 @@ class GrantReconciler:
         self._expectations: Expectations[NamespacedName] = Expectations()
         self._notices = NoticeDelay()
         self._windows = WindowReader(deps.client)
+        self._reverts = RevertProposer(deps)
         self._is_crd_checked = False
         self._authorized_at_s = 0.0
         self._has_denials = False
@@ -96,6 +98,7 @@ class GrantReconciler:
         due = self._notices.select(grants, {config.key: config for config in fleet.configs}, now_s)
         if not await self._write_grants(key, due, entries, epoch):
             return _RETRY_S
+        await self._reverts.reconcile({key: entry.value for key, entry in entries.items()})
         unread = {
             config.grant.commit for config in fleet.configs if config.grant and config.key not in fleet.declarations
         }

@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import TypeAlias, cast
 
-from gitops_ctl.api.gitops.proposal import ProposalChange
+from gitops_ctl.api.gitops.proposal import ProposalChange, ProposalSpec
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -30,12 +30,22 @@ ReadFile: TypeAlias = Callable[[str], tuple[int, bytes] | None]
 
 
 @dataclass(frozen=True, slots=True)
+class Revert:
+    """The change that takes a commit back."""
+
+    commit: str
+
+
+ProposedChange: TypeAlias = tuple[FileEdit, ...] | Revert
+
+
+@dataclass(frozen=True, slots=True)
 class EditedFiles:
     """The result of applying edits.
 
     Attributes:
         files: the mode and content of each existing file that the edits name.
-        changed: the paths whose content changed.
+        changed: the paths whose content changed. One that is not in `files` is removed.
         before: the original content of those paths.
         notes: lines that a reviewer should check, with their file.
     """
@@ -44,6 +54,13 @@ class EditedFiles:
     changed: frozenset[str]
     before: Mapping[str, bytes]
     notes: tuple[str, ...] = ()
+
+
+def parse_change(spec: ProposalSpec) -> ProposedChange:
+    """Return what a Proposal asks for. Raises like `parse_edits`."""
+    if spec.revert is not None and spec.changes:
+        raise Refused("a revert must not have changes", code=ErrorCode.CHANGE_INVALID, subject="revert")
+    return parse_edits(spec.changes) if spec.revert is None else Revert(spec.revert)
 
 
 def parse_edits(changes: Sequence[ProposalChange]) -> tuple[FileEdit, ...]:
@@ -85,9 +102,9 @@ def edit_to_json(edit: FileEdit) -> JsonObject:
     return obj
 
 
-def digest_edits(edits: Sequence[FileEdit]) -> str:
+def digest_edits(edits: ProposedChange) -> str:
     """Return a digest of the edits that does not depend on the base."""
-    return digest([edit_to_json(edit) for edit in edits])
+    return digest(edits.commit if isinstance(edits, Revert) else [edit_to_json(edit) for edit in edits])
 
 
 def apply_edits(read: ReadFile, edits: Sequence[FileEdit]) -> EditedFiles:

@@ -7,7 +7,7 @@ formatting, mentions or links, or close an issue.
 import difflib
 import json
 import re
-from collections.abc import Sequence
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
@@ -20,7 +20,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.documents.edit.editor import Absent, YamlEdit
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.git.forge.comments import escape_quick_actions
-from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit
+from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Revert
 
 MAX_BODY: Final = 60_000
 """In characters. Forges truncate or reject longer bodies."""
@@ -52,7 +52,7 @@ class MessageInputs:
     subject: ObjectId
     purpose: str
     explanation: str
-    edits: tuple[FileEdit, ...]
+    edits: ProposedChange
     notes: tuple[str, ...]
     branch: str
     base: str
@@ -114,7 +114,7 @@ def format_body(inputs: MessageInputs) -> str:
         "",
         "**Changes:**",
         "",
-        *_limit_lines([_format_change(edit) for edit in inputs.edits]),
+        *_limit_lines(_list_changes(inputs.edits, _format_change, prefix="- ")),
         "",
     ]
     if inputs.notes:
@@ -160,10 +160,10 @@ def format_merge_help(inputs: MessageInputs) -> list[str]:
     ]
 
 
-def format_manual_steps(edits: Sequence[FileEdit]) -> str:
+def format_manual_steps(edits: ProposedChange) -> str:
     """Return the edits as one line of instructions."""
-    parts = [_format_instruction(edit) for edit in edits[:MAX_SHOWN]]
-    return "; ".join(parts) + (f"; and {len(edits) - MAX_SHOWN} more" if len(edits) > MAX_SHOWN else "")
+    parts = _list_changes(edits, _format_instruction)
+    return "; ".join(parts[:MAX_SHOWN]) + (f"; and {len(parts) - MAX_SHOWN} more" if len(parts) > MAX_SHOWN else "")
 
 
 def format_diff(edited: EditedFiles) -> str:
@@ -173,7 +173,7 @@ def format_diff(edited: EditedFiles) -> str:
     """
     lines: list[str] = []
     for path in sorted(edited.changed):
-        sides = (edited.before[path], edited.files[path][1])
+        sides = (edited.before[path], edited.files.get(path, (0, b""))[1])
         old, new = (side.decode(errors="replace").splitlines() for side in sides)
         lines += difflib.unified_diff(old, new, f"a/{path}", f"b/{path}", lineterm="", n=0)
     return truncate("\n".join(redact_text(line) for line in lines), limit=MAX_DIFF)
@@ -184,7 +184,7 @@ def format_commit_message(inputs: MessageInputs, *, operation: str, content: str
     lines = [
         format_title(inputs),
         "",
-        *(f"- {format_plain(_format_instruction(edit))}" for edit in inputs.edits[:MAX_SHOWN]),
+        *(f"- {format_plain(text)}" for text in _list_changes(inputs.edits, _format_instruction)[:MAX_SHOWN]),
         "",
     ]
     lines += [
@@ -193,6 +193,10 @@ def format_commit_message(inputs: MessageInputs, *, operation: str, content: str
         f"Gitops-Ctl-Content: {content}",
     ]
     return "\n".join(lines) + "\n"
+
+
+def _list_changes(edits: ProposedChange, format_edit: Callable[[FileEdit], str], *, prefix: str = "") -> list[str]:
+    return [f"{prefix}revert commit {edits.commit}"] if isinstance(edits, Revert) else list(map(format_edit, edits))
 
 
 def _format_change(edit: FileEdit) -> str:

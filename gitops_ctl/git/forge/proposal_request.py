@@ -23,6 +23,7 @@ class DesiredProposal:
         purpose: such as `cni/<cluster>/<target>`. With the subject, it determines the branch name.
         reason: multi-line text on what is waiting and what happens after the merge.
         changes: if empty, the change is withdrawn and an unmodified pull request is closed.
+        revert: a commit to take back, instead of `changes`.
         expires: when to close the pull request if it is still open.
     """
 
@@ -32,7 +33,8 @@ class DesiredProposal:
     subject: JsonObject
     purpose: str
     reason: str
-    changes: tuple[FileEdit, ...]
+    changes: tuple[FileEdit, ...] = ()
+    revert: str = ""
     expires: datetime | None = None
 
 
@@ -49,6 +51,8 @@ def build_proposal(desired: DesiredProposal, *, owner: JsonObject | None = None)
         "reason": desired.purpose,
         "changes": [edit_to_json(edit) for edit in desired.changes],
     }
+    if desired.revert:
+        spec["revert"] = desired.revert
     if desired.expires is not None:
         spec["expires"] = to_rfc3339(desired.expires)
     return {"apiVersion": API_VERSION, "kind": "Proposal", "metadata": metadata, "spec": spec}
@@ -56,12 +60,18 @@ def build_proposal(desired: DesiredProposal, *, owner: JsonObject | None = None)
 
 def is_watched(proposal: JsonObject) -> bool:
     """Return True if a Proposal has or may get a pull request, or is watched for a revert."""
-    return get_str(proposal, "status", "phase") not in _ENDED and bool(get_objects(proposal, "spec", "changes"))
+    return get_str(proposal, "status", "phase") not in _ENDED and has_change(proposal)
+
+
+def has_change(proposal: JsonObject) -> bool:
+    """Return False if a Proposal is withdrawn."""
+    return bool(get_objects(proposal, "spec", "changes") or get_str(proposal, "spec", "revert"))
 
 
 def build_withdrawn(proposal: JsonObject) -> JsonObject:
     """Return the Proposal without changes. Applying it closes an unmodified pull request."""
-    return {**extract_desired(proposal), "spec": {**get_object(proposal, "spec"), "changes": []}}
+    spec = {name: value for name, value in get_object(proposal, "spec").items() if name != "revert"}
+    return {**extract_desired(proposal), "spec": {**spec, "changes": []}}
 
 
 def extract_desired(proposal: JsonObject) -> JsonObject:

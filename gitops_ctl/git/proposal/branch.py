@@ -7,7 +7,6 @@ temporary repository that uses the clone as an alternate. Reads run in threads, 
 import asyncio
 import shutil
 import tempfile
-from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
@@ -15,9 +14,6 @@ from functools import partial
 from pathlib import Path
 from types import TracebackType
 from typing import Protocol, Self
-
-import pygit2
-from pygit2.enums import FileMode
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
@@ -37,8 +33,9 @@ from gitops_ctl.core.repository.remote.transport import FetchRequest, GitTranspo
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.git.forge.errors import BaseMissing
-from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, apply_edits, require_removed
+from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Revert, apply_edits, require_removed
 from gitops_ctl.git.proposal.model import BranchTip
+from gitops_ctl.git.proposal.revert import merge_file, revert_commit
 
 
 class ProposalGit(GitTransport, GitPusher, GarbageCollector, Protocol):
@@ -124,35 +121,49 @@ class ProposalBranch:
             await asyncio.to_thread(create_alternate_repository, self._workdir / "objects.git", origin=repository)
         return tip
 
-    async def apply_edits(self, commit: str, edits: tuple[FileEdit, ...]) -> BaseView:
+    async def apply_edits(self, commit: str, edits: ProposedChange) -> BaseView:
         """Apply the edits to a commit.
 
         Raises:
             SpliceRefused, Refused: see `file_edits.apply_edits`.
         """
+        if isinstance(edits, Revert):
+            await self._fetch_with_parent(edits.commit)
         return await asyncio.to_thread(self._apply_edits, commit, edits)
 
-    async def digest_content(self, commit: str, edits: tuple[FileEdit, ...]) -> str:
+    async def _fetch_with_parent(self, commit: str) -> None:
+        if await self.ensure_commits(commit):
+            parent = await asyncio.to_thread(self._find_missing_parent, commit)
+            if not parent or await self.ensure_commits(parent):
+                return
+        message = "the commit to revert is not in the history of the base branch, or too far back"
+        raise Refused(message, code=ErrorCode.CHANGE_INVALID, subject=commit)
+
+    async def digest_content(self, commit: str, edits: ProposedChange) -> str:
         """Return the digest of the edited files on an older base, or an empty string if it is unknown."""
         try:
             return (await self.apply_edits(commit, edits)).content
         except GitopsError:
             return ""
 
-    async def has_change(self, commit: str, edits: tuple[FileEdit, ...]) -> bool:
+    async def has_change(self, commit: str, edits: ProposedChange) -> bool:
         """Return True if an older base already had the result of all edits."""
         try:
             return not (await self.apply_edits(commit, edits)).edited.changed
         except GitopsError:
             return False
 
-    async def require_removed(self, commit: str, edits: tuple[FileEdit, ...], *, since: str) -> None:
+    async def require_removed(self, commit: str, edits: ProposedChange, *, since: str) -> None:
         """Check that the keys to remove have not merely moved between `since` and `commit`.
 
         Raises:
             SpliceRefused: see `file_edits.require_removed`.
         """
-        if any(edit.op == "remove" for _, edit in edits) and await self.ensure_commits(since):
+        if (
+            not isinstance(edits, Revert)
+            and any(edit.op == "remove" for _, edit in edits)
+            and await self.ensure_commits(since)
+        ):
             await asyncio.to_thread(self._require_removed, commit, edits, since)
 
     async def ensure_commits(self, oldest: str, *later: str) -> bool:
@@ -174,7 +185,7 @@ class ProposalBranch:
         """Return the server's current tip of a branch, or None."""
         return (await self._git.resolve(replace(self._request, ref=Ref("branch", branch)))).commit
 
-    async def inspect_tip(self, branch: str, commit: str, *, base: BaseView, edits: tuple[FileEdit, ...]) -> BranchTip:
+    async def inspect_tip(self, branch: str, commit: str, *, base: BaseView, edits: ProposedChange) -> BranchTip:
         """Compare a commit that the controller pushed with the desired change."""
         request = replace(self._request, ref=Ref("branch", branch))
         fetched = await self._git.fetch(replace(request, shallow_only=True))
@@ -222,10 +233,9 @@ class ProposalBranch:
             shutil.copyfile(edges, self._workdir / "objects.git" / "shallow")
         return ObjectStore.open(self._workdir / "objects.git")
 
-    def _apply_edits(self, commit: str, edits: tuple[FileEdit, ...]) -> BaseView:
+    def _apply_edits(self, commit: str, edits: ProposedChange) -> BaseView:
         with self._open_store() as store:
-            tree = store.links(commit).tree
-            result = apply_edits(lambda path: read_file(store, tree, path), edits)
+            result = _edit_tree(store, store.links(commit).tree, edits)
             return BaseView(commit, result, hash_contents(result.files))
 
     def _require_removed(self, commit: str, edits: tuple[FileEdit, ...], since: str) -> None:
@@ -254,7 +264,7 @@ class ProposalBranch:
             parents = store.links(commit).parents
             return next((parent for parent in parents if not store.contains(parent)), "")
 
-    def _inspect_tip(self, commit: str, base: BaseView, edits: tuple[FileEdit, ...]) -> BranchTip:
+    def _inspect_tip(self, commit: str, base: BaseView, edits: ProposedChange) -> BranchTip:
         with self._open_store() as store:
             links = store.links(commit)
             if len(links.parents) != 1 or not store.contains(links.parents[0]):
@@ -262,7 +272,7 @@ class ProposalBranch:
             parent = links.parents[0]
             tree = store.links(parent).tree
             try:
-                result = apply_edits(lambda path: read_file(store, tree, path), edits)
+                result = _edit_tree(store, tree, edits)
             except GitopsError:
                 return BranchTip(commit, ours=True)
             same = _has_files(store, links.tree, result) and {
@@ -278,7 +288,8 @@ class ProposalBranch:
             )
 
     def _commit(self, base: BaseView, message: str, authorship: Authorship) -> str:
-        changes: Mapping[str, bytes] = {path: base.edited.files[path][1] for path in base.edited.changed}
+        files = base.edited.files
+        changes = {path: files[path][1] if path in files else None for path in base.edited.changed}
         with self._open_store() as store:
             return commit_files(
                 store,
@@ -291,27 +302,23 @@ class ProposalBranch:
             )
 
 
+def _edit_tree(store: ObjectStore, tree: str, edits: ProposedChange) -> EditedFiles:
+    if isinstance(edits, Revert):
+        return revert_commit(store, tree, edits.commit)
+    return apply_edits(partial(read_file, store, tree), edits)
+
+
 def _has_files(store: ObjectStore, tree: str, result: EditedFiles) -> bool:
     """Return True if the tree has exactly the edited versions of the files."""
-    return all(read_file(store, tree, path) == file for path, file in result.files.items())
+    return all(read_file(store, tree, path) == result.files.get(path) for path in {*result.files, *result.changed})
 
 
 def _has_conflict(store: ObjectStore, path: str, parent: str, proposal: str, base_tip: str) -> bool:
     """Return True if the change of the file from `parent` to `proposal` conflicts with `base_tip`."""
-    sides = []
-    for commit in (parent, proposal, base_tip):
-        try:
-            file = read_file(store, store.links(commit).tree, path)
-        except (Refused, NotFound):
-            return True
-        if file is None:
-            return True
-        blob = store.repository.create_blob(file[1])
-        sides.append(pygit2.IndexEntry(path, blob, FileMode(file[0])))
-    if sides[0].id == sides[2].id:
-        return False
     try:
-        ancestor, ours, theirs = sides
-        return not store.repository.merge_file_from_index(ancestor, ours, theirs).automergeable
-    except UnicodeDecodeError:
+        ancestor, ours, theirs = (
+            read_file(store, store.links(commit).tree, path) for commit in (parent, proposal, base_tip)
+        )
+    except (Refused, NotFound):
         return True
+    return not merge_file(store, path, ancestor=ancestor, ours=ours, theirs=theirs)[0]

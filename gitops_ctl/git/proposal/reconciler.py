@@ -42,8 +42,9 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.git.forge import credentials
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.errors import AnswerRefused, TokenRejected
-from gitops_ctl.git.forge.file_edits import parse_edits
+from gitops_ctl.git.forge.file_edits import parse_change
 from gitops_ctl.git.forge.messages import MessageInputs, format_manual_steps
+from gitops_ctl.git.forge.proposal_request import has_change
 from gitops_ctl.git.proposal.branch_name import build_branch_name
 from gitops_ctl.git.proposal.dependencies import ProposalDependencies, load_authorship, open_branch
 from gitops_ctl.git.proposal.executor import ProposalExecutor
@@ -143,7 +144,7 @@ class ProposalReconciler:
         executor: ProposalExecutor | None = None
         manual_steps = ""
         try:
-            manual_steps = format_manual_steps(parse_edits(proposal.spec.changes))
+            manual_steps = format_manual_steps(parse_change(proposal.spec))
             source = self._get_source(proposal, proposal.spec.source_ref.name)
             request = self._build_request(proposal, obj, ended=ended, source=source)
             before = await self._follow_repository(source, proposal, request=request, state=state)
@@ -247,7 +248,7 @@ class ProposalReconciler:
     def _get_end_reason(self, proposal: Proposal, obj: JsonObject, *, deleted: bool) -> EndReason:
         if deleted:
             return "deleted"
-        if not proposal.spec.changes:
+        if proposal.spec.is_withdrawn:
             return "withdrawn"
         if self._list_newer(proposal, obj):
             return "superseded"
@@ -265,7 +266,7 @@ class ProposalReconciler:
             for other in self._list_proposals()
             if get_str(other, "metadata", "namespace") == proposal.metadata.namespace
             and get_str(other, "spec", "reason") == spec.reason
-            and get_list(other, "spec", "changes")
+            and has_change(other)
             and not is_terminating(other)
             and _get_age_key(other) > own
             and self._get_repository_key(proposal.metadata.namespace, get_str(other, "spec", "sourceRef", "name"))
@@ -289,7 +290,7 @@ class ProposalReconciler:
             return False
         # A merged Proposal that still has changes is watched for a revert. A new repository must be recorded in the
         # status.
-        if proposal.status.phase == "Merged" and not proposal.spec.changes:
+        if proposal.status.phase == "Merged" and proposal.spec.is_withdrawn:
             current = self._get_repository_key(proposal.metadata.namespace, proposal.spec.source_ref.name)
             return proposal.status.repository == current
         return proposal.status.phase == "Superseded"
@@ -328,7 +329,7 @@ class ProposalReconciler:
             subject=_get_subject(proposal),
             purpose=spec.reason,
             explanation=get_str(obj, "metadata", "annotations", ANNOTATION_WHY)[:MAX_WHY_LENGTH],
-            edits=parse_edits(spec.changes),
+            edits=parse_change(spec),
             notes=(),
             branch="",
             base="",

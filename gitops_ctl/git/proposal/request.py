@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from gitops_ctl.git.forge.file_edits import FileEdit
+from gitops_ctl.git.forge.file_edits import ProposedChange
 from gitops_ctl.git.forge.messages import MessageInputs
 from gitops_ctl.git.forge.model import MergeState, PullReview
 from gitops_ctl.git.proposal.branch_name import build_branch_name
@@ -27,7 +27,7 @@ class ProposalRequest:
     refresh: RefreshPolicy = RefreshPolicy.ON_CONFLICT
 
     @property
-    def edits(self) -> tuple[FileEdit, ...]:
+    def edits(self) -> ProposedChange:
         return self.inputs.edits
 
     @property

@@ -9,6 +9,7 @@ from gitops_ctl.api.names import CONFIG_API_VERSION, CONFIG_GROUP, SYSTEM_NAMESP
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.lab.demo.driver import DemoDriver
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_secret
+from gitops_ctl.lab.demo.forge import create_forge_repository
 from gitops_ctl.lab.demo.repository import (
     DEVICE_NAMESPACE,
     FLEET_POLICY_RULE,
@@ -63,13 +64,17 @@ class CampusDriver(DemoDriver):
         return {get_str(config, "metadata", "name"): config for config in (await self.client.list_all(_CONFIGS)).items}
 
 
-async def start_campus(env: DemoEnvironment) -> CampusDriver:
+async def start_campus(env: DemoEnvironment, *, has_forge: bool = False) -> CampusDriver:
     """Start everything, with the inventory and the fleet policy signed and pushed."""
     cluster = await env.start_cluster(
-        "system", ControlPlaneOptions(durable=False), manager=True, devices=DEVICE_NAMESPACE
+        "system", ControlPlaneOptions(durable=False), manager=True, forge=has_forge, devices=DEVICE_NAMESPACE
     )
     env.write_line(f"control plane: {cluster}")
-    repository = create_plain_repository(env, _TEAM, name="network")
+    repository = (
+        await create_forge_repository(env, cluster, _TEAM)
+        if has_forge
+        else create_plain_repository(env, _TEAM, name="network")
+    )
     env.write_line(f"Git server: {repository.url}")
     server = env.stack.enter_context(SwitchServer())
     switches = {switch.name: switch for switch in (_add_switch(server, repository, zone) for zone in _RELEASES)}

@@ -120,6 +120,7 @@ def a_full_config() -> dict[str, Any]:
             **{"generation": 1, "result": "Degraded", "at": MOMENT, "settleSeconds": 30, "compared": 2},
             **{"findings": ["BGP 10.0.0.2: Established, now Idle"], "proven": ["BGP 10.0.0.2"]},
         },
+        "undo": {"generation": 1, "result": "Skipped", "message": "the device was changed again", "at": MOMENT},
         "ownership": "opaque",
         "attempt": "opaque",
     }

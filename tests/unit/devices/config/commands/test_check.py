@@ -165,6 +165,7 @@ def test_two_projects_are_told_apart(resolved):
         "{type: EIGRP, name: 10.0.0.2}",
         "{type: OSPF, name: 10.0.0.2, minPrefixes: 1}",
         "{type: BGP}",
+        "{type: Ping, name: dns.example.net}",
     ],
 )
 def test_a_malformed_expectation_gets_one_error_at_its_line(resolved, entry):

@@ -3,10 +3,10 @@
 import pytest
 
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING, Fault
+from tests.support.devices.config.undo import ask_for_undo, undo, wait_for_undo, write
 from tests.support.devices.config.worker import COMMIT, build_vlans, run_with_worker
 
 EARLIER = "e" * 40
-FLEET = {"mode": "undo-fleet", "settleSeconds": 1}
 
 
 def build_port(**settings):
@@ -18,27 +18,6 @@ def build_routed(**ipv4):
     return build_port(
         switchport={"enable": False}, ipv4={"address": "10.5.0.1", "address_mask": "255.255.255.0"}, **ipv4
     )
-
-
-async def write(rig, inline, commit=COMMIT, **spec):
-    await rig.declare(inline, grant=False, **{"checks": FLEET, **spec})
-    digest = (await rig.wait_for_reason("GrantPending"))["plan"]["digest"]
-    consents = [{"type": kind, "digest": digest} for kind in ("ManagementChange", "MassRemoval")]
-    await rig.grant(commit=commit, allowUnconfirmedWrites=True, consents=consents)
-    return await rig.wait_for_reason("InSync")
-
-
-async def ask(rig):
-    await rig.grant(state="Halted", reason="Undo", allowUnconfirmedWrites=True)
-
-
-async def wait_for_undo(rig):
-    return await rig.wait_for(lambda status: "undo" in status and "attempt" not in status, within_s=600)
-
-
-async def undo(rig):
-    await ask(rig)
-    return await wait_for_undo(rig)
 
 
 @pytest.mark.parametrize("capabilities", [CONFIRMED_COMMIT, WRITABLE_RUNNING])
@@ -140,7 +119,7 @@ def test_an_undo_that_the_manager_withdraws_before_its_first_step_changes_nothin
         await write(rig, build_vlans(10))
         withdrawn = {"status": {"grant": {"reason": "UndoPending"}}}
         rig.on_point = lambda point: rig.patch_now(withdrawn) if point == "after edit-config" else None
-        await ask(rig)
+        await ask_for_undo(rig)
         await rig.clock.sleep(60)
         assert (list(rig.read_vlans()), "undo" in await rig.read_status()) == ([10], False)
 
@@ -155,7 +134,7 @@ def test_after_a_kill_at_any_step_status_says_what_the_device_has(tmp_path, capa
         await write(rig, build_vlans(10, 20))
         rig.points.clear()
         rig.on_point = lambda _point: rig.kill() if len(rig.points) == index + 1 else None
-        await ask(rig)
+        await ask_for_undo(rig)
         await rig.clock.sleep(2)
         if not rig.is_killed:
             return list(rig.points)

@@ -1,0 +1,109 @@
+"""Proposes the revert of a commit that has broken the network, for as long as a device reports that.
+
+The manager follows no Proposals for this. It lists them once, and then knows those that it applies.
+"""
+
+import asyncio
+from collections.abc import Mapping
+from typing import Final
+
+import structlog
+
+from gitops_ctl.api.names import FIELD_MANAGER_CONFIG
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.devices.config.cached import CachedConfig
+from gitops_ctl.devices.config.dependencies import ConfigDependencies
+from gitops_ctl.devices.config.model import ConfigState
+from gitops_ctl.devices.config.plan.undo import find_harmful_commits
+from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposal, build_withdrawn
+from gitops_ctl.kube.resources import GIT_SOURCE, IOSXE_CONFIG, PROPOSAL
+
+_PURPOSE: Final = "revert/"
+
+log = structlog.get_logger(__name__)
+
+
+class RevertProposer:
+    """Applies and withdraws one Proposal for each harmful commit."""
+
+    def __init__(self, deps: ConfigDependencies) -> None:
+        self._deps = deps
+        self._client = deps.client
+        self._refused: set[str] = set()
+        self._proposals: dict[str, JsonObject] | None = None
+
+    async def reconcile(self, configs: Mapping[NamespacedName, CachedConfig]) -> None:
+        """No grant waits for a pull request, so a failure is left to the next reconcile."""
+        harmful = find_harmful_commits(config.state for config in configs.values() if config.state.is_checked)
+        self._refused &= harmful.keys()
+        try:
+            if self._proposals is None:
+                self._proposals = await self._list_proposals()
+            for commit in self._proposals.keys() - harmful.keys():
+                await self._apply(build_withdrawn(self._proposals[commit]))
+                del self._proposals[commit]
+            for commit in harmful.keys() - self._proposals.keys():
+                if (proposal := await self._build(commit, configs[harmful[commit].key])) is not None:
+                    await self._apply(proposal)
+                    self._proposals[commit] = proposal
+        except GitopsError as error:
+            log.info("cannot reconcile the proposals of reverts", code=error.code.label, error=error.message)
+
+    async def _list_proposals(self) -> dict[str, JsonObject]:
+        listed = (await self._client.list_all(PROPOSAL.path(self._deps.namespace))).items
+        return {
+            commit: proposal
+            for proposal in listed
+            if (commit := get_str(proposal, "spec", "revert"))
+            and get_str(proposal, "spec", "reason") == _PURPOSE + commit[:12]
+        }
+
+    async def _build(self, commit: str, config: CachedConfig) -> JsonObject | None:
+        """Return None if the source cannot open pull requests."""
+        if (owner := config.marked.owner) is None:
+            return None
+        source = await self._client.find(GIT_SOURCE.path(owner.namespace, owner.source))
+        proposer = get_str(source or EMPTY, "spec", "proposer", "name")
+        revision = self._deps.revisions.get(NamespacedName(owner.namespace, owner.source))
+        if not proposer or revision is None:
+            return None
+        key, gvk = config.state.key, IOSXE_CONFIG.gvk
+        subject = {"apiVersion": gvk.api_version, "kind": gvk.kind, "name": key.name, "uid": config.marked.uid}
+        # The merge of such a pull request would be rejected, and would hold up the branch in the middle of an incident.
+        if files := await asyncio.to_thread(self._deps.list_unproposable, revision, commit, proposer):
+            if commit not in self._refused:
+                note = (
+                    f"the trust policy does not let {proposer} propose a change of {format_list(files)}; "
+                    f"run `git revert {commit[:12]}`, or add these to its paths"
+                )
+                metadata = {"namespace": key.namespace, "name": key.name, "uid": config.marked.uid}
+                self._deps.emit({**subject, "metadata": metadata}, "Warning", "RevertNotProposed", note)
+            self._refused.add(commit)
+            return None
+        desired = DesiredProposal(
+            namespace=owner.namespace,
+            name=f"revert-{commit[:12]}",
+            source=owner.source,
+            subject={**subject, "namespace": key.namespace},
+            purpose=_PURPOSE + commit[:12],
+            reason=_describe(commit, config.state),
+            revert=commit,
+        )
+        return build_proposal(desired, owner=subject if owner.namespace == key.namespace else None)
+
+    async def _apply(self, proposal: JsonObject) -> None:
+        path = PROPOSAL.path(*NamespacedName.from_object(proposal))
+        await self._client.apply(path, proposal, manager=FIELD_MANAGER_CONFIG, force=True)
+
+
+def _describe(commit: str, config: ConfigState) -> str:
+    assert config.outcome is not None
+    return (
+        f"Revert {commit[:12]}, which broke the network at {config.device.name}\n"
+        f"{config.outcome.reason}: {config.outcome.message}\n"
+        "The commit is halted, and Git still declares it. Merge this, or commit a fix.\n"
+        "A fix for this device, or a retry that succeeds, closes this pull request."
+    )
