@@ -10,10 +10,10 @@ from pathlib import Path
 
 from gitops_ctl.api.names import HISTORY_LOCAL
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
-from gitops_ctl.app.lifecycle import cancel_tasks
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.devices.access.gnoi.client import GnoiClient
 from gitops_ctl.devices.access.images.sources import ImageSources

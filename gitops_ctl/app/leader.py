@@ -9,7 +9,7 @@ from collections.abc import Awaitable
 from contextlib import suppress
 from typing import Any, Final, Protocol
 
-from gitops_ctl.app.lifecycle import cancel_tasks
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.telemetry.logs import get_logger
 

@@ -2,11 +2,12 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable
-from typing import Any, Protocol, TypeVar
+from typing import Protocol, TypeVar
 
 import click
 
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.runtime.loop_lag import watch_lag
 from gitops_ctl.kube.telemetry.logs import get_logger
 
@@ -38,13 +39,6 @@ class DeferredRunnable:
     def stop(self) -> None:
         self._stopped.set()
         self._inner.stop()
-
-
-async def cancel_tasks(*tasks: "asyncio.Future[Any]") -> None:
-    """Cancel the tasks and wait until they have ended. Their exceptions are dropped."""
-    for task in tasks:
-        task.cancel()
-    await asyncio.gather(*tasks, return_exceptions=True)
 
 
 async def wait_for_first(waits: Iterable[Callable[[], Awaitable[object]]]) -> None:

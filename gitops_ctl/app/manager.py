@@ -16,7 +16,7 @@ from gitops_ctl.api.names import MANAGER_LEASE
 from gitops_ctl.app.controllers import Controllers, build_controllers, run_controllers
 from gitops_ctl.app.crds import require_crds
 from gitops_ctl.app.leader import Leadership, LeaderWork, run_as_leader
-from gitops_ctl.app.lifecycle import cancel_tasks, run_unless_shutdown
+from gitops_ctl.app.lifecycle import run_unless_shutdown
 from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher, measure_domains
 from gitops_ctl.app.monitoring import NotifyOptions, run_monitoring
 from gitops_ctl.app.render_options import RenderOptions
@@ -27,6 +27,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.repository.remote.transport import ChildTransport
 from gitops_ctl.core.system.process import wait_for_start, watch_shutdown_signals
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
 from gitops_ctl.devices.upgrades.intervals import RolloutIntervals
 from gitops_ctl.git.source.webhook import build_webhook_app

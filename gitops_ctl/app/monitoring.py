@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 
 from gitops_ctl.api.summary import ObjectSummary, summarize
 from gitops_ctl.app.controllers import Controllers
-from gitops_ctl.app.lifecycle import cancel_tasks
 from gitops_ctl.app.metrics import HoldsSource
 from gitops_ctl.app.notify.model import Subject
 from gitops_ctl.app.notify.plan import list_problems
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.events import EventKind, EventRecorder

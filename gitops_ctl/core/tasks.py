@@ -1,8 +1,8 @@
-"""Bounded concurrency for asyncio."""
+"""Bounded concurrency and cancellation for asyncio."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from gitops_ctl.core.errors import GitopsError
 
@@ -34,3 +34,10 @@ async def map_bounded(
             raise errors.exceptions[0] from None
         raise
     return results
+
+
+async def cancel_tasks(*tasks: "asyncio.Future[Any]") -> None:
+    """Cancel the tasks and wait until they have ended. Their exceptions are dropped."""
+    for task in tasks:
+        task.cancel()
+    await asyncio.gather(*tasks, return_exceptions=True)

@@ -12,6 +12,7 @@ from gitops_ctl.clusters.scheduling.caches import SchedulingCaches
 from gitops_ctl.clusters.scheduling.discovery import UNKNOWN, OptionalApi
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.periodic import wait_for_event
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.runtime.informer import Informer
 
 FAST_POLL_S: Final = 1.0
@@ -117,6 +118,4 @@ class InformerManager:
 
     async def _stop(self, informers: Iterable[Informer[Any]]) -> None:
         tasks = [self._running.pop(informer) for informer in list(informers) if informer in self._running]
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
+        await cancel_tasks(*tasks)

@@ -21,6 +21,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Unavailable
 from gitops_ctl.core.redact import redact_text
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.core.tls import build_client_context, load_client_certificate
 
@@ -88,9 +89,7 @@ class Tunnel:
     async def __aexit__(self, *_: object) -> None:
         if self._server is not None:
             self._server.close()
-        for task in self._connections:
-            task.cancel()
-        await asyncio.gather(*self._connections, return_exceptions=True)
+        await cancel_tasks(*self._connections)
         if self._directory is not None:
             self._directory.cleanup()
 

@@ -13,6 +13,7 @@ from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.identity import device_key
 from gitops_ctl.devices.nodes.cached import (
@@ -268,9 +269,7 @@ class TopologyInformers:
 
     async def _restart(self) -> None:
         """`Informer.relist` alone would wait for the end of the current watch."""
-        for task in self._running.values():
-            task.cancel()
-        await asyncio.gather(*self._running.values(), return_exceptions=True)
+        await cancel_tasks(*self._running.values())
         for informer in self._running:
             informer.relist()
             informer.synced.clear()
@@ -298,9 +297,7 @@ class TopologyInformers:
                     task.cancel()
         finally:
             tasks = [*self._running.values(), *waits]
-            for task in tasks:
-                task.cancel()
-            await asyncio.gather(*tasks, return_exceptions=True)
+            await cancel_tasks(*tasks)
 
     def _is_synced(self) -> bool:
         return self._caches.usable and all(informer.usable for informer in self._caches.secrets.values())

@@ -7,6 +7,8 @@ import asyncio
 from collections.abc import Collection, Coroutine
 from typing import Any, Generic, TypeVar
 
+from gitops_ctl.core.tasks import cancel_tasks
+
 K = TypeVar("K")
 
 
@@ -40,6 +42,4 @@ class KeyedTasks(Generic[K]):
         """Cancel all tasks, and wait for them to exit."""
         tasks = list(self._tasks.values())
         self._tasks.clear()
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
+        await cancel_tasks(*tasks)

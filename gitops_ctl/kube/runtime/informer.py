@@ -26,6 +26,7 @@ from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.errors import Forbidden, GitopsError, RateLimited, Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.client import IDLE_S, PAGE_SIZE, KubeClient, StreamBroken, StreamSilent, WatchEvent
 from gitops_ctl.kube.errors import Gone, KindNotServed
 from gitops_ctl.kube.resources import Resource
@@ -374,6 +375,4 @@ async def run_informers(*informers: Informer[Any]) -> AsyncIterator[None]:
     try:
         yield
     finally:
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
+        await cancel_tasks(*tasks)

@@ -16,6 +16,7 @@ from gitops_ctl.api.names import LABEL_OWNER
 from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind, NamespacedName, ObjectId, get_resource_version
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
@@ -84,9 +85,7 @@ class LiveCluster:
     ) -> None:
         self._is_closed = True
         tasks = list(self._tasks.values())
-        for task in tasks:
-            task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
+        await cancel_tasks(*tasks)
         self._tasks.clear()
         self._informers.clear()
         await self._stack.aclose()

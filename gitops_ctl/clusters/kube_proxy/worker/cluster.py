@@ -43,6 +43,7 @@ from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.periodic import PeriodicTask, wait_for_event
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 
@@ -148,9 +149,7 @@ class ClusterRunner:
                 await wait_for_event(self._triggered, clock=self._clock, timeout_s=self._next_reconcile_s())
         finally:
             tasks = [*self._tasks.values(), *self._executions.values()]
-            for task in tasks:
-                task.cancel()
-            await asyncio.gather(*tasks, return_exceptions=True)
+            await cancel_tasks(*tasks)
             await self.target.close()
 
     @property

@@ -11,6 +11,7 @@ from gitops_ctl.clusters.kube_proxy.worker.cluster import ClusterRunner, WorkerD
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.periodic import wait_for_event
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.resources import TALOS_CLUSTER, TALOS_MACHINE, TALOS_OPERATION
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming, run_informers
@@ -61,9 +62,7 @@ class ClusterWorker:
                     await asyncio.wait(active, timeout=self._deps.intervals.drain_s)
             finally:
                 tasks = [task for _, task in self._runners.values()]
-                for task in tasks:
-                    task.cancel()
-                await asyncio.gather(*tasks, return_exceptions=True)
+                await cancel_tasks(*tasks)
 
     def stop(self) -> None:
         """Stop starting new work and make `run` return."""

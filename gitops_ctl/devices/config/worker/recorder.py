@@ -18,6 +18,7 @@ from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.history.model import HistoryEntry, StateOrigin, clean_text
@@ -85,9 +86,7 @@ class HistoryRecorder:
         try:
             await self._pusher.run()
         finally:
-            for task in self._tasks:
-                task.cancel()
-            await asyncio.gather(*self._tasks, return_exceptions=True)
+            await cancel_tasks(*self._tasks)
 
     def follow(self, name: str) -> None:
         if name not in self._devices:

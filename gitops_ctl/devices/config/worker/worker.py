@@ -16,6 +16,7 @@ from typing import Final
 from gitops_ctl.api.predicates import reconcile_triggers
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.config.model import LARGE_CHANGE, GrantReason
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.reader import ConfigReader
@@ -99,9 +100,7 @@ class ConfigWorker:
                 await asyncio.wait_for(self._deps.events.flush(), _FLUSH_S)
         finally:
             planning.shutdown(wait=False, cancel_futures=True)
-            for task in tasks:
-                task.cancel()
-            await asyncio.gather(*tasks, return_exceptions=True)
+            await cancel_tasks(*tasks)
 
     def stop(self) -> None:
         """Start no new reconcile, and end once the running ones are over."""

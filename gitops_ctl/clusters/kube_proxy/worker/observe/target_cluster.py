@@ -22,6 +22,7 @@ from gitops_ctl.clusters.talos.static_pods import MIRRORS
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_remote_cluster
 from gitops_ctl.kube.errors import KindNotServed
@@ -164,9 +165,7 @@ class TargetCluster:
     async def _close(self) -> None:
         self._client = None  # first, so no watch starts on a closing client
         self._kubeconfig_data, self._tls = b"", None
-        for task in self._watches:
-            task.cancel()
-        await asyncio.gather(*self._watches, return_exceptions=True)
+        await cancel_tasks(*self._watches)
         self._watches = []
         await self._stack.aclose()
         self._stack = AsyncExitStack()
