@@ -12273,6 +12273,11 @@ spec:
                         type: string
                         description: Digest of the configuration, CLI blocks and Secret references that failed, if they are
                           known.
+                      harm:
+                        maxLength: 256
+                        type: string
+                        description: What was lost, if the change broke the network. Such a halt starts the undo on other
+                          devices, and the revert.
                     required:
                     - digest
                     - commit

@@ -154,6 +154,8 @@ class Halt(Model):
     """Time of the result."""
     content: Digest | None = None
     """Digest of the configuration, CLI blocks and Secret references that failed, if they are known."""
+    harm: ShortText | None = None
+    """What was lost, if the change broke the network. Such a halt starts the undo on other devices, and the revert."""
 
 
 class Grant(Model):

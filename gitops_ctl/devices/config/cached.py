@@ -43,6 +43,7 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
     same = previous if previous and (previous.marked.uid, previous.state.generation) == (uid, generation) else None
     undo, mode = parse_or_none(UndoStatus, get_object(status, "undo")), get_str(obj, "spec", "checks", "mode")
     writes = [write for write in get_objects(status, "history") if write.get("trigger") != "Undo"]
+    group = same.state.group if same else parse_or_none(ChangeGroup, get_object(obj, "spec", "checks", "group"))
     state = ConfigState(
         key=key,
         generation=generation,
@@ -51,14 +52,15 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
         drift_policy=get_str(obj, "spec", "driftPolicy"),
         keys=frozenset(get_object(obj, "spec", "source", "inline")),
         content=same.state.content if same else _digest_content(obj),
-        group=same.state.group if same else parse_or_none(ChangeGroup, get_object(obj, "spec", "checks", "group")),
+        group=group,
         plan=plan if plan is not None and plan.generation == generation else None,
         outcome=_read_outcome(status, writes, generation),
         grant=parse_or_none(Grant, get_object(status, "grant")),
         failed_write=parse_or_none(ApplyRecord, writes[0]) if writes and _is_failure(writes[0]) else None,
         failed_commits=frozenset(get_str(write, "commit") for write in writes if _is_failure(write)),
         undo=undo if undo is not None and undo.generation == generation else None,
-        changed_at=_find_change_time(writes, generation) if mode == "undo-fleet" else "",
+        changed_at=_find_change_time(writes, generation) if mode == "undo-fleet" and not group else "",
+        applied_commit=get_str(status, "lastAppliedCommit"),
         is_checked=mode in ("undo", "undo-fleet"),
         lacks_timer=get_str(status, "transactionMode") in ("CandidateWithoutTimer", "WritableRunning"),
         is_writing=bool(get_str(status, "attempt")),

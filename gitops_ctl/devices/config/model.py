@@ -67,7 +67,11 @@ SLOT_REASONS: Final = frozenset({GrantReason.CANARY, GrantReason.ADMITTED, Grant
 BUSY_REASONS: Final = SLOT_REASONS | {GrantReason.UNDO}
 """Those, and the reason that lets it take a change back, which counts too."""
 
-_HARM_REASONS: Final = ("NetworkDegraded", "ManagementPathLost")
+UNDO_REASONS: Final = frozenset({GrantReason.UNDO, GrantReason.UNDO_PENDING, GrantReason.UNDO_NOT_STARTED})
+"""Reasons of a grant for a device that has a harmful commit. It holds the halt, and is no sign of its end."""
+
+HARM_REASONS: Final = ("NetworkDegraded", "ManagementPathLost")
+"""Failures that show a broken network. A device that refuses a change proves nothing about the others."""
 
 SETTLED_REASONS: Final = frozenset({GrantReason.COMPLETED, GrantReason.REPAIR})
 """Reasons of a grant for a generation that the device has had."""
@@ -109,8 +113,9 @@ class ConfigState:
         plan, outcome, undo: None unless they are about the current generation.
         failed_write: the last write, of whichever generation, if it failed or rolled back.
         failed_commits: of all writes in the history that failed or rolled back.
-        changed_at: when the current generation was written, if `checks.mode` is `undo-fleet`.
-        is_checked: `checks.mode` is that or `undo`.
+        changed_at: when the current generation was written, if `checks.mode` is `undo-fleet` and it has no group.
+        is_checked: `checks.mode` is one of the two that undo.
+        applied_commit: of the last spec that the device has had.
         lacks_timer: the device was read and offers no confirmed commit.
         is_writing: the worker has recorded an attempt, of whichever generation.
         wants_slot: the worker is waiting for a slot, or is about to use one.
@@ -133,6 +138,7 @@ class ConfigState:
     undo: UndoStatus | None = None
     changed_at: str = ""
     is_checked: bool = False
+    applied_commit: str = ""
     lacks_timer: bool = False
     is_writing: bool = False
     wants_slot: bool = False
@@ -154,14 +160,13 @@ class ConfigState:
         return self.drift_policy == "revert" and (self.outcome is None or self.wants_slot)
 
     @property
+    def is_halted(self) -> bool:
+        return self.grant is not None and self.grant.state == "Halted"
+
+    @property
     def has_failed(self) -> bool:
         """True if the current generation failed or rolled back."""
         return self.outcome is not None and self.outcome.result in ("Failed", "RolledBack")
-
-    @property
-    def is_harmed(self) -> bool:
-        """True if the current generation broke the network. A device that refuses it proves nothing about the others."""
-        return self.has_failed and self.outcome is not None and self.outcome.reason in _HARM_REASONS
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

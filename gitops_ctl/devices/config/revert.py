@@ -1,14 +1,16 @@
-"""Proposes the revert of a commit that has broken the network, for as long as a device reports that.
+"""Proposes the revert of a commit that has broken the network, for as long as it is halted and a device declares it.
 
 The manager follows no Proposals for this. It lists them once, and then knows those that it applies.
 """
 
 import asyncio
-from collections.abc import Mapping
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager
 from typing import Final
 
 import structlog
 
+from gitops_ctl.api.cisco.iosxe_config_status import Halt
 from gitops_ctl.api.names import FIELD_MANAGER_CONFIG
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError
@@ -16,8 +18,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.devices.config.cached import CachedConfig
 from gitops_ctl.devices.config.dependencies import ConfigDependencies
-from gitops_ctl.devices.config.model import ConfigState
-from gitops_ctl.devices.config.plan.undo import find_harmful_commits
+from gitops_ctl.devices.config.plan.halts import Halts
 from gitops_ctl.git.forge.proposal_request import DesiredProposal, build_proposal, build_withdrawn
 from gitops_ctl.kube.resources import GIT_SOURCE, IOSXE_CONFIG, PROPOSAL
 
@@ -37,20 +38,22 @@ class RevertProposer:
 
     async def reconcile(self, configs: Mapping[NamespacedName, CachedConfig]) -> None:
         """No grant waits for a pull request, so a failure is left to the next reconcile."""
-        harmful = find_harmful_commits(config.state for config in configs.values() if config.state.is_checked)
-        self._refused &= harmful.keys()
-        try:
+        with _log_failure():
             if self._proposals is None:
                 self._proposals = await self._list_proposals()
-            for commit in self._proposals.keys() - harmful.keys():
-                await self._apply(build_withdrawn(self._proposals[commit]))
-                del self._proposals[commit]
-            for commit in harmful.keys() - self._proposals.keys():
-                if (proposal := await self._build(commit, configs[harmful[commit].key])) is not None:
+            await self._update(self._proposals, _find_harmful(configs.values()))
+
+    async def _update(self, proposals: dict[str, JsonObject], harmful: Mapping[str, tuple[Halt, CachedConfig]]) -> None:
+        self._refused &= harmful.keys()
+        for commit in proposals.keys() - harmful.keys():
+            with _log_failure():
+                await self._apply(build_withdrawn(proposals[commit]))
+                del proposals[commit]
+        for commit in harmful.keys() - proposals.keys():
+            with _log_failure():
+                if (proposal := await self._build(*harmful[commit])) is not None:
                     await self._apply(proposal)
-                    self._proposals[commit] = proposal
-        except GitopsError as error:
-            log.info("cannot reconcile the proposals of reverts", code=error.code.label, error=error.message)
+                    proposals[commit] = proposal
 
     async def _list_proposals(self) -> dict[str, JsonObject]:
         listed = (await self._client.list_all(PROPOSAL.path(self._deps.namespace))).items
@@ -61,7 +64,7 @@ class RevertProposer:
             and get_str(proposal, "spec", "reason") == _PURPOSE + commit[:12]
         }
 
-    async def _build(self, commit: str, config: CachedConfig) -> JsonObject | None:
+    async def _build(self, halt: Halt, config: CachedConfig) -> JsonObject | None:
         """Return None if the source cannot open pull requests."""
         if (owner := config.marked.owner) is None:
             return None
@@ -70,7 +73,7 @@ class RevertProposer:
         revision = self._deps.revisions.get(NamespacedName(owner.namespace, owner.source))
         if not proposer or revision is None:
             return None
-        key, gvk = config.state.key, IOSXE_CONFIG.gvk
+        commit, key, gvk = halt.commit, config.state.key, IOSXE_CONFIG.gvk
         subject = {"apiVersion": gvk.api_version, "kind": gvk.kind, "name": key.name, "uid": config.marked.uid}
         # The merge of such a pull request would be rejected, and would hold up the branch in the middle of an incident.
         if files := await asyncio.to_thread(self._deps.list_unproposable, revision, commit, proposer):
@@ -89,21 +92,39 @@ class RevertProposer:
             source=owner.source,
             subject={**subject, "namespace": key.namespace},
             purpose=_PURPOSE + commit[:12],
-            reason=_describe(commit, config.state),
+            reason=_describe(halt),
             revert=commit,
         )
-        return build_proposal(desired, owner=subject if owner.namespace == key.namespace else None)
+        return build_proposal(desired)
 
     async def _apply(self, proposal: JsonObject) -> None:
         path = PROPOSAL.path(*NamespacedName.from_object(proposal))
         await self._client.apply(path, proposal, manager=FIELD_MANAGER_CONFIG, force=True)
 
 
-def _describe(commit: str, config: ConfigState) -> str:
-    assert config.outcome is not None
+@contextmanager
+def _log_failure() -> Iterator[None]:
+    try:
+        yield
+    except GitopsError as error:
+        log.warning("revert not reconciled", code=error.code.label, error=error.message)
+
+
+def _find_harmful(configs: Collection[CachedConfig]) -> dict[str, tuple[Halt, CachedConfig]]:
+    """Return each harmful halt with an object that still declares its commit and opts in, if possible the failed one."""
+    halts = Halts([config.state for config in configs], ()).find_harmful()
+    found: dict[str, tuple[Halt, CachedConfig]] = {}
+    for config in configs if halts else ():
+        halt = halts.get(config.state.grant.commit or "") if config.state.grant and config.state.is_checked else None
+        if halt is not None and (halt.commit not in found or halt.config == str(config.state.key)):
+            found[halt.commit] = halt, config
+    return found
+
+
+def _describe(halt: Halt) -> str:
     return (
-        f"Revert {commit[:12]}, which broke the network at {config.device.name}\n"
-        f"{config.outcome.reason}: {config.outcome.message}\n"
-        "The commit is halted, and Git still declares it. Merge this, or commit a fix.\n"
-        "A fix for this device, or a retry that succeeds, closes this pull request."
+        f"Revert {halt.commit[:12]}, which broke the network at {halt.config}\n"
+        f"{halt.reason}: {halt.harm}\n"
+        "The commit is halted, and Git still declares it. Merge this, or commit a fix for every device that has it.\n"
+        "Such a fix, or a retry that succeeds, closes this pull request."
     )

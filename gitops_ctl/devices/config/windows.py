@@ -31,7 +31,7 @@ class WindowReader:
         Raises:
             TransientError, BlockedError: a Sync cannot be read.
         """
-        may_undo = any(config.state.is_harmed for config in configs)
+        may_undo = any(config.state.has_failed or config.state.is_halted for config in configs)
         syncs = {
             config.state.key: NamespacedName(owner.namespace, owner.sync)
             for config in configs

@@ -23,6 +23,7 @@ SCHEMAS = {
 FULL = full_objects()
 EXCLUDED = {
     "GitSource": ["tag"],
+    "Proposal": ["revert"],
     "Sync": ["digest", "plugin", "digest"],
     "TalosCluster": ["helm"],
     "TopologySource": ["nodeLabels", "configMap", "tlsClientCertificateSecretRef"],

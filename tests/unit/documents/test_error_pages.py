@@ -1,7 +1,9 @@
 """Every document error code has a page, and the example on that page raises the code."""
 
 import json
+import os
 import re
+import sys
 from pathlib import Path
 
 import pytest
@@ -36,12 +38,16 @@ def write_examples(code, directory):
 
 
 @pytest.mark.parametrize("code", REPOSITORY_CODES, ids=lambda code: code.label)
-def test_check_reports_the_code_for_an_example_of_raw_data_or_a_render(code, tmp_path, capsys):
+def test_check_reports_the_code_for_an_example_of_raw_data_or_a_render(code, tmp_path, capsys, monkeypatch):
     write_examples(code, tmp_path)
-    if code is ErrorCode.DEVICES_DISAGREE:  # the only data without an error, which must then have resolved files
+    monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
+    options = ["--nac-validate"] if code is ErrorCode.NAC_RULE_VIOLATED else []
+    if (
+        options or code is ErrorCode.DEVICES_DISAGREE
+    ):  # the only data without an error, which must then have resolved files
         run(["nac", "resolve", str(tmp_path), "--write", str(tmp_path / "configs")])
         capsys.readouterr()
-    run(["check", "--no-cache", "-o", "json", str(tmp_path)])
+    run(["check", "--no-cache", "-o", "json", *options, str(tmp_path)])
     assert {problem["code"] for problem in json.loads(capsys.readouterr().out)["problems"]} == {code.label}
 
 

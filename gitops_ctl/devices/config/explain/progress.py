@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
-from gitops_ctl.devices.config.model import WARNING_REASONS, GrantReason
+from gitops_ctl.devices.config.model import UNDO_REASONS, WARNING_REASONS, GrantReason
 
 
 class Stage(enum.StrEnum):
@@ -121,9 +121,9 @@ def _assess_live_spec(config: JsonObject, grant: JsonObject) -> _Finding:
     phase, outcome = get_str(status, "phase") if ready else "", get_object(status, "outcome")
     if policy == "pause":
         return _describe(Stage.PAUSED, grant)
-    if policy == "revert" and _is_current(config, outcome):
+    if policy == "revert" and _is_current(config, outcome) and get_str(grant, "reason") not in UNDO_REASONS:
         return _assess_outcome(config, outcome, ready, phase)
-    if get_str(grant, "reason") in WARNING_REASONS:
+    if get_str(grant, "reason") in WARNING_REASONS | UNDO_REASONS:
         return _assess_warning(config, grant)
     if get_str(grant, "reason") == GrantReason.SUPERSEDED:
         return _describe(Stage.SUPERSEDED, grant)

@@ -37,6 +37,7 @@ from gitops_ctl.devices.config.model import (
     LARGE_CHANGE,
     SETTLED_REASONS,
     SLOT_REASONS,
+    UNDO_REASONS,
     ConfigState,
     Declaration,
     DeviceState,
@@ -121,7 +122,7 @@ class _Planner:
             for config in self._configs
             if config.key in self._fleet.declarations and not _is_writing_under_grant(config)
         }
-        undo = FleetUndo(self._fleet, self._configs, lambda commit: self._halts.get(commit) is not None)
+        undo = FleetUndo(self._fleet, self._configs, self._halts.find_harmful())
         self._decided |= undo.decide(self._decided)
         decisions: dict[NamespacedName, GrantDecision] = {}
         queued: list[ConfigState] = []
@@ -449,10 +450,13 @@ class _Planner:
         # A success keeps its halt only under a grant that says so; the next generation must not inherit it.
         keeps_halt = not config.is_settled or decision.reason in SETTLED_REASONS
         halt = self._halts.select(config, commit) if keeps_halt else None
-        if commit is None and declaration.is_outdated:
+        if decision.reason in UNDO_REASONS:
+            halt = self._halts.get(commit)
+        elif commit is None and declaration.is_outdated:
             # Git moved on before a grant recorded the commit of this spec, which may be one that has failed.
             halt = halt or self._halts.get_newest()
-        closes_at = self._fleet.get_window(config).closes_at if _has_slot(decision) else None
+        window = self._fleet.get_window(config, is_undo=decision.reason == GrantReason.UNDO)
+        closes_at = window.closes_at if _has_slot(decision) else None
         return Grant(
             generation=config.generation,
             state=decision.state,

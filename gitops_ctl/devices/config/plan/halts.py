@@ -2,19 +2,28 @@
 
 A halt is stored in the grant of every object that it stops, so it outlasts a change or the deletion of the object that
 failed. It ends when the change succeeds under a grant that named the halt: in a retry, or on a device that a consent let
-through. A write that was already running when the failure came has no such grant, so its success ends nothing.
+through. A write that was already running when the failure came has no such grant, so its success ends nothing. A halt
+whose change broke the network goes before the other halts of its commit, and the retry of one of those does not end it.
 """
 
 from collections.abc import Collection, Iterable
+from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Halt, Outcome
 from gitops_ctl.core.canonical import digest
-from gitops_ctl.devices.config.model import SETTLED_REASONS, ConfigState
+from gitops_ctl.core.conditions import truncate
+from gitops_ctl.devices.config.model import HARM_REASONS, SETTLED_REASONS, UNDO_REASONS, ConfigState
+
+_MAX_HARM_LENGTH: Final = 256
 
 
 def build_halt(config: ConfigState, failure: Outcome | ApplyRecord, commit: str) -> Halt:
     """Describe a failure of this object on a commit."""
+    # A repair that fails on a device that has had the commit says nothing against that commit.
+    is_harmful = failure.reason in HARM_REASONS and config.applied_commit != commit
+    loss = failure.message.partition("; ")[0] if isinstance(failure, Outcome) else ""
     return Halt(
+        harm=truncate(loss or failure.reason, limit=_MAX_HARM_LENGTH) if is_harmful else None,
         digest=digest([commit, str(config.key), failure.at]),
         commit=commit,
         config=str(config.key),
@@ -54,13 +63,17 @@ class Halts:
         self._held_commits = {halt.commit for halt in held}
         self._active = {
             halt.commit: halt
-            for halt in sorted(known.values(), key=_order_by_time)
+            for halt in sorted(known.values(), key=lambda halt: (halt.harm is not None, *_order_by_time(halt)))
             if (end := last_ended.get(halt.commit)) is None or (halt.digest != end.digest and halt.at >= end.at)
         }
 
     def get(self, commit: str | None) -> Halt | None:
         """Return the halt of a commit."""
         return self._active.get(commit) if commit else None
+
+    def find_harmful(self) -> dict[str, Halt]:
+        """Return the halts of the commits that have broken the network."""
+        return {commit: halt for commit, halt in self._active.items() if halt.harm is not None}
 
     def get_newest(self) -> Halt | None:
         return max(self._active.values(), key=_order_by_time, default=None)
@@ -69,7 +82,7 @@ class Halts:
         """Return the halt to store in the next grant of an object whose spec is from `commit`."""
         if config.is_settled:
             # The success is evidence for as long as another object still has the halt.
-            halt = config.grant.halt if config.grant is not None else None
+            halt = config.grant.halt if config.grant is not None and config.grant.reason not in UNDO_REASONS else None
             return halt if halt is not None and halt.commit in self._held_commits else None
         own = self.get(commit) if config.drift_policy == "revert" else None
         held = _find_unrecorded(config) or _get_held(config)
@@ -93,7 +106,9 @@ def _order_by_time(halt: Halt) -> tuple[str, str]:
 def _get_held(config: ConfigState) -> Halt | None:
     """Return the stored halt of an object that has not had a successful write since."""
     grant = config.grant
-    return None if grant is None or config.is_settled or grant.reason in SETTLED_REASONS else grant.halt
+    if grant is None or grant.reason in SETTLED_REASONS:
+        return None
+    return None if config.is_settled and grant.reason not in UNDO_REASONS else grant.halt
 
 
 def _get_ended(config: ConfigState) -> Halt | None:
@@ -102,6 +117,9 @@ def _get_ended(config: ConfigState) -> Halt | None:
     if grant is None or grant.halt is None or outcome is None or not config.is_settled:
         return None
     halt = grant.halt
+    is_other_retry = halt.config != str(config.key) and halt.commit in config.failed_commits
+    if grant.reason in UNDO_REASONS or (halt.harm is not None and is_other_retry):
+        return None
     is_same_change = grant.commit == halt.commit or (halt.content is not None and config.content == halt.content)
     # Another device may need no write because its part of the commit is a different one.
     return halt if is_same_change and (outcome.result == "Applied" or halt.config == str(config.key)) else None

@@ -55,10 +55,11 @@ def describe_blocker(config: ConfigState, device: DeviceState) -> str:
 def describe_halt(halt: Halt, config: ConfigState, declaration: Declaration, retried: ConfigState | None) -> str:
     """Say which failure stops an object, and the ways on."""
     result = "rolled back" if halt.result == "RolledBack" else "failed"
+    cause = halt.reason if halt.harm in (None, halt.reason) else f"{halt.reason}: {halt.harm}"
     undone = ", so this device went back" if config.undo is not None and config.undo.result == "Undone" else ""
     retry = f", or retry with {format_retry(retried)}" if retried is not None else ""
     return (
-        f"IOSXEConfig {halt.config} {result} on this commit ({halt.reason}){undone}; commit a fix or a revert for this "
+        f"IOSXEConfig {halt.config} {result} on this commit ({cause}){undone}; commit a fix or a revert for this "
         f"device too{retry}. To write it as it is, {format_consent(HALTED_CHANGE, halt.digest, config, declaration)}"
     )
 

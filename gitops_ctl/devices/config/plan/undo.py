@@ -3,16 +3,22 @@
 Those with `checks.mode: undo-fleet` do, one at a time and the last one first, because a later change may rely on an
 earlier one. A device that cannot is passed over. If one tries and fails, the way back is as suspect as the change, and
 the others stay. A device that has gone back has no outcome, so it is halted like one that never had the change.
+The members of a group stay: they would have to go back at the same time, or not at all.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
+from datetime import timedelta
 from typing import Final
 
+from gitops_ctl.api.cisco.iosxe_config_status import Halt
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.devices.config.model import ConfigState, GrantDecision, GrantReason
 from gitops_ctl.devices.config.plan.state import START_TIMEOUT, FleetState, has_expired
 
+_MAX_AGE: Final = timedelta(hours=24)
+"""A change that is older than this at the failure has proved itself, and others may rely on it."""
 _NOT_STARTED: Final = GrantDecision(
     "Halted",
     GrantReason.UNDO_NOT_STARTED,
@@ -27,14 +33,12 @@ class FleetUndo:
         ready: the objects that only need a slot, with their decision once they have it.
     """
 
-    def __init__(self, fleet: FleetState, configs: Iterable[ConfigState], is_halted: Callable[[str], bool]) -> None:
+    def __init__(self, fleet: FleetState, configs: Iterable[ConfigState], harmful: Mapping[str, Halt]) -> None:
         self._fleet = fleet
+        self._harmful = harmful
         self._waves: dict[str, list[ConfigState]] = defaultdict(list)
-        self._causes = {
-            commit: cause for commit, cause in find_harmful_commits(fleet.configs).items() if is_halted(commit)
-        }
-        for config in configs if self._causes else ():
-            if config.current_grant is not None and (commit := config.current_grant.commit) in self._causes:
+        for config in configs if harmful else ():
+            if config.current_grant is not None and (commit := config.current_grant.commit) and commit in harmful:
                 self._waves[commit].append(config)
         self.ready: list[tuple[ConfigState, GrantDecision]] = []
 
@@ -44,10 +48,14 @@ class FleetUndo:
         for commit, wave in self._waves.items():
             if any(config.undo is not None and config.undo.result == "Failed" for config in wave):
                 continue
-            cause = f"the commit broke the network at IOSXEConfig {self._causes[commit].key}"
+            halt = self._harmful[commit]
+            cause = f"the commit broke the network at IOSXEConfig {halt.config} ({halt.harm})"
             # A write that is under way may still succeed, and is then the last one.
             is_waiting = any(config.is_writing and not config.has_failed for config in wave)
-            pending = (config for config in wave if config.changed_at and config.is_settled and config.undo is None)
+            since = to_rfc3339(from_rfc3339(halt.at) - _MAX_AGE)
+            pending = (
+                config for config in wave if config.changed_at >= since and config.is_settled and config.undo is None
+            )
             for config in sorted(pending, key=lambda config: (config.changed_at, config.key), reverse=True):
                 if config.key not in decided:
                     is_waiting = True
@@ -72,11 +80,3 @@ class FleetUndo:
         if not is_waiting:
             self.ready.append((config, granted))
         return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; this device goes back when it is its turn")
-
-
-def find_harmful_commits(configs: Iterable[ConfigState]) -> dict[str, ConfigState]:
-    """Return the commits that have broken the network, each with the first object that still reports that."""
-    harmed = sorted((config for config in configs if config.is_harmed), key=lambda config: config.key, reverse=True)
-    return {
-        config.current_grant.commit: config for config in harmed if config.current_grant and config.current_grant.commit
-    }

@@ -76,7 +76,7 @@ class DeviceAccess:
             return await self.keeper.read(lambda client: read_running(self.driver, client, self.endpoint, subtree))
 
     async def read_state(self, read: Callable[[ConfigSession], Awaitable[T]]) -> T:
-        """Run requests that change nothing; raises ConfigBlocked."""
+        """Run requests that leave running as it is, and may be repeated; raises ConfigBlocked."""
 
         async def run(client: NetconfSessionFactory) -> T:
             async with self.driver.connect(client, self.endpoint) as session:

@@ -248,6 +248,7 @@ class _Reconcile:
     async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         store, check = self._store, await self._compare(device, planner)
         await self._finish_open_check(device)
+        await self._save_after_undo(device)
         is_new_drift = (
             check.decision.trigger == "Drift" and check.comparison.changes and check.plan != store.status.plan
         )
@@ -292,6 +293,15 @@ class _Reconcile:
         with suppress(ConfigBlocked):
             if await device.read_state(check.judge) or store.status.network_check is not None:
                 store.defer(store.status.model_copy(update={"network_check": check.result}))
+
+    async def _save_after_undo(self, device: DeviceAccess) -> None:
+        """A halted device gets no grant that would repeat a failed save, and a reload would bring the commit back."""
+        store, undo = self._store, self._store.status.undo
+        is_undone = undo is not None and (undo.generation, undo.result) == (store.generation, "Undone")
+        if is_undone and store.status.unsaved and store.spec.write_startup and not self._worker.read_only:
+            with suppress(ConfigBlocked):
+                await device.read_state(lambda session: session.save_config())
+                store.defer(store.status.model_copy(update={"unsaved": None}))
 
     async def _verify(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         """Store the outcome of a write together with the read after it, if that finds the device in sync."""

@@ -47,10 +47,10 @@ class UndoRecord(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     applied_hash: str | None
 
     def build_write(self) -> WriteRecord:
-        """Return the record of the write that goes back. The members of a group do that one by one."""
+        """Return the record of the write that goes back."""
         counts = self.write.counts
         counts = counts | {"create": counts["remove"], "remove": counts["create"]}
-        return msgspec.structs.replace(self.write, trigger="Undo", counts=counts, group="", other_members=())
+        return msgspec.structs.replace(self.write, trigger="Undo", counts=counts)
 
     def __repr__(self) -> str:
         return f"UndoRecord({self.write!r})"

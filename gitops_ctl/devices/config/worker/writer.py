@@ -142,7 +142,7 @@ class DeviceWriter:
             after = outcome.running if comparison.changes else comparison.observation.payload
             with suppress(InvalidSpec):  # the outcome must be recorded; the next check reports the limit
                 ownership = await planner.settle(self._locked.steps, after)
-            if self._record.trigger == "Change" and comparison.changes:
+            if comparison.changes and self._record.spec_hash != earlier.last_applied_hash:  # and so not a repair
                 await asyncio.to_thread(self._keep_way_back, earlier, comparison, after)
         if outcome.result is TransactionResult.REJECTED:
             pointer = locate_refusal(planned.changes, outcome.error_paths, outcome.message, planner.root_name)
@@ -158,7 +158,7 @@ class DeviceWriter:
     def _keep_way_back(self, earlier: IOSXEConfigStatus, comparison: Comparison, after: Payload | None) -> None:
         """Nothing takes a CLI block back, so a change with one is not undone in part either."""
         store, driver, files = self._store, self._device.driver, self._device.deps.undo_files
-        if store.spec.checks is None or store.spec.checks.mode != "undo-fleet" or comparison.cli:
+        if store.spec.checks is None or store.spec.checks.mode != "undo-fleet" or comparison.cli or self._record.group:
             files.remove(store.key.name)
             return
         before = comparison.observation.payload

@@ -112,7 +112,7 @@ def a_full_config() -> dict[str, Any]:
             "siblingKeys": ["ntp"],
             "halt": {
                 **{"digest": DIGEST, "commit": COMMIT, "config": "campus/access-2", "content": DIGEST},
-                **{"result": "RolledBack", "reason": "NotConfirmed", "at": MOMENT},
+                **{"result": "RolledBack", "reason": "NetworkDegraded", "at": MOMENT, "harm": "BGP: now Idle"},
             },
         },
         "outcome": {**an_outcome("Applied"), **verdict, "pointer": "/vlan", "secretsVersion": "1"},

@@ -1,4 +1,4 @@
-"""The manager proposes the revert of a commit while a device reports that it broke the network."""
+"""The manager proposes the revert of a commit while it is halted for having broken the network."""
 
 import json
 from dataclasses import replace
@@ -30,7 +30,9 @@ PROPOSER = {"name": "robot", "email": "robot@example.net", "signingKeySecretRef"
 
 def build_configs(commit, result="RolledBack", mode="undo"):
     outcome = {"generation": 1, "result": result, "reason": "NetworkDegraded", "at": "2026-02-01T00:00:00Z"}
-    status = {"outcome": outcome, "grant": {"generation": 1, "state": "Granted", "commit": commit}}
+    halt = {"digest": "sha256:" + "a" * 64, "commit": commit, "config": "default/a", "result": "RolledBack"}
+    halt |= {"at": outcome["at"], "harm": "BGP 10.0.0.2: Established, now Idle"}
+    status = {"outcome": outcome, "grant": {"generation": 1, "state": "Granted", "commit": commit, "halt": halt}}
     obj = a_config("a", metadata={"namespace": "default", "generation": 1}, checks={"mode": mode})
     config = trim_config({**obj, "status": status})
     return {config.state.key: replace(config, marked=OwnedObject("1234-5678", SyncOwner("", "default", "git", "main")))}

@@ -6,6 +6,7 @@ that it was their way to the management network. They are read without their loc
 
 import asyncio
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Final
 
 from gitops_ctl.core.ids import NamespacedName
@@ -16,6 +17,7 @@ from gitops_ctl.devices.config.worker.device_access import access_device
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.network.compare import ROUTING_TYPES, is_named, list_losses
 from gitops_ctl.devices.config.worker.network.reader import read_entries
+from gitops_ctl.devices.worker.device_context import DeviceContext
 from gitops_ctl.documents.nac.device import build_object_name
 
 MAX_NEIGHBORS: Final = 64
@@ -30,6 +32,8 @@ class ManagedNeighbors:
         self._device = device
         self._own: Sequence[HealthEntry] = ()
         self._before: dict[str, list[HealthEntry]] = {}
+        self._seen: dict[str, set[str]] = {}
+        """The other devices that each neighbor sees."""
         self._started_s = 0.0
 
     async def read_before(self, own: Sequence[HealthEntry], ignore: Sequence[str]) -> list[HealthEntry]:
@@ -42,7 +46,8 @@ class ManagedNeighbors:
         found = self._find_devices(list(filter(is_watched, own))) - set(ignore)
         names = sorted(filter(self._is_untouched, found))[:MAX_NEIGHBORS]
         for name, reading in zip(names, await asyncio.gather(*map(self._read, names)), strict=True):
-            if reading.is_complete:
+            if reading is not None and reading.is_complete:
+                self._seen[name] = self._find_devices(reading.value)
                 self._before[name] = [
                     entry for entry in reading.value if entry.type in ROUTING_TYPES and is_watched(entry)
                 ]
@@ -59,9 +64,13 @@ class ManagedNeighbors:
         names = sorted(filter(self._is_untouched, self._find_devices(own) & self._before.keys()))
         losses: list[str] = []
         for name, reading in zip(names, await asyncio.gather(*map(self._read, names)), strict=True):
+            if reading is None or not self._is_untouched(name):
+                continue
             before = [entry._replace(received=None) if withdraws else entry for entry in self._before[name]]
+            if any(map(self._is_busy, self._seen[name])):  # any of its other sessions may be with that device
+                before = [entry._replace(sent=None) for entry in before if entry.address in addresses]
             found = list_losses(before, reading.value, impact) if reading.is_complete else [reading.gap_summary]
-            losses += (f"on {name}, {text}" for text in found if self._is_untouched(name))
+            losses += (f"on {name}, {text}" for text in found)
         return losses
 
     def _find_devices(self, entries: Sequence[HealthEntry]) -> set[str]:
@@ -70,15 +79,27 @@ class ManagedNeighbors:
         names = {name for full in announced for name in (full, full.partition(".")[0])}
         return set(filter(self._deps.worker.share.has, names - {"", self._device.name}))
 
-    def _is_untouched(self, name: str) -> bool:
-        """A neighbor that is being changed too has a check of its own."""
-        context = self._deps.devices.find_context(NamespacedName(self._device.namespace, name))
-        return context is not None and context.written_until_s < self._started_s
+    def _find_context(self, name: str) -> DeviceContext | None:
+        return self._deps.devices.find_context(NamespacedName(self._device.namespace, name))
 
-    async def _read(self, name: str) -> DeviceReading[list[HealthEntry]]:
+    def _is_busy(self, name: str) -> bool:
+        """Return True for a device that is written or upgraded during this check, and so has a check of its own."""
+        if (context := self._find_context(name)) is None or context.device is None:
+            return False
+        upgrade = context.device.session
+        return context.written_until_s >= self._started_s or (upgrade is not None and upgrade.phase != "Settled")
+
+    def _is_untouched(self, name: str) -> bool:
+        return self._find_context(name) is not None and not self._is_busy(name)
+
+    async def _read(self, name: str) -> DeviceReading[list[HealthEntry]] | None:
+        """Return None if a cause in the cluster, such as a missing Secret, keeps the worker from asking."""
         key = NamespacedName(self._device.namespace, name)
-        try:
-            async with asyncio.timeout(_READ_TIMEOUT_S), access_device(self._deps, key, is_exclusive=False) as device:
-                return await device.read_state(read_entries)
-        except (ConfigBlocked, TimeoutError) as error:
-            return DeviceReading([], (f"the worker gets no answer any more: {str(error) or 'timed out'}",))
+        with suppress(ConfigBlocked):
+            async with access_device(self._deps, key, is_exclusive=False) as device:
+                try:
+                    async with asyncio.timeout(_READ_TIMEOUT_S):
+                        return await device.read_state(read_entries)
+                except (ConfigBlocked, TimeoutError) as error:
+                    return DeviceReading([], (f"the worker gets no answer any more: {str(error) or 'timed out'}",))
+        return None

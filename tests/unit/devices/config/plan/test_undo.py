@@ -6,10 +6,13 @@ import pytest
 
 from gitops_ctl.api.cisco.network_checks import UndoStatus
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.config.cached import trim_config
 from gitops_ctl.devices.config.model import WriteWindow
 from gitops_ctl.devices.config.plan.state import START_TIMEOUT
+from tests.support.devices.config.configs import a_config
 from tests.support.devices.config.fleet import FIRST, SECOND, Fleet, a_plan, a_policy, key
 
+GROUP = {"name": "link", "members": ["a", "b"]}
 FAILED, HALTED = "RetryAllowed", "CommitFailed"
 
 
@@ -61,12 +64,6 @@ def test_only_a_failure_that_broke_the_network_takes_the_others_back(reason, exp
     assert a_harmed_fleet(reason).reconcile()[1] == expected
 
 
-def test_a_device_without_the_policy_keeps_the_commit():
-    fleet = a_harmed_fleet()
-    fleet.set("b", changed_at="")
-    assert fleet.reconcile()[:3] == ["UndoPending", "Completed", "Undo"]
-
-
 @pytest.mark.parametrize(("result", "others"), [("Skipped", ["UndoPending", "Undo"]), ("Failed", ["Completed"] * 2)])
 def test_a_device_that_cannot_go_back_is_passed_over_and_one_that_fails_to_stops_the_others(result, others):
     fleet = a_harmed_fleet()
@@ -105,14 +102,64 @@ def test_an_undo_waits_for_a_slot_and_for_the_window():
     fleet.windows = {key("b"): WriteWindow("frozen")}
     assert fleet.reconcile()[:3] == ["UndoPending"] * 3
     fleet.declare("b", ignores_window=True)
-    assert fleet.reconcile()[1] == "Undo"
+    fleet.windows = {key("b"): WriteWindow(closes_at=fleet.now)}
+    assert (fleet.reconcile()[1], fleet.grant("b").not_after) == ("Undo", None)
 
 
-def test_a_fix_for_the_device_that_failed_ends_the_undo():
+@pytest.mark.parametrize("leave", [lambda fleet: fleet.delete("d"), lambda fleet: fleet.apply_commit("d", SECOND)])
+def test_the_undo_and_the_halt_outlast_the_object_that_failed(leave):
+    fleet = a_harmed_fleet()
+    fleet.delete("e")
+    fleet.reconcile()
+    leave(fleet)
+    fleet.reconcile()
+    if "d" in fleet.configs:
+        fleet.finish("d", "Applied")
+    for name in "bca":
+        fleet.reconcile()
+        assert fleet.grant(name).reason == "Undo"
+        answer(fleet, name)
+    assert fleet.reconcile()[:3] == [HALTED] * 3
+
+
+def test_a_device_that_keeps_the_commit_does_not_end_the_halt():
     fleet = a_harmed_fleet()
     fleet.reconcile()
-    fleet.apply_commit("d", SECOND)
-    assert fleet.reconcile()[:4] == ["Completed", "Completed", "Completed", "Canary"]
+    answer(fleet, "b", "Skipped")
+    for _ in range(3):
+        assert fleet.reconcile() == ["UndoPending", "Completed", "Undo", FAILED, HALTED]
+
+
+def test_the_retry_of_another_failure_does_not_end_the_halt_of_a_harmful_commit():
+    fleet = a_harmed_fleet()
+    fail(fleet, "e", "CommitRefused")
+    fleet.reconcile()
+    answer(fleet, "b")
+    fleet.reconcile()
+    fleet.finish("e", "Applied")
+    assert fleet.reconcile()[:3] == ["UndoPending", HALTED, "Undo"]
+
+
+def test_a_repair_that_fails_takes_nothing_back():
+    fleet = a_harmed_fleet()
+    fleet.set("d", applied_commit=FIRST)
+    assert fleet.reconcile()[:3] == ["Completed"] * 3
+
+
+def test_a_change_that_has_run_for_more_than_a_day_stays():
+    fleet = a_harmed_fleet()
+    fleet.set("b", changed_at=to_rfc3339(fleet.now - timedelta(hours=25)))
+    assert fleet.reconcile()[:3] == ["UndoPending", "Completed", "Undo"]
+
+
+@pytest.mark.parametrize(
+    ("checks", "goes_back"),
+    [({"mode": "undo-fleet"}, True), ({"mode": "undo-fleet", "group": GROUP}, False), ({"mode": "undo"}, False)],
+)
+def test_only_an_object_with_the_mode_and_without_a_group_goes_back(checks, goes_back):
+    change = {"at": "2026-02-01T00:00:00Z", "generation": 1, "result": "Applied"}
+    obj = a_config("a", metadata={"generation": 1}, checks=checks) | {"status": {"history": [change]}}
+    assert bool(trim_config(obj).state.changed_at) is goes_back
 
 
 def test_an_undo_in_the_history_is_no_failure_of_the_commit():

@@ -5,6 +5,7 @@ import pytest
 from gitops_ctl.lab.simulators.iosxe.network import BgpPeer
 from tests.support.devices.config.network import PEER, UPLINK, a_bgp_session, an_interface, build_bgp
 from tests.support.devices.config.worker import build_vlans, run_with_worker
+from tests.support.devices.nodes.harness import DEVICES
 
 CORE = "core-1"
 OWN_ADDRESS = "10.0.0.1"
@@ -50,12 +51,16 @@ def test_a_change_is_undone_if_a_neighbor_loses_something_within_its_own_timers(
     async def scenario(rig):
         core = await connect(rig)
 
+        await rig.clock.sleep(30)
+        reads = core.requests.count("get")
+
         async def lose():
             await rig.clock.sleep(30)
             core.operational |= state
 
         result, check = await change(rig, SOUND, lose)
         assert (result, check["findings"], check["settleSeconds"]) == ("RolledBack" if lost else "Applied", lost, 45)
+        assert lost or core.requests.count("get") == reads + 2
 
     run_with_worker(tmp_path, scenario)
 
@@ -91,13 +96,28 @@ def test_the_far_end_of_a_session_that_the_change_removes_may_go(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
-def test_a_neighbor_that_is_changed_meanwhile_is_left_to_its_own_check(tmp_path):
+def test_a_neighbor_that_the_cluster_keeps_the_worker_from_asking_is_left_out(tmp_path):
+    async def scenario(rig):
+        await connect(rig)
+
+        async def break_login():
+            await rig.admin.patch_merge(f"{DEVICES}/{CORE}", {"spec": {"credentialSecretRef": {"name": "missing"}}})
+
+        assert (await change(rig, SOUND, break_login))[0] == "Applied"
+
+    run_with_worker(tmp_path, scenario)
+
+
+@pytest.mark.parametrize("changed", [CORE, "access-2"])
+def test_a_neighbor_or_its_neighbor_that_is_changed_meanwhile_is_left_to_its_own_check(tmp_path, changed):
     async def scenario(rig):
         core = await connect(rig)
+        await rig.add_switch("access-2")
+        core.operational["cdp"] = [{"id": "access-2", "interface": "TenGigabitEthernet1/1/2"}]
 
         async def change_core():
-            await rig.declare(build_vlans(10), name=CORE, deviceRef={"name": CORE})
-            await rig.wait_for_reason("InSync", name=CORE)
+            await rig.declare(build_vlans(10), name=changed, deviceRef={"name": changed})
+            await rig.wait_for_reason("InSync", name=changed)
             core.operational["ospf"] = []
 
         assert (await change(rig, SOUND, change_core))[0] == "Applied"

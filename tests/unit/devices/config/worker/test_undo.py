@@ -114,6 +114,17 @@ def test_a_refused_undo_leaves_the_change_and_is_not_tried_again(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+def test_a_save_that_the_device_refuses_is_repeated_although_the_commit_is_halted(tmp_path):
+    async def scenario(rig):
+        await write(rig, build_vlans(10))
+        rig.switch.inject(Fault("refuse", "save-config", times=3))
+        await undo(rig)
+        await rig.wait_for(lambda status: "unsaved" not in status, within_s=1200)
+        assert rig.read_vlans("startup") == {}
+
+    run_with_worker(tmp_path, scenario)
+
+
 def test_an_undo_that_the_manager_withdraws_before_its_first_step_changes_nothing(tmp_path):
     async def scenario(rig):
         await write(rig, build_vlans(10))
