@@ -39,6 +39,7 @@ from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_reachable
 from gitops_ctl.core.repository.tree import PathChange
 from gitops_ctl.devices.config.explain.progress import Stage, assess_progress
+from gitops_ctl.devices.config.model import HARM_REASONS
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -117,7 +118,8 @@ class CommitFollower:
 
         def may_clear(steps: Sequence[Step]) -> bool:
             stages = {step.stage for step in steps if step.is_device}
-            return Stage.BLOCKED in stages or (keeps_spec and any(stage.is_failure for stage in stages))
+            may_undo = Stage.APPLIED in stages and any(step.reason in HARM_REASONS for step in steps)
+            return may_undo or Stage.BLOCKED in stages or (keeps_spec and any(stage.is_failure for stage in stages))
 
         async def read() -> list[Step]:
             return [step for scope in scopes for step in await self._read_scope(scope)]

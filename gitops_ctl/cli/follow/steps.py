@@ -160,6 +160,8 @@ def describe_device(progress: DeviceProgress, *, commit: str) -> Step:
     next_step = "" if has_command else next_steps.get(progress.stage, "")
     if progress.reason == REASON_OPT_IN_MISSING:
         next_step = f"to write without a rollback, run `gitops-ctl commit --allow-unconfirmed {progress.device}`"
+    elif progress.reason == "Undone":
+        next_step = next_steps[Stage.HALTED]
     elif (progress.stage, progress.reason) == (Stage.COMPARED, "InSync"):
         next_step = ""
     names = ("IOSXEConfig", progress.namespace, progress.name)

@@ -44,6 +44,12 @@ def _check_name(_context: click.Context, parameter: click.Parameter, value: str)
 _name_option: Final = partial(click.option, default="", callback=_check_name)
 
 
+def _take_one_group(_context: click.Context, _parameter: click.Parameter, groups: tuple[str, ...]) -> str | None:
+    if len(groups) > 1:
+        raise click.UsageError("--group can be given once; commit each group on its own")
+    return groups[0] if groups else None
+
+
 @click.command("resolve")
 @path_argument
 @click.option(
@@ -69,6 +75,8 @@ _name_option: Final = partial(click.option, default="", callback=_check_name)
 @click.option(
     "--group",
     metavar="DEVICE,DEVICE",
+    multiple=True,
+    callback=_take_one_group,
     help="Write this change to these devices at the same time, and confirm it on all or none.",
 )
 @_name_option(

@@ -16,6 +16,7 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 _MAX_STEPS: Final = 100
 """Window boundaries to follow in search of the next opening."""
 
+_WEEKEND: Final = "; a range must ascend, so write SAT,SUN or 6-7 for a weekend"
 _NEVER: Final = datetime.max.replace(tzinfo=UTC)
 
 
@@ -115,7 +116,10 @@ def _list_problems(window: JsonObject) -> Iterator[tuple[str, str]]:
         try:
             CronSim(schedule, _NEVER)
         except CronSimError as error:
-            yield "schedule", f"is not a valid cron expression: {str(error).lower()}"
+            yield (
+                "schedule",
+                f"is not a valid cron expression: {str(error).lower()}{_WEEKEND if 'week' in str(error) else ''}",
+            )
     try:
         ZoneInfo(get_str(window, "timeZone", default="UTC"))
     except (ZoneInfoNotFoundError, ValueError, OSError):

@@ -13,6 +13,8 @@ from typing import Final, NoReturn
 import jsonschema_rs
 from jsonschema_rs import ValidationErrorKind as Kind
 
+from gitops_ctl.api import patterns
+from gitops_ctl.api.names import OWN_GROUPS
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
@@ -40,6 +42,8 @@ _TYPE_NAMES: Final[Mapping[str, str]] = {
 _FORMAT_CAUSES: Final = {pattern: f"is not in {name} format" for name, pattern in FORMATS.items()} | {
     IPV4: "is not an IPv4 address"
 }
+_SAFEGUARDS: Final = ("/spec/windows/", "/spec/checks/")
+"""Here a part of a value that is dropped, such as WED of `{schedule: 0 0 * * TUE,WED}`, lets a write through."""
 _VERSION_DEPENDENT_ERRORS: Final = (Kind.AdditionalProperties, Kind.Enum, Kind.Required)
 """Errors in built-in kinds that a newer server might accept."""
 
@@ -151,6 +155,13 @@ class KindSchema:
                 yield ObjectDiagnostic(
                     ErrorCode.NOT_A_STRING, f"{_format_path(steps)} has no value, expected a string", pointer, hint
                 )
+            elif not node and parent.get("additionalProperties") is False and self.gvk.group in OWN_GROUPS:
+                # Elsewhere a warning, because a Sync must still apply the commits that it has accepted.
+                severity: Severity = "error" if pointer.startswith(_SAFEGUARDS) else "warning"
+                hint = "in {…}, quote a value that has a comma, and write a space after each colon"
+                yield ObjectDiagnostic(
+                    ErrorCode.SCHEMA, f"unknown field {steps[-1]} without a value", pointer, hint, severity
+                )
             elif isinstance(types, list) and "null" in types:
                 message = f"{_format_path(steps)} is null, which is treated as omitted"
                 yield ObjectDiagnostic(ErrorCode.SCHEMA, message, pointer, "remove the line", "warning")
@@ -218,7 +229,7 @@ def _format_error(error: jsonschema_rs.ValidationError) -> str:
         case Kind.Constant(expected_value=value):
             cause = f"must be {_format_options([value])}"
         case Kind.Pattern(pattern):
-            cause = _FORMAT_CAUSES.get(pattern) or f"does not match {pattern[:120]}"
+            cause = _FORMAT_CAUSES.get(pattern) or patterns.MESSAGES.get(pattern) or f"does not match {pattern[:120]}"
         case Kind.AnyOf(context) | Kind.OneOfNotValid(context):
             cause = f"matches none of the allowed forms{_describe_closest_branch(context)}"
         case Kind.OneOfMultipleValid():

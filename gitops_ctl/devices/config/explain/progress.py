@@ -136,6 +136,8 @@ def _assess_live_spec(config: JsonObject, grant: JsonObject) -> _Finding:
 def _assess_warning(config: JsonObject, grant: JsonObject) -> _Finding:
     if get_str(grant, "state") != "Halted":
         return _describe(Stage.BLOCKED, grant)
+    if get_str(grant, "reason") in (GrantReason.UNDO, GrantReason.UNDO_PENDING):
+        return _describe(Stage.WAITING, grant)
     undo = get_object(config, "status", "undo")
     is_undone = _is_current(config, undo) and get_str(undo, "result") == "Undone"
     return _describe(Stage.ROLLED_BACK, {**undo, "reason": "Undone"}) if is_undone else _describe(Stage.HALTED, grant)

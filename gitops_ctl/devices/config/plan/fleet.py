@@ -440,7 +440,8 @@ class _Planner:
         what = (
             f"{len(members)} slots at once for the group" if len(members) > 1 else "other writes or upgrades to finish"
         )
-        return f"waiting for {what}; the limits are {limits}{self._overdue_note}"
+        advice = "; if one is lower, raise maxUnavailable in the fleet policy" if len(members) > 1 else ""
+        return f"waiting for {what}; the limits are {limits}{advice}{self._overdue_note}"
 
     def _build_grant(self, config: ConfigState, decision: GrantDecision) -> Grant:
         declaration, stored = self._fleet.declarations[config.key], config.current_grant

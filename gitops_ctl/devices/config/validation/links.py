@@ -78,7 +78,7 @@ def check_links(resolved: Sequence[ResolvedDevice], cables: Iterable[Cable]) -> 
             for address in interface.addresses:
                 owners[str(address.value.ip)].append(_Owner(_End(device, interface), address))
     links = {}
-    for ends in (*_find_cabled(devices, cables), *_find_point_to_point(owners.values())):
+    for ends in (*_find_cabled(devices, cables), *_find_point_to_point(owners)):
         links[frozenset(map(str, ends))] = ends
     found = (
         *_check_addresses(owners.values()),
@@ -145,14 +145,14 @@ def _find_cabled(devices: dict[str, _Device], cables: Iterable[Cable]) -> Iterat
             yield near, far
 
 
-def _find_point_to_point(owners: Iterable[Sequence[_Owner]]) -> Iterator[tuple[_End, _End]]:
-    subnets: dict[object, list[_End]] = defaultdict(list)
-    for owner in (owner for group in owners for owner in group):
-        if 1 < owner.address.value.network.num_addresses <= _POINT_TO_POINT_ADDRESSES:
-            subnets[owner.address.value.network].append(owner.end)
-    yield from (
-        (ends[0], ends[1]) for ends in subnets.values() if len(ends) == 2 and ends[0].device is not ends[1].device
-    )
+def _find_point_to_point(owners: dict[str, list[_Owner]]) -> Iterator[tuple[_End, _End]]:
+    """The other end is found by its address, because its mask may be the mistake. A loopback is no end."""
+    for subnet in dict.fromkeys(owner.address.value.network for group in owners.values() for owner in group):
+        if 1 < subnet.num_addresses <= _POINT_TO_POINT_ADDRESSES:
+            inside = (owner for address in subnet for owner in owners.get(str(address), ()))
+            ends = [owner.end for owner in inside if owner.address.value.network.num_addresses > 1]
+            if len(ends) == 2 and ends[0].device is not ends[1].device:
+                yield ends[0], ends[1]
 
 
 def _compare_ends(near: _End, far: _End) -> Iterator[Diagnostic]:

@@ -74,7 +74,7 @@ def _check_expectations(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
         kind, name = get_str(expected, "type"), get_str(expected, "name")
         pointer = f"/spec/checks/expect/{position}"
         if kind == "Ping" and (pings := pings + 1) == MAX_PINGS + 1:
-            message = f"more than {MAX_PINGS} pings may not end before the rollback timer"
+            message = f"a device takes at most {MAX_PINGS} pings"
             yield ObjectDiagnostic(ErrorCode.RULE, message, pointer, "remove this ping and those after it")
         for key, kinds in (("minPrefixes", ("BGP",)), ("vrf", ("BGP", "Route", "Ping"))):
             if key in expected and kind not in kinds:
@@ -87,7 +87,9 @@ def _check_expectations(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
                 ip_network(name if "/" in name else "")
         except ValueError:
             form = (
-                "a prefix with its length, such as 10.1.0.0/16" if kind == "Route" else "an address, such as 10.0.0.2"
+                "a network address with its length, such as 10.1.0.0/16"
+                if kind == "Route"
+                else "an address, such as 10.0.0.2"
             )
             yield ObjectDiagnostic(
                 ErrorCode.RULE, f"{name[:60]!r} cannot name a {kind} entry", f"{pointer}/name", f"write {form}"

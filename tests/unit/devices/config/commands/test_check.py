@@ -165,6 +165,7 @@ def test_two_projects_are_told_apart(resolved):
         "{type: EIGRP, name: 10.0.0.2}",
         "{type: OSPF, name: 10.0.0.2, minPrefixes: 1}",
         "{type: BGP}",
+        "{type: Ping, name: 192.0.2.53, vrf:guests}",
         "{type: Ping, name: dns.example.net}",
     ],
 )
@@ -172,6 +173,20 @@ def test_a_malformed_expectation_gets_one_error_at_its_line(resolved, entry):
     resolved.edit("site/sw2.yaml", "  modelSource:", f"  checks:\n    expect:\n      - {entry}\n  modelSource:")
     line = resolved.read_files("site")["site/sw2.yaml"].splitlines().index(f"      - {entry}") + 1
     assert [finding[1:] for finding in resolved.check()] == [("error", "site/sw2.yaml", line)]
+
+
+def test_a_freeze_that_an_unquoted_comma_cuts_short_is_an_error(resolved):
+    window = "{kind: Deny, schedule: 0 0 * * TUE,WED, duration: 24h}"
+    spec = f"{{sourceRef: {{name: git}}, serviceAccountName: sync, windows: [{window}]}}"
+    head = "apiVersion: gitops-ctl.dev/v1alpha1\nkind: Sync\nmetadata: {name: main, namespace: campus}\n"
+    resolved.write({"sync.yaml": f"{head}spec: {spec}\n"})
+    assert [finding[1:] for finding in resolved.check()] == [("error", "sync.yaml", 4)]
+
+
+def test_a_second_group_is_refused_and_does_not_replace_the_first(resolved):
+    before = resolved.read_files("site")
+    done = resolved.run("nac", "resolve", "nac", "--write", "site", "--group", "sw1,sw2", "--group", "sw2,sw1")
+    assert (done.code != 0, resolved.read_files("site")) == (True, before)
 
 
 def test_the_check_mode_is_set_beside_the_expectations_and_a_new_device_gets_that_of_the_others(resolved):

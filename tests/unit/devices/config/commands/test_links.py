@@ -105,3 +105,10 @@ def test_an_address_that_is_described_as_anycast_may_be_shared(checkout):
     shared = DATA.replace("address: 10.255.0.2", "address: 10.255.0.1")
     checkout.write({FILE: shared.replace(", ipv4: {address: 10.255", ", description: Anycast, ipv4: {address: 10.255")})
     assert list_lines(checkout) == []
+
+
+def test_ends_with_different_masks_are_a_link_also_without_a_graph(checkout):
+    checkout.write(
+        {FILE: DATA.replace("10.0.0.2, address_mask: 255.255.255.252", "10.0.0.2, address_mask: 255.255.255.0")}
+    )
+    assert list_lines(checkout) == [16]
