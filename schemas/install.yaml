@@ -5955,7 +5955,7 @@ spec:
                 maxItems: 64
                 type: array
               conditions:
-                description: Ready, QuotaReserved and, if a change is needed, Stalled.
+                description: Ready, QuotaReserved, ModelPreferred with `modelDigests` and, if a change is needed, Stalled.
                 items:
                   description: A status condition that follows the kstatus conventions.
                   properties:

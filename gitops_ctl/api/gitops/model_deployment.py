@@ -119,7 +119,7 @@ class ModelDeploymentStatus(Model):
     waiting: Annotated[tuple[WaitingReplica, ...], Field(max_length=MAX_WAITING)] = ()
     """The first 64 replicas that are not ready, those without quota first."""
     conditions: Conditions = ()
-    """Ready, QuotaReserved and, if a change is needed, Stalled."""
+    """Ready, QuotaReserved, ModelPreferred with `modelDigests` and, if a change is needed, Stalled."""
 
 
 class ModelDeployment(Model):

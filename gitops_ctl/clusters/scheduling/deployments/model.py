@@ -8,6 +8,7 @@ from typing import Self
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, GROUP
 from gitops_ctl.clusters.scheduling.deployments import names
+from gitops_ctl.clusters.scheduling.names import HOSTNAME
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
@@ -93,6 +94,7 @@ class Member:
         owner, owner_uid: its ModelDeployment; empty if it has none.
         affinity: kept only while the Pod is gated, for members that are still to be created.
         problem: why it does not start, if the scheduler or the kubelet says so.
+        is_on_preferred_host: None while it has no Node, and if it prefers no host.
     """
 
     name: str
@@ -109,6 +111,7 @@ class Member:
     has_ended: bool
     affinity: JsonObject
     problem: str
+    is_on_preferred_host: bool | None = None
 
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
@@ -132,12 +135,26 @@ class Member:
             has_ended=get_str(status, "phase") in ("Failed", "Succeeded"),
             affinity=get_object(obj, "spec", "affinity") if is_gated else EMPTY,
             problem=_describe_problem(status),
+            is_on_preferred_host=_judge_placement(get_object(obj, "spec")),
         )
 
 
 def _is_deployment_owner(owner: JsonObject) -> bool:
     is_ours = get_str(owner, "kind") == names.KIND and get_str(owner, "apiVersion").startswith(f"{GROUP}/")
     return is_ours and get_bool(owner, "controller")
+
+
+def _judge_placement(spec: JsonObject) -> bool | None:
+    """Kueue names its choice in the node selector. Without a topology, the Node's name has to stand for its host."""
+    host = get_str(spec, "nodeSelector", HOSTNAME) or get_str(spec, "nodeName")
+    preferred = {
+        value
+        for term in get_objects(spec, "affinity", "nodeAffinity", names.PREFERRED_NODES)
+        for expression in get_objects(term, "preference", "matchExpressions")
+        if (expression.get("key"), expression.get("operator")) == (HOSTNAME, "In")
+        for value in map(str, get_list(expression, "values"))
+    }
+    return not preferred.isdisjoint((host, host.partition(".")[0])) if host and preferred else None
 
 
 def _describe_problem(status: JsonObject) -> str:

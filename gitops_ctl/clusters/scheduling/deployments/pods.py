@@ -8,8 +8,6 @@ from gitops_ctl.clusters.scheduling.validation.workloads import QUEUE_NAME, REQU
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object
 from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
 
-_PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
-
 
 def build_affinity(role: Role, terms: Sequence[JsonObject]) -> JsonObject:
     """Return the template's affinity with these preferred node affinity terms added."""
@@ -18,7 +16,10 @@ def build_affinity(role: Role, terms: Sequence[JsonObject]) -> JsonObject:
     if not terms or names.PREFERRED_TOPOLOGY in get_object(role.template, "metadata", "annotations"):
         return affinity
     nodes = get_object(affinity, "nodeAffinity")
-    return {**affinity, "nodeAffinity": {**nodes, _PREFERRED: [*get_list(nodes, _PREFERRED), *terms]}}
+    return {
+        **affinity,
+        "nodeAffinity": {**nodes, names.PREFERRED_NODES: [*get_list(nodes, names.PREFERRED_NODES), *terms]},
+    }
 
 
 def build_pod(deployment: Deployment, role: Role, *, index: int, member: int, affinity: JsonObject) -> JsonObject:

@@ -70,6 +70,7 @@ def build_status(
         slots.append(_Slot(role, index, replica, is_updated))
     waiting = sorted((slot for slot in slots if not slot.is_ready), key=lambda slot: (slot.has_quota, slot.is_admitted))
     conditions = [_build_quota_condition(slots, obstacle), _build_ready_condition(slots, waiting)]
+    conditions += [_build_preference_condition(replicas)] if deployment.digests else []
     entries: list[JsonObject] = [
         {"role": slot.role.name, "replica": slot.index, "message": truncate(_describe(slot), limit=_MESSAGE_LIMIT)}
         for slot in waiting[:MAX_WAITING]
@@ -121,6 +122,27 @@ def _build_ready_condition(slots: Sequence[_Slot], waiting: Sequence[_Slot]) -> 
     if outdated := sum(not slot.is_updated for slot in slots):
         return Condition("Ready", "False", "Updating", f"{outdated} of {len(slots)} replicas have an older spec")
     return Condition("Ready", "True", "Ready", f"{len(slots)} of {len(slots)} replicas are ready")
+
+
+def _build_preference_condition(replicas: Sequence[Replica]) -> Condition:
+    """Kueue publishes neither its version nor its feature gates in the API, so only the placement shows the effect."""
+    placed = [
+        pod.is_on_preferred_host
+        for replica in replicas
+        for pod in replica.members
+        if pod.is_on_preferred_host is not None
+    ]
+    if not placed:
+        return Condition(
+            "ModelPreferred", "Unknown", "NoPreferredPod", "no Pod that prefers a Node with the model is placed"
+        )
+    if all(placed):
+        return Condition("ModelPreferred", "True", "OnModelNodes", f"{len(placed)} Pods are on Nodes with the model")
+    message = (
+        f"{placed.count(False)} of {len(placed)} Pods are not on the Nodes with the model. Either those had no room, or the "
+        "preference is not in effect: a topology-aware queue needs Kueue 0.18 with TASRespectNodeAffinityPreferred"
+    )
+    return Condition("ModelPreferred", "False", "PlacedElsewhere", message)
 
 
 def _describe_first(slots: Sequence[_Slot]) -> str:

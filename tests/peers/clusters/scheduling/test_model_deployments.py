@@ -253,9 +253,21 @@ async def test_nodes_that_hold_the_model_are_preferred(serving: Serving) -> None
 
     pods = await serving.list_objects(serving.pods)
     assert [pod["spec"]["nodeName"] for pod in pods] == sorted([*digests] * 2)
+    await serving.wait_for_reason("True/OnModelNodes", "ModelPreferred")
     # This is where Kueue's topology-aware scheduling reads the preference from 0.18 on.
     first, *_ = await serving.list_objects(serving.workloads)
     (term,) = first["spec"]["podSets"][0]["template"]["spec"]["affinity"]["nodeAffinity"][
         "preferredDuringSchedulingIgnoredDuringExecution"
     ]
     assert term["preference"]["matchExpressions"] == [{"key": HOSTNAME, "operator": "In", "values": ["gpu-a2"]}]
+
+    # In the topology-aware queue, Kueue 0.17 packs the Pods, although their Nodes have room.
+    for node, digest in digests.items():
+        await serving.put(serving.build(build_role("main"), name=f"aware-{node}", modelDigests=[digest]))
+
+    def is_reported(all_: list[Any]) -> bool:
+        reasons = [reason(obj, "ModelPreferred") for obj in all_ if obj["metadata"]["name"].startswith("aware-")]
+        return len(reasons) == len(digests) and "False/PlacedElsewhere" in reasons
+
+    await serving.wait_for(serving.deployments, is_reported, "the preference is reported as not in effect")
+    await serving.wait_for_reason("True/Ready")
