@@ -78,6 +78,10 @@ class DocumentKey(NamedTuple):
     id: ObjectId
 
 
+Place = DocumentKey
+"""A former name; see docs/reference/python.md."""
+
+
 @dataclass(frozen=True, eq=False)
 class Document:
     """One object declared in Git.
@@ -152,6 +156,10 @@ class Document:
             severity=diagnostic.severity,
             object=self.id if self.tree else None,
         )
+
+    def problem(self, flaw: ObjectDiagnostic) -> Diagnostic:
+        """The former name of `to_diagnostic`."""
+        return self.to_diagnostic(flaw)
 
     def _redact_secret_key(self, diagnostic: ObjectDiagnostic) -> ObjectDiagnostic:
         """Hide a null key in a Secret's data, because it may be a fragment of an unquoted value (guarantee 9)."""

@@ -49,6 +49,10 @@ class ObjectDiagnostic:
     severity: Severity = "error"
 
 
+Flaw = ObjectDiagnostic
+"""A former name; see docs/reference/python.md."""
+
+
 @dataclass(frozen=True, slots=True)
 class ShapeResult:
     """The object as it will be applied, and its diagnostics. `obj` is None if the document is not a valid object."""

@@ -4,8 +4,6 @@ Each `list_*` function returns one line per name, so a compatible change only ad
 """
 
 import ast
-import dataclasses
-import enum
 import importlib
 import inspect
 import json
@@ -23,16 +21,10 @@ import gitops_ctl
 from gitops_ctl.cli.main import cli
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.kube import telemetry
+from tests.compatibility.python_api import list_python_api
 
 PACKAGE = Path(gitops_ctl.__file__).parent
 ROOT = PACKAGE.parent
-PYTHON_API = {
-    "trust.chain": ("judge_range", "RangeRequest", "RangeVerdict", "Root"),
-    "documents.loader": ("load",),
-    "core.errors": (),
-    "core.canonical": (),
-}
-"""The modules of docs/reference/python.md and their members; empty means every public member."""
 
 
 def list_crd_fields() -> Iterator[str]:
@@ -112,34 +104,6 @@ def _list_key_paths(value: Any, path: str = "") -> Iterator[str]:
     elif isinstance(value, list):
         for child in value:
             yield from _list_key_paths(child, f"{path}[]")
-
-
-def list_python_api() -> Iterator[str]:
-    """Yield the signatures, fields and base classes of the documented Python API."""
-    for module_name, names in PYTHON_API.items():
-        module = importlib.import_module(f"gitops_ctl.{module_name}")
-        public = [
-            name
-            for name, value in vars(module).items()
-            if not name.startswith("_") and getattr(value, "__module__", None) == module.__name__
-        ]
-        for name in names or public:
-            yield from _describe_member(getattr(module, name), f"{module_name}.{name}")
-
-
-def _describe_member(value: Any, path: str) -> Iterator[str]:
-    yield path
-    if inspect.isfunction(value):
-        for position, parameter in enumerate(inspect.signature(value).parameters.values()):
-            slot = "keyword" if parameter.kind is parameter.KEYWORD_ONLY else position
-            yield f"{path}({parameter.name}) {slot}{'' if parameter.default is parameter.empty else ' optional'}"
-    elif inspect.isclass(value) and not issubclass(value, enum.Enum):
-        yield from (f"{path} extends {base.__name__}" for base in value.__mro__[1:-1])
-        if dataclasses.is_dataclass(value):
-            yield from (f"{path}.{field.name}" for field in dataclasses.fields(value))
-        for name, member in vars(value).items():
-            if name == "__init__" or not name.startswith("_"):
-                yield from _describe_member(member, f"{path}.{name}")
 
 
 @cache
