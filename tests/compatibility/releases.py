@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+import tarfile
 from pathlib import Path
 from typing import Any
 
@@ -18,4 +19,12 @@ def clone_repository(release: Path, directory: Path) -> Path:
     """Check out the release's example repository, without a remote."""
     subprocess.run(["git", "clone", "--quiet", release / "state" / "repository.bundle", directory], check=True)
     subprocess.run(["git", "-C", directory, "remote", "remove", "origin"], check=True)
+    return directory
+
+
+def extract_archive(archive: Path, directory: Path) -> Path:
+    """Unpack a recorded directory. An archive keeps its empty directories and file modes, which Git would not."""
+    with tarfile.open(archive) as content:
+        content.extraction_filter = lambda member, _path: member  # the archive is ours
+        content.extractall(directory)
     return directory

@@ -35,7 +35,7 @@ MODELS = {model.__name__: model for model in ALL_KINDS}
 def drop_new_empty_fields(value: Any, stored: Any) -> Any:
     """Return `value` without the fields that were added since the baseline and default to an empty value."""
     if isinstance(value, dict) and isinstance(stored, dict):
-        keys = (key for key in value if key in stored or value[key] not in ("", []))
+        keys = (key for key in value if key in stored or value[key] not in ("", [], {}))
         return {key: drop_new_empty_fields(value[key], stored.get(key)) for key in keys}
     if isinstance(value, list) and isinstance(stored, list):
         return [drop_new_empty_fields(*pair) for pair in zip(value, stored, strict=True)]
