@@ -16,26 +16,28 @@ from tests.support.clusters.scheduling.control_planes import peer_plane
 from tests.support.clusters.scheduling.kueue import kueue, kueue_manager
 from tests.support.clusters.scheduling.nfd import nfd
 from tests.support.git.forge.gitea import gitea, gitea_unsigned
+from tests.support.runner.durations import pytest_add_recording, pytest_start_recording
 from tests.support.runner.hypothesis_profiles import RANDOM
 from tests.support.runner.scheduling import (
+    pytest_add_prebuilt,
     pytest_collection,
     pytest_collection_modifyitems,
     pytest_configure_node,
     pytest_constants_are_read_once,
     pytest_make_collect_report,
+    pytest_report_unbuilt,
     pytest_runtest_protocol,
     pytest_sessionfinish,
     pytest_sessionstart,
+    pytest_testnodedown,
     pytest_xdist_make_scheduler,
 )
 from tests.support.runner.tiers import (
     pytest_addoption,
-    pytest_ignore_collect,
     pytest_prepare_path,
-    pytest_report_slow_tests,
     pytest_select_tier,
-    pytest_testnodedown,
 )
+from tests.support.runner.time_limit import pytest_add_time_limit, pytest_report_time_limit
 from tests.support.simulation.counts import pytest_terminal_summary
 
 __all__ = [
@@ -51,20 +53,24 @@ __all__ = [
     "newest_control_plane",
     "nfd",
     "peer_plane",
+    "pytest_add_prebuilt",
+    "pytest_add_recording",
+    "pytest_add_time_limit",
     "pytest_addoption",
     "pytest_collection",
     "pytest_collection_modifyitems",
     "pytest_configure",
     "pytest_configure_node",
     "pytest_constants_are_read_once",
-    "pytest_ignore_collect",
     "pytest_make_collect_report",
     "pytest_prepare_path",
-    "pytest_report_slow_tests",
+    "pytest_report_time_limit",
+    "pytest_report_unbuilt",
     "pytest_runtest_protocol",
     "pytest_select_tier",
     "pytest_sessionfinish",
     "pytest_sessionstart",
+    "pytest_start_recording",
     "pytest_terminal_summary",
     "pytest_testnodedown",
     "pytest_xdist_make_scheduler",

@@ -18,6 +18,7 @@ from typing import IO
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.server.cluster.kind import find_kind
+from tools.pods import CANNOT_RUN
 from tools.pods.commands import ROOT, SetupError, call
 from tools.pods.images import CURRENT_IMAGE, ensure_released_image
 from tools.pods.kind import KindCluster
@@ -25,8 +26,6 @@ from tools.pods.node import Node, find_obstacle
 from tools.pods.patch import write_patch
 from tools.pods.programs import install_programs, list_program_directories
 
-CANNOT_RUN = 77
-"""The exit status on a machine that can run no Pod."""
 _LIFECYCLE = "tests/pods/test_lifecycle.py"
 _STARTED = time.monotonic()
 

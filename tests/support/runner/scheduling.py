@@ -5,7 +5,7 @@ once. Files that need exclusive use of the same control plane share a worker, so
 
 If the components are already built, the longest files start first and the fast tests fill the remaining time. Otherwise
 the components are built while the fast tests run. The first test that needs them waits here, outside its timeout, and
-shows the build's progress.
+shows the build's progress. `--prebuilt` leaves such tests out instead.
 """
 
 import asyncio
@@ -15,7 +15,8 @@ import os
 import signal
 import sys
 import tempfile
-from collections.abc import Callable, Coroutine, Generator
+from collections import Counter
+from collections.abc import Callable, Coroutine, Generator, Mapping
 from contextlib import nullcontext, suppress
 from dataclasses import dataclass
 from functools import cache, cached_property
@@ -36,7 +37,9 @@ from gitops_ctl.server.programs.binaries import build_binaries, find_binaries
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.recipes import KUBERNETES, KWOK
 from gitops_ctl.server.state import SystemDirectory
-from tests.support.runner.tiers import QUICK, prefers_newest, uses
+from tests.support.runner.tiers import QUICK, SLOW, prefers_newest, uses
+from tests.support.runner.time_limit import TimeLimit
+from tools.levels.durations import read_durations
 from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager
 
 NEEDS_COMPONENTS = ("cluster", "contract", "peers", "e2e")
@@ -62,53 +65,12 @@ NOT_BESIDE_EACH_OTHER = {
 Rules for Nodes know no namespace, and would apply to the others' Nodes. The device and rollout controllers watch every
 namespace: they would rewrite the Roles of each other's workers, and put finalizers on the objects of the schema tests.
 """
-LONGEST = (
-    *(
-        "tests/cluster/clusters/kube_proxy/test_cni_with_worker.py",
-        "tests/cluster/clusters/kube_proxy/test_cni_worker_requests.py",
-    ),
-    *(
-        "tests/cluster/app/test_rbac_process.py",
-        "tests/cluster/app/test_rbac_manager.py",
-        "tests/peers/git/test_proposals_gitea.py",
-    ),
-    *("tests/e2e/test_rollout_demo.py", "tests/e2e/test_up_controllers.py", "tests/e2e/test_routing_health.py"),
-    *("tests/e2e/test_ui.py", "tests/e2e/test_ui_rollout.py", "tests/e2e/test_worker_identities.py"),
-    "tests/cluster/controllers/test_network_sdwan.py",
-    *("tests/cluster/server/test_local_up_down.py", "tests/e2e/test_cni_demo.py", "tests/e2e/test_topology_demo.py"),
-    *("tests/peers/clusters/scheduling/test_topology_migration.py", "tests/peers/git/test_forge_merges_gitea.py"),
-    *("tests/peers/git/test_squash_merges_gitea.py", "tests/unit/git/forge/test_squash_merges.py"),
-    *("tests/peers/clusters/scheduling/test_topology_webhooks.py", "tests/cluster/sync/test_sync_thousands.py"),
-    *(
-        "tests/peers/git/test_gitea_adapter_reviews.py",
-        "tests/cluster/cli/test_cli_up.py",
-        "tests/peers/git/test_checks_gitea.py",
-    ),
-    *(
-        "tests/cluster/cli/test_cli_diff.py",
-        "tests/peers/git/test_gitea_adapter.py",
-        "tests/cluster/cli/test_cli_commands.py",
-    ),
-    *("tests/cluster/guarantees/test_guarantee_07_killed_at_every_write.py", "tests/simulation/test_one_fault.py"),
-    *("tests/e2e/test_first_hour.py", "tests/e2e/test_sharded_fleet.py"),
-    "tests/cluster/sync/test_sync_render.py",
-    *(
-        "tests/e2e/test_readme.py",
-        "tests/cluster/devices/test_managed_topology.py",
-        "tests/cluster/sync/test_sync_basics.py",
-    ),
-    *("tests/peers/git/test_gitea_adapter_faults.py", "tests/cluster/guarantees/test_authority_attacks.py"),
-    *(
-        "tests/cluster/app/test_chart_helm.py",
-        "tests/cluster/cli/test_cli_bootstrap.py",
-        "tests/cluster/git/test_source_faults.py",
-        "tests/peers/core/repository/test_git_crash.py",
-        "tests/e2e/test_controllers_demo.py",
-    ),
-)
-"""Files of about a minute and more.  A worker that began one of them at the end would work long after the others are done."""
 _TURN_OF = {file: name for name, files in (TURNS | NOT_BESIDE_EACH_OTHER).items() for file in files.split()}
 _awaited = pytest.StashKey[set[str]]()
+_unbuilt_files = pytest.StashKey[list[str]]()
+_UNBUILT = "files_with_unbuilt_components"
+_PENDING_BEFORE_MORE = 2
+"""xdist gives a worker more work when it has this many tests left."""
 _WARM = "components_are_built"
 _IN_MEMORY = "/dev/shm"
 _BY_TURN = "turns_stay_together"
@@ -148,6 +110,20 @@ COMPONENTS = (
 )
 
 
+_COMPILED = tuple(uses(name) for name in ("kwok", "nfd", "kueue"))
+
+
+@pytest.hookimpl(specname="pytest_addoption")
+def pytest_add_prebuilt(parser: pytest.Parser) -> None:
+    parser.addoption(
+        "--prebuilt", action="store_true", help="compile nothing: leave out the tests whose components are not built"
+    )
+
+
+def needs_compiled_component(item: pytest.Item) -> bool:
+    return any(needs(item) for needs in _COMPILED)
+
+
 def place(item: pytest.Item) -> int:
     """How late a test runs: 0 without any component, else by the last one that it waits for."""
     return max((number for number, each in enumerate(COMPONENTS, start=1) if each.needed_by(item)), default=0)
@@ -168,6 +144,20 @@ def takes_turns(item: pytest.Item) -> bool:
 
 class ByFileOrTurn(LoadFileScheduling):
     """Assigns each file to one worker, and all files that share an exclusive fixture to the same worker."""
+
+    def __init__(self, config: pytest.Config, log: Any) -> None:
+        super().__init__(config, log)
+        self._limit = config.getoption("time_limit") is not None and TimeLimit(config, read_tier_durations(config))
+
+    def _reschedule(self, node: Any) -> None:
+        """When xdist is about to give a worker more files, drop those that no longer fit into the time limit."""
+        assigned = self.assigned_work[node]
+        if self._limit and not node.shutting_down and self._pending_of(assigned) <= _PENDING_BEFORE_MORE:
+            while self.workqueue and not self._limit.admit(
+                next(iter(self.workqueue.values())), assigned=assigned.values()
+            ):
+                self.workqueue.popitem(last=False)
+        super()._reschedule(node)
 
     def _split_scope(self, nodeid: str) -> str:
         file = super()._split_scope(nodeid)
@@ -204,29 +194,56 @@ def are_built() -> bool:
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Asked once for all workers: they must come to the same order, also while something is being built."""
-    node.workerinput[_WARM] = node.config.getoption("tier") == QUICK or are_built()
+    node.workerinput[_WARM] = node.config.getoption("tier") == QUICK or node.config.getoption("prebuilt") or are_built()
     node.workerinput[_BY_TURN] = node.config.getoption("dist") == "loadfile"
 
 
+def read_tier_durations(config: pytest.Config) -> dict[str, float]:
+    return read_durations(config.rootpath, QUICK if config.getoption("tier") == QUICK else SLOW)
+
+
+@pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Put the tests in their order.
+    """Leave out what `--prebuilt` excludes, and put the tests in their order unless the caller's order decides."""
+    if config.getoption("prebuilt") and not are_built():
+        unbuilt = [item for item in items if needs_compiled_component(item)]
+        items[:] = [item for item in items if not needs_compiled_component(item)]
+        config.hook.pytest_deselected(items=unbuilt)
+        files = config.stash[_unbuilt_files] = sorted({item.nodeid.partition("::")[0] for item in unbuilt})
+        getattr(config, "workeroutput", {})[_UNBUILT] = files
+    if config.getoption("time_limit") is None:
+        is_built = getattr(config, "workerinput", {_WARM: are_built()})[_WARM]
+        sort_tests(items, read_tier_durations(config), is_built=is_built)
 
-    With everything built, the files that take longest come first, then what else needs components, then the fast tests.  Else the fast ones
-    come first, and what needs the component that is built last comes at the end.
+
+def sort_tests(items: list[pytest.Item], durations: Mapping[str, float], *, is_built: bool) -> None:
+    """Put the longest files first, so that no worker starts one when the others are nearly done.
+
+    Files that share a worker count as one. While components are being built, the tests that wait the least come first.
     """
-    turns = {item: takes_turns(item) for item in items}
-    warm = getattr(config, "workerinput", {_WARM: are_built()})[_WARM]
-    if warm:
-        items.sort(key=lambda item: (_length(item), not turns[item], place(item) == 0))
-    else:
-        items.sort(key=lambda item: (place(item), _length(item), not turns[item]))
+    seconds: Counter[str] = Counter()
+    for file, file_s in durations.items():
+        seconds[_TURN_OF.get(file, file)] += file_s
+
+    def rank(item: pytest.Item) -> tuple[int, float, bool]:
+        file = item.nodeid.partition("::")[0]
+        return 0 if is_built else place(item), -seconds[_TURN_OF.get(file, file)], not takes_turns(item)
+
+    items.sort(key=rank)
 
 
-def _length(item: pytest.Item) -> int:
-    """The place of its file, or of those that it takes turns with, among the longest; one more than there are for all others."""
-    file = item.nodeid.partition("::")[0]
-    together = (TURNS | NOT_BESIDE_EACH_OTHER).get(_TURN_OF.get(file, ""), file).split()
-    return min((LONGEST.index(each) for each in together if each in LONGEST), default=len(LONGEST))
+@pytest.hookimpl(optionalhook=True)
+def pytest_testnodedown(node: Any) -> None:
+    """Every worker has left out the same files."""
+    if files := getattr(node, "workeroutput", {}).get(_UNBUILT):
+        node.config.stash[_unbuilt_files] = files
+
+
+@pytest.hookimpl(specname="pytest_terminal_summary")
+def pytest_report_unbuilt(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    if files := config.stash.get(_unbuilt_files, []):
+        terminalreporter.section("left out until `python -m tools.peers` has compiled kwok, NFD and Kueue: tests in")
+        terminalreporter.write_line("\n".join(files))
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
@@ -286,7 +303,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         with suppress(OSError):
             os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
     # Repositories and journals are many small files, each synced; no test cuts the power.  Full sizes need the disk.
-    is_whole = (session.config.option.markexpr, session.config.getoption("dist", None)) == ("not soak", "loadfile")
+    is_whole = "not soak" in session.config.option.markexpr and session.config.getoption("dist", None) == "loadfile"
     if is_whole and "TMPDIR" not in os.environ and _has_room_in_memory():
         # What killed processes leave goes with the run; the directories of the tests stay, as pytest keeps them.
         os.environ.setdefault("PYTEST_DEBUG_TEMPROOT", _IN_MEMORY)
@@ -305,7 +322,9 @@ def _has_room_in_memory() -> bool:
 
 @pytest.hookimpl(trylast=True)
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """A run with a skipped test has not shown what it should."""
+    """A run with a skipped test has not shown what it should. The files of a change need not have any slow test."""
+    if session.exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and session.config.getoption("time_limit") is not None:
+        session.exitstatus = pytest.ExitCode.OK
     reporter = session.config.pluginmanager.get_plugin("terminalreporter")
     if reporter is not None and reporter.stats.get("skipped") and session.exitstatus == pytest.ExitCode.OK:
         reporter.section("a test was skipped: install what it needs, or delete it", red=True)

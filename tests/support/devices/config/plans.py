@@ -1,4 +1,4 @@
-"""Plans applied to a datastore. The same cases run on the simulator in `make test` and on netconfd in `make conformance`."""
+"""Plans applied to a datastore. The same cases run on the simulator in the quick tests, and on netconfd in `make conformance`."""
 
 import pytest
 from lxml import etree

@@ -1,0 +1,15 @@
+# What a pull request must pass. See CONTRIBUTING.md.
+name: gate
+on: pull_request
+permissions:
+  contents: read
+concurrency:
+  group: gate-${{ github.ref }}
+  cancel-in-progress: true
+jobs:
+  gate:
+    uses: ./.github/workflows/run.yml
+    with:
+      command: .ci/run
+      base: ${{ github.event.pull_request.base.sha }}
+      timeout-minutes: 60

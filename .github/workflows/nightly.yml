@@ -1,0 +1,27 @@
+# Every test but those at full size. The conformance tests need input that cannot be in the repository, and are left out.
+name: nightly
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        targets: [check docs test-all, test-newest]
+    uses: ./.github/workflows/run.yml
+    with:
+      command: make ${{ matrix.targets }}
+  # Outside a container, where the runner's Docker and kind make the cluster.
+  pods:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # for the upgrade test
+          persist-credentials: false
+      - run: make test-pods
