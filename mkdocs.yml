@@ -47,6 +47,7 @@ nav:
       - howto/device-access.md
       - howto/onboard.md
       - howto/configure-devices.md
+      - howto/pause.md
       - howto/iosxr.md
       - howto/network-checks.md
       - howto/history.md

@@ -1861,7 +1861,8 @@ spec:
                 type: array
               suspend:
                 default: false
-                description: Stop applying, pruning and repairing drift.
+                description: Stop applying, pruning and repairing drift, and hold every write to its devices, controllers
+                  and machines.
                 type: boolean
             required:
             - sourceRef

@@ -108,7 +108,13 @@ ANNOTATION_REQUESTED_AT: Final = f"{GROUP}/requested-at"
 """Set in the cluster to request an immediate reconcile; any new value triggers one."""
 
 REQUEST_WITHOUT_RETRY: Final = "follow-"
-"""Prefix of a request that only asks for a fresh status, and so does not repeat a failed hook."""
+"""Prefix of a request that only asks for a fresh status, and so repeats no failed hook and no failed write to a device."""
+
+REQUEST_FOR_SECRET: Final = f"{REQUEST_WITHOUT_RETRY}secret-"
+"""Prefix of such a request to a device configuration, after a Secret that it uses has changed."""
+
+ANNOTATION_PAUSES: Final = f"{GROUP}/pauses"
+"""On a Sync, set in the cluster by `gitops-ctl pause`; see `api.write_holds`."""
 
 ANNOTATION_WHY: Final = f"{GROUP}/why"
 """On a Proposal: a note from the requesting controller on what is waiting and what the merge will cause."""

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from sys import intern
 from typing import Final
 
+from gitops_ctl.api.write_holds import Pause, parse_pauses
 from gitops_ctl.core.conditions import Condition, Status, get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
 
@@ -26,6 +27,7 @@ class ObjectSummary:
         url: the pull request of a Proposal.
         attempted: identifies the configuration that the status is about.
         halt: the digest of the failure that halts an IOSXEConfig, and its message.
+        pauses: those of a Sync, also if they have ended.
     """
 
     uid: str = ""
@@ -42,6 +44,7 @@ class ObjectSummary:
     url: str = ""
     attempted: str = ""
     halt: tuple[str, str] | None = None
+    pauses: tuple[Pause, ...] = ()
 
     @property
     def ready(self) -> Condition:
@@ -85,6 +88,7 @@ def summarize(obj: JsonObject) -> ObjectSummary:
         url=get_str(status, "url"),
         attempted=intern(f"{get_int(status, 'observedGeneration')} {get_str(status, 'lastObservedHash')}"),
         halt=(get_str(grant, "halt", "digest"), get_str(grant, "message")) if is_halted else None,
+        pauses=parse_pauses(obj),
     )
 
 

@@ -49,6 +49,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "nac": (".nac.command:nac", "Compare, resolve and import Network as Code data."),
     "notify-test": (".commands.notify_test:notify_test", "Send a test message to notification endpoints."),
     "onboard": (".onboard.command:onboard", "Read existing switches into a repository, and compare them with it."),
+    "pause": (".pause.command:pause", "Stop all writes to some devices or all, without a commit."),
     "plan": (".scheduling.plan_command:plan", "Preview a scheduling change or a software rollout."),
     "propose": (".commands.propose:propose", "Reopen a pull request that was declined or reverted."),
     "reconcile": (".commands.control:reconcile", "Fetch a repository, apply a Sync or compare a switch now."),
@@ -56,7 +57,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "render": (".render.command:render", "Print the objects that Kustomize or Helm build for a Sync."),
     "report": (".commands.report:report", "Write the current state as a self-contained HTML page."),
     "restore": (".backup.restore:restore", "Restore a backup into a new installation."),
-    "resume": (".commands.control:resume", "Resume a suspended GitSource or Sync."),
+    "resume": (".pause.command:resume", "End a pause, or resume a suspended GitSource or Sync."),
     "rights": (".commands.rights:rights", "Print the minimal RBAC objects for a Sync's ServiceAccount."),
     "rollout": (".rollout.command:rollout", "Prepare a signed change that controls a software rollout."),
     "schema": (".commands.schema:schema", "Print the JSON Schema of the documents, for an editor."),
@@ -75,12 +76,12 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
 # The sections of `--help`, with their commands in the order of use.
 SECTIONS: Mapping[str, tuple[str, ...]] = {
     "Get started": ("demo", "lab", "onboard", "up", "down", "server"),
-    "Change switches": ("commit", "follow", "nac", "check", "secret", "consent"),
+    "Change switches": ("commit", "follow", "pause", "resume", "nac", "check", "secret", "consent"),
     "See what happens": ("status", "doctor", "diagnose", "ui", "explain", "events", "report"),
     "Decide who may change what": ("trust", "verify", "recover"),
     "Upgrade switch software": ("plan", "approve", "rollout"),
     "Sync Kubernetes objects from Git": ("init", "bootstrap", "diff", "render", "rights", "migrate", "cni"),
-    "Operate": ("backup", "restore", "reconcile", "suspend", "resume", "propose", "notify-test", "manager", "worker"),
+    "Operate": ("backup", "restore", "reconcile", "suspend", "propose", "notify-test", "manager", "worker"),
     "Set up your tools": ("schema", "completion", "version"),
 }
 

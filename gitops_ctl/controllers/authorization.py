@@ -10,11 +10,12 @@ from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConf
 from gitops_ctl.controllers.model import ConfigState
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import truncate
-from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP, NETWORK_CONTROLLER_CONFIG
+from gitops_ctl.kube.write_holds import fetch_hold
 from gitops_ctl.trust.attribution.declared import (
     Declaration,
     DeclarationReader,
@@ -78,8 +79,17 @@ class ConfigGranter:
         grants = []
         for name, config in applied.items():
             grant = await self._compare(name, config, declared[name], before.find(config.name))
-            grants.append(_withhold(grant, obstacle) if obstacle and grant.state == "Granted" else grant)
+            if grant.state == "Granted" and (cause := obstacle or await self._describe_hold(controller, config)):
+                grant = _withhold(grant, cause)
+            grants.append(grant)
         return ConfigGrants(generation=generation, configs=tuple(grants))
+
+    async def _describe_hold(self, controller: JsonObject, config: ConfigState) -> str:
+        """Say which pause or suspended Sync holds the writes of a config; "" if none does."""
+        owner = SyncOwner(*config.owner) if config.owner else None
+        sync = NamespacedName(owner.namespace, owner.sync) if owner else None
+        hold = await fetch_hold(self._client, sync, NamespacedName.from_object(controller))
+        return hold.message if hold else ""
 
     async def _compare(
         self, name: ObjectId, config: ConfigState, declared: Declaration, before: ConfigGrant | None

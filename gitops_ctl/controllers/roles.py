@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, GROUP
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,5 +48,8 @@ WORKER_ROLES: Final[Mapping[str, tuple[RoleRule, ...]]] = {
     REPORT_ROLE: _REPORT_RULES,
     ADOPTION_ROLE: (*_REPORT_RULES, RoleRule(CISCO_GROUP, "ciscodevices", _ADOPT)),
     PRUNING_ROLE: (*_REPORT_RULES, RoleRule(CISCO_GROUP, "ciscodevices", (*_ADOPT, "delete"))),
-    MUTATION_ROLE: (RoleRule("coordination.k8s.io", "leases", ("get", "create", "update")),),
+    MUTATION_ROLE: (
+        RoleRule("coordination.k8s.io", "leases", ("get", "create", "update")),
+        RoleRule(GROUP, "syncs", ("get",)),
+    ),
 }

@@ -80,6 +80,12 @@ rules:
   verbs:
   - get
 - apiGroups:
+  - gitops-ctl.dev
+  resources:
+  - syncs
+  verbs:
+  - get
+- apiGroups:
   - ''
   resources:
   - nodes/status
@@ -101,6 +107,12 @@ rules:
   - ''
   resources:
   - nodes
+  verbs:
+  - get
+- apiGroups:
+  - gitops-ctl.dev
+  resources:
+  - syncs
   verbs:
   - get
 - apiGroups:

@@ -220,6 +220,12 @@ rules:
   - get
   - create
   - update
+- apiGroups:
+  - gitops-ctl.dev
+  resources:
+  - syncs
+  verbs:
+  - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

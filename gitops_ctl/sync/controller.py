@@ -26,6 +26,7 @@ from gitops_ctl.sync.dependencies import SyncDependencies
 from gitops_ctl.sync.desired.changes import ChangeLister
 from gitops_ctl.sync.desired.index import DesiredStateIndex, DocumentLoader
 from gitops_ctl.sync.desired.rendered import RenderLoader, refuse_render
+from gitops_ctl.sync.hold_changes import HoldChangeNotifier
 from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.model import OwnerId
@@ -100,6 +101,9 @@ class SyncController(ManagedController):
         # The workers do not wait for this informer: without it, a reconcile reads its Inventory directly.
         self._inventories.add_handler(self._on_inventory_change)
         builder.runs(self._inventories.run)
+        holds = HoldChangeNotifier(client.clock, revisions.notify)
+        self._informer.add_handler(holds.on_sync_change)
+        builder.runs(holds.run)
         builder.reconciles(self._informer, self._on_sync_change)
         super().__init__(builder.build(lambda key: SyncReconciler(self.deps).reconcile(key)))
 

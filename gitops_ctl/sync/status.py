@@ -35,7 +35,7 @@ NOT_WATCHED = (
     "polled at each interval instead; grant the watch permission with `gitops-ctl rights` or the chart value "
     "`informers`"
 )
-SUSPENDED = "spec.suspend is true: nothing is applied; counts, held and drift are from the last reconcile"
+SUSPENDED = "spec.suspend is true: nothing is applied, and no write to a device starts; counts, held and drift are from the last reconcile"
 
 
 @dataclass(frozen=True, slots=True)

@@ -1084,7 +1084,8 @@ spec:
                 type: array
               suspend:
                 default: false
-                description: Stop applying, pruning and repairing drift.
+                description: Stop applying, pruning and repairing drift, and hold every write to its devices, controllers
+                  and machines.
                 type: boolean
             required:
             - sourceRef

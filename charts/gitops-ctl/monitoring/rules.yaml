@@ -39,7 +39,7 @@ groups:
           max by (kind, resource_namespace, name) (max_over_time(gitops_ctl_resource_ready{kind!="IOSXESoftwareRollout"}[2m])) == 0
           unless on (kind, resource_namespace, name) max_over_time(gitops_ctl_resource_suspended[2m])
           unless on (kind, resource_namespace, name) max_over_time(gitops_ctl_resource_attention{topic!="Drift"}[2m])
-          unless on (kind, resource_namespace, name) max_over_time(gitops_ctl_resource_not_ready_reason{reason=~"WindowClosed|Drifted|RepairBackoff"}[2m])
+          unless on (kind, resource_namespace, name) max_over_time(gitops_ctl_resource_not_ready_reason{reason=~"WindowClosed|WritesPaused|Suspended|Drifted|RepairBackoff"}[2m])
         for: 15m
         labels: {severity: warning}
         annotations:

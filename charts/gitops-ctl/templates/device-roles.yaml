@@ -37,6 +37,7 @@ rules:
 {{- $get := list "get" }}
 {{- $read := list "get" "list" "watch" }}
 {{- $nodes := dict "apiGroups" (list "") "resources" (list "nodes") "verbs" $get }}
+{{- $syncs := dict "apiGroups" (list "gitops-ctl.dev") "resources" (list "syncs") "verbs" $get }}
 {{- $seen := list
   (merge (dict "verbs" $read) $devices)
   (merge (dict "verbs" (list "list" "watch")) $rollouts)
@@ -51,12 +52,12 @@ rules:
 }}
 {{- $workers := dict
   "app-hosting-read-only" (list $nodes)
-  "app-hosting-read-write" (list $nodes (dict "apiGroups" (list "") "resources" (list "nodes/status") "verbs" (list "patch")))
+  "app-hosting-read-write" (list $nodes $syncs (dict "apiGroups" (list "") "resources" (list "nodes/status") "verbs" (list "patch")))
   "app-hosting-pods" (list
     (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "list" "watch" "delete"))
     (dict "apiGroups" (list "") "resources" (list "pods/status") "verbs" (list "patch")))
   "app-hosting-device-read" (list (merge (dict "verbs" (list "list" "watch")) $devices))
-  "network-management-global-read" (list $nodes (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "list")))
+  "network-management-global-read" (list $nodes $syncs (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "list")))
   "network-management-read-only" $seen
   "network-management-read-write" (append $seen
     (dict "apiGroups" (list "ops.cisco.vk") "resources" (list "iosxesoftwareupgrades/status") "verbs" (list "patch")))

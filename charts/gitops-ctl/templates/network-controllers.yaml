@@ -18,7 +18,8 @@
   "cisco-virtual-kubelet-controller-worker-device-pruning" (append $report
     (dict "apiGroups" (list "cisco.vk") "resources" (list "ciscodevices") "verbs" (concat $read (list "create" "update" "patch" "adopt" "delete"))))
   "cisco-virtual-kubelet-controller-worker-mutation" (list
-    (dict "apiGroups" (list "coordination.k8s.io") "resources" (list "leases") "verbs" (list "get" "create" "update")))
+    (dict "apiGroups" (list "coordination.k8s.io") "resources" (list "leases") "verbs" (list "get" "create" "update"))
+    (dict "apiGroups" (list "gitops-ctl.dev") "resources" (list "syncs") "verbs" (list "get")))
 }}
 # The only roles that the manager may bind to a controller worker. They must equal gitops_ctl/controllers/roles.py.
 {{- range $name, $rules := $workers }}

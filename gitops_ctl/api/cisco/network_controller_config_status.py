@@ -88,6 +88,8 @@ class ConfigReason(StrEnum):
     DRIFTED = "Drifted"
     UNSUPPORTED = "Unsupported"
     PAUSED = "Paused"
+    WRITES_PAUSED = "WritesPaused"
+    SUSPENDED = "Suspended"
     COMPARING = "Comparing"
     GRANT_PENDING = "GrantPending"
     NOT_DECLARED = "NotDeclared"

@@ -162,7 +162,7 @@ class SyncSpec(Model):
     health_checks: Annotated[tuple[HealthCheck, ...], Field(max_length=64)] = ()
     """Objects to wait for, and custom health rules."""
     suspend: bool = False
-    """Stop applying, pruning and repairing drift."""
+    """Stop applying, pruning and repairing drift, and hold every write to its devices, controllers and machines."""
 
 
 class SyncCounts(Model):

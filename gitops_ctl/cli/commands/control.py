@@ -1,4 +1,4 @@
-"""`gitops-ctl suspend`, `resume` and `reconcile`: manual control of a GitSource or Sync.
+"""`gitops-ctl suspend` and `reconcile`: manual control of a GitSource or Sync.
 
 `suspend` and `resume` set `spec.suspend` on the live object without keeping ownership of the field. If the object comes
 from Git and its document sets the field, now or later, that value wins at the next reconcile; the commands print a note
@@ -48,16 +48,12 @@ _WORKERS = {**dict.fromkeys(DEVICE_CONFIGS, "network worker"), NETWORK_CONTROLLE
 @click.argument("what")
 @cluster_options
 def suspend(*, what: str, target: ClusterTarget) -> None:
-    """Suspend WHAT (gsrc/NAME or gsync/NAME), so that it fetches or applies nothing."""
-    run_async(_set_suspend(target, ref=parse_object_ref(what, namespace=target.namespace), value=True))
+    """Suspend WHAT (gsrc/NAME or gsync/NAME), so that it fetches or applies nothing.
 
-
-@click.command()
-@click.argument("what")
-@cluster_options
-def resume(*, what: str, target: ClusterTarget) -> None:
-    """Resume a suspended WHAT (gsrc/NAME or gsync/NAME)."""
-    run_async(_set_suspend(target, ref=parse_object_ref(what, namespace=target.namespace), value=False))
+    A suspended Sync also holds every write to its devices, network controllers and Talos machines. A suspended source
+    does not. To stop the writes to some devices only, use `gitops-ctl pause`.
+    """
+    run_async(set_suspend_and_report(target, ref=parse_object_ref(what, namespace=target.namespace), value=True))
 
 
 @click.command()
@@ -107,7 +103,8 @@ async def _list_sources(target: ClusterTarget, ref: ObjectRef) -> list[ObjectRef
     ]
 
 
-async def _set_suspend(target: ClusterTarget, *, ref: ObjectRef, value: bool) -> None:
+async def set_suspend_and_report(target: ClusterTarget, *, ref: ObjectRef, value: bool) -> None:
+    """Suspend or resume an object, and say so."""
     async with connect(target) as client, suggest_existing_names(client, ref):
         obj = await set_suspend(client, ref=ref, value=value)
     echo(f"{ref} {'suspended' if value else 'resumed'}")
@@ -150,7 +147,8 @@ def _report_outcome(obj: JsonObject, ref: ObjectRef) -> int:
     """Print why the object is not Ready, if it is not, and return the exit code."""
     ready = get_ready_condition(obj)
     if get_bool(obj, "spec", "suspend"):
-        echo(f"note: {ref} is suspended, so nothing was fetched or applied; run `gitops-ctl resume` to continue")
+        command = f"gitops-ctl resume {ref.kind.aliases[2]}/{ref.name} -n {ref.namespace}"
+        echo(f"note: {ref} is suspended, so nothing was fetched or applied; to go on, run `{command}`")
     elif ref.kind is NETWORK_CONTROLLER_CONFIG and get_str(ready, "status") == "False":
         is_expected = get_str(obj, "spec", "mode") == "report" and get_str(ready, "reason") == "Drifted"
         text = f"{ref} is not Ready: {get_str(ready, 'reason')}: {get_str(ready, 'message')}"

@@ -161,7 +161,7 @@ def _run_steps(steps: Sequence[Step], *, confirmed: bool) -> None:
     type=click.Choice([role.value for role in Role]),
     default=Role.VIEWER.value,
     show_default=True,
-    help="A viewer reads all but Secrets. An operator may also suspend, resume, reconcile and diagnose. "
+    help="A viewer reads all but Secrets. An operator may also pause, suspend, resume, reconcile and diagnose. "
     "An admin may do anything.",
 )
 @click.option("--file", type=click.Path(path_type=Path), help="The new kubeconfig. Default: NAME.kubeconfig.")

@@ -21,6 +21,7 @@ from gitops_ctl.cli.iosxe.status import format_config_details, is_config_pending
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, CliKind, get_ready_condition
 from gitops_ctl.cli.manager_hint import build_worker_hint, fetch_manager_hint
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
+from gitops_ctl.cli.pause.records import list_resume_words, summarize_pauses
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
 from gitops_ctl.cli.scheduling.status import is_running, list_model_summaries, topology_summaries
 from gitops_ctl.core.clock import SystemClock
@@ -53,7 +54,8 @@ def status(*, watch: bool, target: ClusterTarget, output: OutputFormat) -> int:
 
     Exit code: 0 if everything is Ready, 1 otherwise. A migration, drain, rollout or configuration change in progress, a
     paused configuration and a waiting proposal count as Ready. A source whose resolved files are stale does not, nor
-    do onboarded devices while the local system runs without their worker.
+    do onboarded devices while the local system runs without their worker. A write that `pause` or `suspend` holds is
+    not Ready, and neither is a device that lacks a new value of `secret`.
     """
     return run_async(_run_status(target, watch=watch, form=output))
 
@@ -144,6 +146,10 @@ def _print_table(items: Sequence[JsonObject], *, form: OutputFormat, repaint: bo
 
 def _print_details(item: JsonObject) -> None:
     label = "/".join(text for name in ("kind", "namespace", "name") if (text := get_str(item, name)))
+    for pause in get_objects(item, "pauses"):
+        namespace = get_str(pause, "namespace") or get_str(item, "namespace")
+        echo("", f"{label}: since {get_str(pause, 'since') or 'an unknown time'}, {get_str(pause, 'message')}")
+        echo(f"  to go on: gitops-ctl {' '.join(list_resume_words(pause))} -n {namespace}")
     rejected = get_object(item, "rejected")
     if rejected:
         echo("", f"{label}: rejected commit {get_str(rejected, 'commit')[:12]}")
@@ -204,6 +210,7 @@ def summarize_object(kind: CliKind, obj: JsonObject) -> JsonObject:
         "drift": list(get_objects(state, "drift")),
         "driftCount": get_int(state, "counts", "drifted"),
         "conditions": list(get_objects(state, "conditions")),
+        **({"pauses": summarize_pauses(obj, SystemClock().wall())} if kind is SYNC else {}),
     }
 
 

@@ -12,6 +12,7 @@ from gitops_ctl.cli.kinds import DEVICE_CONFIGS, get_ready_condition, list_visib
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.config.explain.secret_progress import SECRET_PENDING, has_uncompared_secret, has_unsent_secret
 from gitops_ctl.devices.config.model import SLOT_REASONS, WARNING_REASONS, GrantReason
 
 if TYPE_CHECKING:
@@ -180,6 +181,18 @@ def _get_current_grant(obj: JsonObject) -> JsonObject:
 
 
 def _assess_readiness(obj: JsonObject) -> JsonObject:
+    """Return a Ready condition. It is False until an enforced device has the value that `secret` stored.
+
+    An engineer waits for that before changing the same key on a server, so a write in progress is not enough.
+    """
+    ready = _assess_grant_and_worker(obj)
+    if has_uncompared_secret(obj) and get_str(ready, "status") == "True":
+        message = "a secret has a new value, and the network worker has not compared the device with it yet"
+        ready = {"status": "Unknown", "reason": SECRET_PENDING, "message": message}
+    return {**ready, "status": "False"} if has_unsent_secret(obj) else ready
+
+
+def _assess_grant_and_worker(obj: JsonObject) -> JsonObject:
     """Return a Ready condition. The grant comes first, because there may be no worker to repeat what it says."""
     grant, ready = _get_current_grant(obj), get_ready_condition(obj)
     reason, is_reconciling = get_str(grant, "reason"), is_true(get_object(obj, "status"), "Reconciling")

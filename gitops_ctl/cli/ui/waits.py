@@ -6,6 +6,8 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP, ANNOTATION_ALLOW_PRUNE
+from gitops_ctl.api.write_holds import HOLD_REASONS, WRITES_PAUSED
+from gitops_ctl.cli.pause.records import list_resume_words
 from gitops_ctl.cli.ui.config_state import PARTIAL, STALE, find_stale_files
 from gitops_ctl.cli.ui.rejections import describe_rejection
 from gitops_ctl.cli.ui.rollout_waits import list_rollout_waits
@@ -15,6 +17,7 @@ from gitops_ctl.cli.ui.summaries import DRIFTED
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.config.explain.secret_progress import SECRET_PENDING
 from gitops_ctl.devices.config.model import GrantReason
 from gitops_ctl.kube import resources
 
@@ -111,6 +114,10 @@ def _build_rejection_wait(item: JsonObject, base: str) -> Wait:
 
 
 def _list_sync_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
+    for pause in get_objects(item, "pauses"):
+        text = "To see what will be written, and to go on:"
+        step = build_cluster_step(text, *list_resume_words(pause), namespace=get_str(pause, "namespace"))
+        yield Wait(item, WRITES_PAUSED, get_str(pause, "message"), (step,), since=get_str(pause, "since"))
     if item.get("suspend"):
         yield _build_suspended_wait(item, "gsync")
         return
@@ -172,6 +179,8 @@ def _list_config_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
     if get_str(grant, "reason") == GrantReason.COMMIT_FAILED:
         wait = _build_wait(item, *_list_halt_steps(item, snapshot))  # the steps give the advice of the message
         yield replace(wait, message=wait.message.partition("; ")[0], commit=get_str(grant, "commit"))
+    elif get_str(item, "reason") in (*HOLD_REASONS, SECRET_PENDING):
+        yield _build_wait(item)  # its Sync has the step, or it needs none
     elif consents := tuple(_list_config_consent_steps(item)):
         yield _build_wait(item, *consents)
     elif ready == DRIFTED:

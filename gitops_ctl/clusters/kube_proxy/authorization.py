@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
+from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.clusters.kube_proxy.decode import parse_cluster
 from gitops_ctl.clusters.kube_proxy.helm.spec import parse_helm_spec
 from gitops_ctl.clusters.kube_proxy.model import (
@@ -13,6 +14,7 @@ from gitops_ctl.clusters.kube_proxy.model import (
     OperationControls,
     SignedMaintenance,
 )
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
@@ -32,6 +34,7 @@ class AuthorizationReader:
 
     def __init__(self, client: KubeClient, *, revisions: AcceptedRevisions, read: ReadDocuments) -> None:
         self._declared = DeclarationReader(client, revisions=revisions, read=read)
+        self._clock = client.clock
 
     async def read(self, obj: JsonObject) -> ClusterAuthorization:
         """Return the authorization in Git for a live TalosCluster.
@@ -42,6 +45,8 @@ class AuthorizationReader:
         declared = await self._declared.read(obj)
         if declared.document is None or declared.revision is None:
             return ClusterAuthorization(unavailable_reason=declared.message)
+        if hold := SyncHolds.from_sync(declared.sync).find(NamespacedName.from_object(obj), self._clock.wall()):
+            return ClusterAuthorization(unavailable_reason=hold.message)
         held = get_hold_message(declared.sync, obj)
         return build_authorization(declared.document, revision=declared.revision, live=parse_cluster(obj), held=held)
 

@@ -15,6 +15,7 @@ from msgspec.structs import replace
 
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
 from gitops_ctl.api.cisco.network_controller_config_status import MAX_TASKS
+from gitops_ctl.api.write_holds import WriteHold
 from gitops_ctl.controllers.adapters.api import ControllerError, Reply, Request
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
 from gitops_ctl.controllers.adapters.model import Key, Observed, Operation, TaskState
@@ -48,6 +49,14 @@ _REJECTIONS: Final = ("RequestRefused", "Forbidden", "ReplyInvalid")
 """Errors that concern one request. The others concern the controller, and end the reconcile."""
 
 
+class WritesHeld(Exception):
+    """A pause or a suspended Sync holds the next write."""
+
+    def __init__(self, hold: WriteHold) -> None:
+        super().__init__(hold.message)
+        self.hold = hold
+
+
 @dataclass(frozen=True, slots=True)
 class ApplyHooks:
     """The applier's way to the reconciler.
@@ -56,12 +65,14 @@ class ApplyHooks:
         publish: stores the status with the journal. If it raises, nothing more is sent.
         is_interrupted: tells whether the inputs have changed or the worker is stopping.
         save_checkpoint: stores `checkpoint`, which the applier fills.
+        find_hold: returns what holds the writes. It is asked before each one.
     """
 
     publish: Callable[[], Awaitable[None]]
     is_interrupted: Callable[[], bool]
     checkpoint: Checkpoint
     save_checkpoint: Callable[[], Awaitable[None]]
+    find_hold: Callable[[], Awaitable[WriteHold | None]]
 
 
 @dataclass(slots=True)
@@ -123,7 +134,7 @@ class SectionApplier:
         """Apply in rounds, each followed by an observation, until nothing more can be sent.
 
         Raises:
-            ControllerError, LeaseLost, Superseded: the journal may have changed.
+            ControllerError, LeaseLost, Superseded, WritesHeld: the journal may have changed.
         """
         await self._poll_tasks()
         await self.observe()
@@ -131,6 +142,7 @@ class SectionApplier:
             with translate_adapter_errors("read the release"):
                 self._adapter.require_release(await self._adapter.read_release(self._deps.client))
         while ready := self._list_ready():
+            await self._require_no_hold()
             if sections := {difference.section for difference in ready} - self._leases.keys():
                 # What was observed before a Lease was held may have been changed by its last holder.
                 if await self._acquire(sections):
@@ -145,6 +157,10 @@ class SectionApplier:
         """Release the Leases. Call it after the journal is stored, so that the next holder reads the final one."""
         for lease in self._leases.values():
             await self._deps.leaser.release(lease)
+
+    async def _require_no_hold(self) -> None:
+        if hold := await self._hooks.find_hold():
+            raise WritesHeld(hold)
 
     def _get_now_s(self) -> float:
         return self._deps.clock.wall().timestamp()
@@ -246,6 +262,7 @@ class SectionApplier:
             self._progress.is_sending = True
             await self._hooks.publish()
             for submission in submissions:
+                await self._require_no_hold()
                 if not await self._send(submission):
                     return False
             return True

@@ -10,9 +10,10 @@ import structlog
 
 from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER, NetworkControllerConfig
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigCondition, ConfigReason
+from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
 from gitops_ctl.controllers.adapters.api import ControllerError
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
-from gitops_ctl.controllers.worker.apply import ApplyHooks, SectionApplier
+from gitops_ctl.controllers.worker.apply import ApplyHooks, SectionApplier, WritesHeld
 from gitops_ctl.controllers.worker.cached import CachedConfig, find_other_owners, trim_config
 from gitops_ctl.controllers.worker.dependencies import ControllerWorkerDependencies
 from gitops_ctl.controllers.worker.gate import ConfigRefused, read_intent_secrets, validate_config_contract
@@ -42,6 +43,7 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName, get_resource_version, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_list, get_str
 from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG
+from gitops_ctl.kube.write_holds import fetch_hold
 
 ERROR_RETRY_S: Final = 5.0
 """The first pause after a reconcile that ended early. It doubles up to the drift detection interval."""
@@ -78,6 +80,8 @@ class _ConfigState:
     inputs: object = field(default=None, repr=False)
     desired: DesiredState | None = None
     failures: int = 0
+    hold: WriteHold | None = None
+    """Set for a reconcile without a grant. That one writes nothing, even if the pause ends meanwhile."""
 
 
 class ConfigReconciler:
@@ -107,11 +111,13 @@ class ConfigReconciler:
             except ConfigRefused as refusal:
                 await self._publish(store, build_refused_status(obj, refusal.condition, deps.clock.wall()))
                 return REFUSED_RETRY_S
-            if state.spec_digest and (
-                missing := find_missing_grant(
-                    controller, obj, spec_digest=state.spec_digest, source_digest=state.source_digest
-                )
-            ):
+            missing = state.spec_digest and find_missing_grant(
+                controller, obj, spec_digest=state.spec_digest, source_digest=state.source_digest
+            )
+            # The manager withholds the grant during a pause, and the comparison goes on.
+            is_withheld = missing and missing.reason is ConfigReason.GRANT_PENDING
+            state.hold = await self._fetch_hold(obj) if is_withheld else None
+            if missing and state.hold is None:
                 # This status replaces the one from which the upgrade hold was decided.
                 await store.save_journal(encode_journal(result.progress.journal))
                 await self._publish(store, build_stopped_status(store.obj, missing, [], deps.clock.wall()))
@@ -119,6 +125,13 @@ class ConfigReconciler:
             return await self._run(state, store, result, is_interrupted)
         except Superseded:
             return ERROR_RETRY_S
+
+    async def _fetch_hold(self, obj: JsonObject) -> WriteHold | None:
+        controller = NamespacedName(self._deps.controller.metadata.namespace, self._deps.controller.metadata.name)
+        return await fetch_hold(self._deps.kube, get_owning_sync(obj), controller)
+
+    async def _find_hold(self, state: _ConfigState, obj: JsonObject) -> WriteHold | None:
+        return state.hold or await self._fetch_hold(obj)
 
     async def _read_config(self, key: NamespacedName) -> JsonObject | None:
         """Reuse the last object while the informer has its version: reading a large one takes longer than a report.
@@ -198,9 +211,8 @@ class ConfigReconciler:
             progress.journal = use_request(progress.journal, store.request, progress.policy)
         publish = partial(self._publish_result, store, result, is_final=False)
         save = partial(self._save_checkpoint, store, result, checkpoint)
-        applier = SectionApplier(
-            self._deps, state.config, progress, ApplyHooks(publish, is_interrupted, checkpoint, save)
-        )
+        hooks = ApplyHooks(publish, is_interrupted, checkpoint, save, partial(self._find_hold, state, store.obj))
+        applier = SectionApplier(self._deps, state.config, progress, hooks)
         try:
             try:
                 if progress.policy.owned:
@@ -211,6 +223,8 @@ class ConfigReconciler:
                     result = replace(result, checkpoint=checkpoint.encode())
             except LeaseLost as error:
                 result = replace(result, error=Verdict("LeaseBlocked", ConfigReason.LEASE_LOST, str(error)))
+            except WritesHeld as held:
+                result = replace(result, error=Verdict("Pending", ConfigReason(held.hold.reason), held.hold.message))
             await self._publish_result(store, result, is_final=is_answer or result.error is not None)
         except Exception:
             if progress.policy.applies:

@@ -17,6 +17,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 from gitops_ctl.api.cisco.network_checks import ChangeGroup, UndoStatus
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
+from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName
@@ -89,7 +90,7 @@ def _digest_content(obj: JsonObject) -> str:
 def _wants_slot(status: JsonObject, generation: int) -> bool:
     ready = get_condition(status, "Ready") or EMPTY
     is_current = get_int(ready, "observedGeneration") == generation
-    return is_current and get_str(ready, "reason") in (REASON_SLOT_PENDING, REASON_PROGRESSING)
+    return is_current and get_str(ready, "reason") in (REASON_SLOT_PENDING, REASON_PROGRESSING, *HOLD_REASONS)
 
 
 def _read_outcome(status: JsonObject, writes: Sequence[JsonObject], generation: int) -> Outcome | None:

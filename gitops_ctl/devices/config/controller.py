@@ -103,7 +103,7 @@ class ConfigController(ManagedController):
             self._enqueue()
 
     def _on_revision_change(self, _source: NamespacedName) -> None:
-        self._reconciler.authorizer.invalidate()
+        self._reconciler.invalidate()
         self._enqueue()
 
     def _enqueue(self) -> None:

@@ -41,6 +41,8 @@ class GrantReason(enum.StrEnum):
     CONSENT_REQUIRED = "ConsentRequired"
     RESTORED = "Restored"
     WINDOW_CLOSED = "WindowClosed"
+    WRITES_PAUSED = "WritesPaused"
+    SUSPENDED = "Suspended"
     GROUP_PENDING = "GroupPending"
     CONFLICT = "Conflict"
     DEVICE_NOT_FOUND = "DeviceNotFound"
@@ -85,8 +87,10 @@ WARNING_REASONS: Final = frozenset(
         GrantReason.NOT_DECLARED,
         GrantReason.NOT_STARTED,
         GrantReason.RESTORED,
+        GrantReason.SUSPENDED,
         GrantReason.UNDO,
         GrantReason.UNDO_NOT_STARTED,
+        GrantReason.WRITES_PAUSED,
     }
 )
 """Reasons that need a person's attention."""
@@ -220,10 +224,17 @@ class DeviceState:
 
 
 class WriteWindow(NamedTuple):
-    """Why the windows of a Sync forbid writes now, if they do; or else when they will, if that is soon."""
+    """Whether a Sync lets a device be written now.
+
+    Attributes:
+        closed: why it does not; empty if it does.
+        closes_at: when its windows close, if that is soon.
+        hold_reason: set if the cause is a pause or a suspended Sync, and not a window.
+    """
 
     closed: str = ""
     closes_at: datetime | None = None
+    hold_reason: str = ""
 
 
 def get_rollback_advice(driver: str) -> str:

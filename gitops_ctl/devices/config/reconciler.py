@@ -60,6 +60,11 @@ class GrantReconciler:
         self.reserved: frozenset[NamespacedName] = frozenset()
         """The devices whose slots the last plan relies on. It is set before the grants are written."""
 
+    def invalidate(self) -> None:
+        """Drop what was read from Git and from the Syncs."""
+        self.authorizer.invalidate()
+        self._windows.invalidate()
+
     def note_deletion(self, config: ConfigState) -> None:
         """Keep the failure of a deleted object until the grants of its commit have it."""
         if (halt := build_deletion_halt(config, to_rfc3339(self._deps.client.clock.wall()))) is not None:

@@ -1,9 +1,10 @@
-"""Reads the windows of the Syncs whose IOSXEConfigs have something to write."""
+"""Reads the windows and the holds of the Syncs whose IOSXEConfigs have something to write."""
 
 from collections.abc import Collection
 from datetime import timedelta
 from typing import Final
 
+from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, get_objects
 from gitops_ctl.devices.config.cached import CachedConfig
@@ -23,7 +24,11 @@ class WindowReader:
 
     def __init__(self, client: KubeClient) -> None:
         self._client = client
-        self._known: dict[NamespacedName, tuple[float, WriteWindow]] = {}
+        self._known: dict[NamespacedName, tuple[float, WriteWindow, SyncHolds]] = {}
+
+    def invalidate(self) -> None:
+        """Read each Sync again."""
+        self._known = {}
 
     async def read(self, configs: Collection[CachedConfig]) -> dict[NamespacedName, WriteWindow]:
         """Return the windows by IOSXEConfig. An owner that is forged gets no grant anyway.
@@ -32,20 +37,24 @@ class WindowReader:
             TransientError, BlockedError: a Sync cannot be read.
         """
         may_undo = any(config.state.has_failed or config.state.is_halted for config in configs)
-        syncs = {
-            config.state.key: NamespacedName(owner.namespace, owner.sync)
+        syncs = [
+            (config.state, NamespacedName(owner.namespace, owner.sync))
             for config in configs
             if (config.state.may_need_slot or (may_undo and config.state.changed_at))
             and (owner := config.marked.owner) is not None
-        }
+        ]
         now_s = self._client.clock.boot_s()
-        self._known = {key: known for key, known in self._known.items() if now_s - known[0] < _MAX_AGE_S}
-        for key in set(syncs.values()) - self._known.keys():
-            windows = get_objects(await self._client.find(SYNC.path(*key)) or EMPTY, "spec", "windows")
-            now = self._client.clock.wall()
+        # An invalidation during the awaits below drops what is added here.
+        known = self._known = {key: known for key, known in self._known.items() if now_s - known[0] < _MAX_AGE_S}
+        for key in {sync for _, sync in syncs} - known.keys():
+            obj, now = await self._client.find(SYNC.path(*key)) or EMPTY, self._client.clock.wall()
+            windows = get_objects(obj, "spec", "windows")
             closed = evaluate_windows(windows, now=now).closed
-            self._known[key] = (
-                now_s,
-                WriteWindow(closed, None if closed else find_closing(windows, now, now + _HORIZON)),
-            )
-        return {key: self._known[sync][1] for key, sync in syncs.items()}
+            window = WriteWindow(closed, None if closed else find_closing(windows, now, now + _HORIZON))
+            known[key] = now_s, window, SyncHolds.from_sync(obj)
+        now, result = self._client.clock.wall(), {}
+        for config, sync in syncs:
+            _, window, holds = known[sync]
+            hold = holds.find(config.device, now)
+            result[config.key] = WriteWindow(hold.message, hold_reason=hold.reason) if hold else window
+        return result

@@ -70,6 +70,11 @@ class BindingProblems:
     runtime: str = ""
 
 
+def hold_gate(upgrade: Upgrade) -> ClaimGate:
+    """Return the gate of a granted upgrade while the writes to its device are paused."""
+    return ClaimGate("Claimed", may_progress=True) if upgrade.has_unresolved_claim else ClaimGate("Paused")
+
+
 def evaluate_gate(upgrade: Upgrade, bindings: BindingProblems) -> ClaimGate:
     """Decide what the worker may do with an upgrade."""
     if bindings.identity:

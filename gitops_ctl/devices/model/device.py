@@ -10,7 +10,9 @@ from typing import Final
 
 from msgspec import Struct, field
 
-from gitops_ctl.api.names import ANNOTATION_SAMPLE_ROUTING
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_SAMPLE_ROUTING
+from gitops_ctl.api.write_holds import parse_owning_sync
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import (
     Record,
     decode_list,
@@ -237,6 +239,11 @@ class Device(Struct, frozen=True):
     spec: JsonObject
     status: JsonObject
     handoff: HandoffPhase = HandoffPhase.NONE
+
+    @property
+    def owning_sync(self) -> NamespacedName | None:
+        """The Sync whose pauses hold the writes to this device."""
+        return parse_owning_sync(self.annotations.get(ANNOTATION_OWNER_ID, ""))
 
     @property
     def is_journal_lost(self) -> bool:

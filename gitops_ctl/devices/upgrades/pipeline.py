@@ -10,6 +10,7 @@ from datetime import datetime
 from types import MappingProxyType
 from typing import Final
 
+from gitops_ctl.api.write_holds import WriteHold
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool
@@ -97,6 +98,7 @@ class RolloutPipeline:
         self._approval = evaluate_approval(rollout.obj, authorization.approval)
         self._rollout = rollout.with_control(self._control.control)
         self._before = parse_target_progress(rollout.obj)
+        self._hold = self._find_hold()
         self._upgrades: Mapping[str, Upgrade] = {}
         self._account = ""
         self._stage = PREPARATION
@@ -136,12 +138,22 @@ class RolloutPipeline:
             return await self._report_fence(fence)
         return await self._handle_policy(self._rollout.decide_epoch(policy))
 
+    def _find_hold(self) -> WriteHold | None:
+        """Return what holds a device that is not upgraded yet. It stops the whole rollout, which keeps its order."""
+        now, namespace = self._deps.clock.wall(), self._rollout.namespace
+        for target in self._rollout.targets:
+            before = self._before.get(target.device_uid)
+            hold = self._auth.holds.find(NamespacedName(namespace, target.device_name), now)
+            if hold is not None and (before is None or before.phase is not TargetPhase.SUCCEEDED):
+                return hold
+        return None
+
     def _should_halt(self) -> bool | None:
         """Return whether to block new claims, even just before a fence. None leaves the upgrades as they are."""
         if not self._auth.approval.known or self._rollout.control.cancel:
             return None
         return (
-            bool(self._auth.halt_message or self._stage.rejection.reason)
+            bool(self._auth.halt_message or self._hold or self._stage.rejection.reason)
             or self._approval.state is not ApprovalState.APPROVED
         )
 
@@ -254,6 +266,9 @@ class RolloutPipeline:
         if self._auth.halt_message and self._stage.rejection.reason != REVOKED:  # a revoked activation is fenced later
             ended = await self._check_upgrades()
             return ended or self._pause(HALTED, self._auth.halt_message, results=await self._observe_upgrades())
+        if self._hold is not None and self._stage.rejection.reason != REVOKED:
+            ended = await self._check_upgrades()
+            return ended or self._pause(*self._hold, results=await self._observe_upgrades())
         if self._rollout.control.pause:
             message = "a user paused the rollout; accepted work continues"
             return self._pause(

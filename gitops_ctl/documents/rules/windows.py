@@ -27,10 +27,12 @@ class WindowState:
     Attributes:
         closed: why it may not, and until when; empty if it may.
         changes_at: the earliest time at which the answer can change; None if it never does.
+        opens_at: when it may write again; None if it may now, or if no opening is in sight.
     """
 
     closed: str = ""
     changes_at: datetime | None = None
+    opens_at: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +72,7 @@ def evaluate_windows(windows: Sequence[JsonObject], *, now: datetime) -> WindowS
             break
         is_closed, later = _find_next_change(parsed, change)
         if not is_closed:
-            return WindowState(f"{cause}; the Sync writes again from {to_rfc3339(change)}", changes_at)
+            return WindowState(f"{cause}; the Sync writes again from {to_rfc3339(change)}", changes_at, change)
         change = later
     return WindowState(f"{cause}, and no opening is in sight", changes_at)
 

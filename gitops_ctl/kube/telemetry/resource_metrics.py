@@ -21,6 +21,7 @@ _FAMILIES: Final[dict[str, tuple[str, tuple[str, ...]]]] = {
     "not_ready_reason": ("1 with the `reason`, while the object is not ready.", ("reason",)),
     "attention": ("1 with the `topic`, while the object needs a person.", ("topic",)),
     "suspended": ("1 while the object is suspended, or its drift policy is pause.", ()),
+    "paused": ("1 for each `device` that a Sync has paused, or `*` for all.", ("device", "by", "reason")),
     "stale": ("1 while a GitSource has the condition SourceStale.", ()),
     "revision_age_seconds": ("Time since a GitSource accepted its revision.", ()),
     "check_age_seconds": ("Time since the last recorded read of the device or network controller.", ()),
@@ -66,6 +67,9 @@ def _list_samples(state: ResourceState, now: datetime) -> Iterator[tuple[str, tu
         yield "attention", (topic,), 1
     if summary.is_suspended:
         yield "suspended", (), 1
+    active = (pause for pause in summary.pauses if pause.is_active(now))
+    for labels in sorted({(name, pause.by, pause.reason) for pause in active for name in pause.names or ("*",)}):
+        yield "paused", labels, 1
     if summary.get_condition("SourceStale").status == "True":
         yield "stale", (), 1
     for name, timestamp in (

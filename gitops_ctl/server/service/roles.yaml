@@ -58,6 +58,9 @@ spec:
       expression: "[dyn(oldObject), dyn(object)]"
     - name: controls
       expression: "request.resource.group == 'gitops-ctl.dev' ? ['suspend'] : []"
+    - name: requests
+      expression: >-
+        ['gitops-ctl.dev/requested-at'] + (request.resource.resource == 'syncs' ? ['gitops-ctl.dev/pauses'] : [])
     - name: annotations
       expression: variables.versions.map(o, o.metadata.?annotations.orValue({}))
     - name: suspends
@@ -68,13 +71,13 @@ spec:
     - expression: >-
         variables.versions.all(a, variables.versions.all(b,
           a.spec.all(key, key in variables.controls || (key in b.spec && a.spec[key] == b.spec[key]))))
-      message: an operator may suspend, resume and reconcile; change the spec with a signed commit
+      message: an operator may pause, suspend, resume and reconcile; change the spec with a signed commit
     - expression: >-
         variables.annotations.all(a, variables.annotations.all(b,
-          a.all(key, key == 'gitops-ctl.dev/requested-at' || (key in b && a[key] == b[key])))) &&
+          a.all(key, key in variables.requests || (key in b && a[key] == b[key])))) &&
         ['labels', 'finalizers', 'ownerReferences'].all(key,
           variables.versions[0].metadata[?key] == variables.versions[1].metadata[?key])
-      message: an operator may suspend, resume and reconcile; change the metadata with a signed commit
+      message: an operator may pause, suspend, resume and reconcile; change the metadata with a signed commit
     - expression: >-
         variables.applied[0] == variables.applied[1] ||
         (variables.suspends && variables.applied[0].all(a, variables.applied[1].exists(b, a.manager == b.manager)))

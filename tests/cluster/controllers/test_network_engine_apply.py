@@ -11,8 +11,10 @@ from gitops_ctl.controllers.worker.apply import MAX_FAILURES, MAX_OPEN, ROUND_SI
 from gitops_ctl.controllers.worker.leases import SectionLease
 from gitops_ctl.controllers.worker.plan.journal import decode_journal
 from gitops_ctl.controllers.worker.reconciler import ERROR_RETRY_S
-from gitops_ctl.kube.resources import LEASE, NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG
+from gitops_ctl.kube.resources import LEASE, NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG, SYNC
 from gitops_ctl.lab.simulators.controllers.server import Fault, LoggedRequest
+from tests.support.api.documents import a_sync
+from tests.support.api.write_holds import HOLDS, RELEASED, SYNC_NAME, build_owner_patch
 from tests.support.controllers.conformance import is_mutation
 from tests.support.controllers.engine import (
     TASK_TIMEOUT_S,
@@ -266,3 +268,23 @@ async def test_more_entries_than_a_round_are_applied_in_batches_and_stay_owned(e
     await engine.put_config({"members": members[10:]}, mode="apply", prunePolicy="Delete", secretRefs=[])
     await engine.converge(most=1)
     assert list_writes(engine)[size:] == ["DELETE member"] * 10
+
+
+@pytest.mark.parametrize("reason", HOLDS)
+async def test_a_hold_between_two_writes_stops_the_second_and_nothing_is_sent_twice(engine, reason):
+    await engine.put(SYNC, SYNC_NAME, spec=a_sync()["spec"])
+    await engine.put_config({"teams": MANY_TEAMS["teams"][:3]}, mode="apply")
+    await patch_config(engine, build_owner_patch(engine.namespace))
+
+    async def hold(_request):
+        await engine.admin.patch_merge(SYNC.path(engine.namespace, SYNC_NAME), HOLDS[reason])
+
+    engine.on_mutation = hold
+    for _ in range(3):
+        status = await engine.reconcile()
+        engine.clock.now_s += 60
+        assert (summarize(status), len(list_writes(engine))) == (("Pending", reason), 1)
+    engine.on_mutation = None
+    await engine.admin.patch_merge(SYNC.path(engine.namespace, SYNC_NAME), RELEASED)
+    await engine.converge()
+    assert (len(list_writes(engine)), engine.list_repeated_mutations()) == (3, [])

@@ -39,6 +39,7 @@ from gitops_ctl.server.processes import ProcessGroup, ProcessSpec, cancel_task
 from gitops_ctl.server.programs.binaries import Binaries, find_binaries
 from gitops_ctl.server.state import SystemDirectory
 from gitops_ctl.server.supervisor import SupervisorJob
+from tests.support.api.write_holds import PAUSED, RELEASED
 from tests.support.devices.config.nac_checkout import build_config
 from tests.support.runner.cli import run_cli
 from tests.support.sync.harness import until
@@ -229,8 +230,11 @@ async def test_an_operator_suspends_and_reconciles_and_changes_nothing_that_git_
             assert changed["spec"]["suspend"] is value
         for path in (sync, config):
             await client.patch_merge(path, {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "now"}}})
+        for patch in (PAUSED, RELEASED):
+            await client.patch_merge(sync, patch)
 
         for path, patch in (
+            (config, PAUSED),
             (sync, {"spec": {"path": "other"}}),
             (sync, {"spec": {"path": None}}),
             (sync, {"spec": {"targetNamespace": "other"}}),

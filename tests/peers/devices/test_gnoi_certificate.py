@@ -22,6 +22,7 @@ from gitops_ctl.lab.simulators.gnoi.tls_proxy import TlsSettings
 from gitops_ctl.lab.simulators.iosxe.state import DeviceFile, new_device
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.netconf import DirectNetconf, MemoryDevice
+from tests.support.api.write_holds import MemorySync, build_owner_patch
 from tests.support.devices.access.gnoi_peer import OLD, until
 from tests.support.devices.access.provisioning import (
     PROVISIONING,
@@ -164,11 +165,15 @@ async def test_bad_material_is_named_sends_nothing_and_leaves_netconf_usable(sit
     assert site.context.credentials.endpoint is not None
 
 
-@pytest.mark.parametrize("case", ["no NETCONF", "other chassis", "ID in use", "provisioned", "read-only"])
+@pytest.mark.parametrize("case", ["no NETCONF", "other chassis", "ID in use", "provisioned", "read-only", "paused"])
 async def test_nothing_is_installed_unless_the_switch_is_new_and_stays_reachable(site, case):
     site.consent()
     if case == "no NETCONF":
         site.netconf.away.add(NAME)
+    if case == "paused":
+        MemorySync(site.cluster.api, NAMESPACE).set("WritesPaused")
+        for key, value in build_owner_patch(NAMESPACE)["metadata"]["annotations"].items():
+            site.cluster.change(DEVICES, NAME, "metadata", "annotations", key, to=value)
     if case == "other chassis":
         site.netconf = DirectNetconf({NAME: MemoryDevice(new_device("OTHER"))})
     with site.server.file.change() as device:

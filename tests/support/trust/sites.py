@@ -15,6 +15,7 @@ from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.app.revision_reader import RevisionReader
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import TreeLimits
@@ -93,12 +94,13 @@ class Sites:
             directory, usual_team().policy(ROLES, rules=rules), files={"app/README.md": ""}
         )
         self.repo, self.revisions = self.scenario.repo, AcceptedRevisions()
+        self.clock = SystemClock()
         self.live: dict[ObjectId, Any] = {}
         self.held: dict[str, str] = {}
         self.authority_since: str | None = None
         self._inventory: set[ObjectId] = set()
-        self._sync = a_sync("main", "app", **sync_spec)
-        self._sync["metadata"]["uid"] = "uid-of-the-sync"
+        self.sync = a_sync("main", "app", **sync_spec)
+        self.sync["metadata"]["uid"] = "uid-of-the-sync"
         self._accepted: str | None = None
         self.restart()
 
@@ -134,7 +136,7 @@ class Sites:
         return True
 
     def _sync_objects(self, revision: AcceptedRevision) -> None:
-        sync = parse_sync(self._sync)
+        sync = parse_sync(self.sync)
         index = DesiredStateIndex(
             revisions=self.revisions,
             load=CheckedLoader(self._read),
@@ -184,8 +186,8 @@ class Sites:
         """Answer the requests of a `DeclarationReader`, and those for a ConfigMap."""
         plural, name = path.split("/")[-2:]
         entries = [item._asdict() for item in self._inventory]
-        inventory = {"spec": {"owner": {"uid": self._sync["metadata"]["uid"]}, "entries": entries}}
-        known = {("syncs", "main"): self._sync, ("inventories", "main-0"): inventory}
+        inventory = {"spec": {"owner": {"uid": self.sync["metadata"]["uid"]}, "entries": entries}}
+        known = {("syncs", "main"): self.sync, ("inventories", "main-0"): inventory}
         return self.get("ConfigMap", name) if plural == "configmaps" else known.get((plural, name))
 
 

@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import pytest
 
+from gitops_ctl.api.write_holds import Pause
 from gitops_ctl.app.controllers import build_controllers
 from gitops_ctl.app.metrics import build_refresher
 from gitops_ctl.app.monitoring import SWEEP_S, ResourceMonitor
@@ -23,6 +24,7 @@ from gitops_ctl.kube.telemetry.metrics import Metrics
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.api.documents import a_condition, a_source, a_sync, with_status
+from tests.support.api.write_holds import a_paused_sync
 from tests.support.app.notify.endpoints import write_settings
 from tests.support.kube.clocks import SteppedClock
 
@@ -255,3 +257,13 @@ async def test_a_missing_or_damaged_record_stops_no_notification(site, text):
         site.put("one", phase="InSync")
         site.fail("one")
     assert site.got["a"] == ["one"]
+
+
+async def test_each_paused_device_is_exported_with_the_person_and_the_reason_until_the_pause_ends(harness):
+    ended = Pause(by="lead", until=harness.clock.wall())
+    harness.held.add(NamespacedName("team-a", "network"))
+    pauses = Pause(by="oncall", reason="incident", names=frozenset("ab")), Pause(by="noc"), ended
+    harness.put(harness.controllers.syncs.informer, a_paused_sync(*pauses))
+    (family,) = (item for item in harness.metrics.registry.collect() if item.name == "gitops_ctl_resource_paused")
+    labels = [tuple(sample.labels[name] for name in ("device", "by", "reason")) for sample in family.samples]
+    assert labels == [("*", "noc", ""), ("a", "oncall", "incident"), ("b", "oncall", "incident")]

@@ -57,13 +57,13 @@ OBSERVER = {
     ("events.k8s.io", "events"): {"create", "patch"},
     ("", "secrets"): {"get", "patch"},
 }
-LEASES = ("coordination.k8s.io", "leases")
+LEASES, SYNCS = ("coordination.k8s.io", "leases"), ("gitops-ctl.dev", "syncs")
 WORKERS: dict[str, dict[tuple[str, str], set[str]]] = {
     "app-hosting-read-only": {("", "nodes"): {"get"}},
-    "app-hosting-read-write": {("", "nodes"): {"get"}, ("", "nodes/status"): {"patch"}},
+    "app-hosting-read-write": {("", "nodes"): {"get"}, ("", "nodes/status"): {"patch"}, SYNCS: {"get"}},
     "app-hosting-pods": {("", "pods"): {"list", "watch", "delete"}, ("", "pods/status"): {"patch"}},
     "app-hosting-device-read": {DEVICES: {"list", "watch"}},
-    "network-management-global-read": {("", "nodes"): {"get"}, ("", "pods"): {"list"}},
+    "network-management-global-read": {("", "nodes"): {"get"}, ("", "pods"): {"list"}, SYNCS: {"get"}},
     "network-management-read-only": OBSERVER,
     "network-management-read-write": {**OBSERVER, ("ops.cisco.vk", "iosxesoftwareupgrades/status"): {"patch"}},
     "network-management-lease-read-only": {LEASES: {"get", "list"}},

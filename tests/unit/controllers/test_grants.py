@@ -16,6 +16,7 @@ from gitops_ctl.controllers.worker.grants import find_missing_grant, list_declar
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.timestamps import to_rfc3339
 from tests.support.api.network_controllers import a_controller, a_controller_config
+from tests.support.api.write_holds import HOLDS, RELEASED
 from tests.support.trust.scenario import NOW, person, ssh_line, usual_team
 from tests.support.trust.sites import NAMESPACE, ROLES, RULES, SOURCE, Sites, an_object
 
@@ -149,3 +150,12 @@ async def test_what_an_administrator_made_by_hand_needs_no_grant(tmp_path):
     for obj in (build_controller(), build_config(), build_intent("North")):
         sites.put(obj)
     assert await decide(sites) == WRITES
+
+
+@pytest.mark.parametrize("reason", HOLDS)
+async def test_a_pause_or_a_suspended_sync_withholds_the_grant(sites, reason):
+    assert await decide(sites) == WRITES
+    for patch, expected in ((HOLDS[reason], PENDING), (RELEASED, WRITES)):
+        for part, members in patch.items():
+            sites.sync[part] |= members
+        assert await decide(sites) == expected

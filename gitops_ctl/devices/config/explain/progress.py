@@ -2,11 +2,14 @@
 
 import enum
 from collections.abc import Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
+from gitops_ctl.api.cisco.iosxe_config_status import REASON_SLOT_PENDING
+from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.devices.config.explain.secret_progress import SECRET_PENDING, has_uncompared_secret, has_unsent_secret
 from gitops_ctl.devices.config.model import UNDO_REASONS, WARNING_REASONS, GrantReason
 
 
@@ -41,6 +44,8 @@ class Stage(enum.StrEnum):
 
 
 _BY_RESULT: Final = {stage.value: stage for stage in (Stage.APPLIED, Stage.UNCHANGED, Stage.FAILED, Stage.ROLLED_BACK)}
+_WRITING_PHASES: Final = ("Planning", "Applying", "Verifying")
+_SECRET_REASONS: Final = ("SecretMissing", "SecretInvalid")
 _PASSING_REASONS: Final = frozenset(
     {"SecretForbidden", "DeviceSyncing", "Interrupted", "LeaseUnavailable", "LockHeld", "UpgradeInProgress"}
 )
@@ -49,7 +54,10 @@ _PASSING_REASONS: Final = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class DeviceProgress:
-    """The stage of one IOSXEConfig. `reason`, `message` and the time `at` are empty where the status has none."""
+    """The stage of one IOSXEConfig. `reason`, `message` and the time `at` are empty where the status has none.
+
+    `is_reached` is False while the object still has the spec of an earlier commit.
+    """
 
     namespace: str
     name: str
@@ -59,6 +67,7 @@ class DeviceProgress:
     message: str = ""
     at: str = ""
     kind: str = "IOSXEConfig"
+    is_reached: bool = True
 
 
 class _Finding(NamedTuple):
@@ -90,7 +99,7 @@ def assess_progress(
     origin = get_str(grant, "commit")
     is_live = origin in commits or (keeps_spec and origin not in later)
     if is_live and _is_current(config, grant):
-        finding = _assess_live_spec(config, grant)
+        finding = _assess_secret(config) or _assess_live_spec(config, grant)
     elif (recorded := _find_record(get_object(config, "status"), commits)) is not None:
         finding = recorded
     elif origin in later:
@@ -99,10 +108,45 @@ def assess_progress(
         finding = _describe(Stage.BLOCKED, grant)
     else:
         finding = _Finding(Stage.WAITING, message="the commit has not reached this configuration yet")
+        return replace(_build_progress(config, finding), is_reached=bool(grant) and not _is_current(config, grant))
+    return _build_progress(config, finding)
+
+
+def assess_secret_progress(config: JsonObject) -> DeviceProgress:
+    """Return how far the value that `secret` stored got on an enforced device."""
+    return _build_progress(config, _assess_secret(config) or _Finding(Stage.APPLIED))
+
+
+def _build_progress(config: JsonObject, finding: _Finding) -> DeviceProgress:
     namespace, name = get_str(config, "metadata", "namespace"), get_str(config, "metadata", "name")
     return DeviceProgress(
         namespace, name, get_str(config, "spec", "deviceRef", "name"), *finding, get_str(config, "kind")
     )
+
+
+def _assess_secret(config: JsonObject) -> _Finding | None:
+    """Return None once the device has the new value."""
+    if not has_unsent_secret(config):
+        return None
+    status = get_object(config, "status")
+    ready, phase = get_condition(status, "Ready") or EMPTY, get_str(status, "phase")
+    reason = get_str(ready, "reason")
+    if phase in _WRITING_PHASES:
+        return _describe(Stage.WRITING, ready)
+    if phase == "Failed":
+        return _describe(_BY_RESULT.get(get_str(status, "outcome", "result"), Stage.FAILED), ready)
+    # These reasons may be from before the new value.
+    if has_uncompared_secret(config) and (get_str(ready, "status") != "False" or reason in _SECRET_REASONS):
+        return _Finding(Stage.WAITING, SECRET_PENDING, "waiting for the network worker to read the new secret")
+    if reason == REASON_SLOT_PENDING:
+        return _describe(Stage.WAITING, {**ready, "message": get_str(status, "grant", "message")})
+    return _describe_obstacle(ready) if reason != get_str(status, "grant", "reason") else _assess_grant(config)
+
+
+def _assess_grant(config: JsonObject) -> _Finding:
+    grant = get_object(config, "status", "grant")
+    is_warning = get_str(grant, "reason") in WARNING_REASONS | UNDO_REASONS
+    return _assess_warning(config, grant) if is_warning else _describe(Stage.WAITING, grant)
 
 
 def _is_current(config: JsonObject, part: JsonObject, field: str = "generation") -> bool:
@@ -132,8 +176,13 @@ def _assess_live_spec(config: JsonObject, grant: JsonObject) -> _Finding:
         return _describe(Stage.SUPERSEDED, grant)
     if policy != "revert":
         return _assess_comparison(status, ready, phase)
-    is_writing = phase in ("Planning", "Applying", "Verifying")
-    return _describe(Stage.WRITING, ready) if is_writing else _describe(Stage.WAITING, grant)
+    return _assess_unfinished_write(grant, ready, phase)
+
+
+def _assess_unfinished_write(grant: JsonObject, ready: JsonObject, phase: str) -> _Finding:
+    if get_str(ready, "reason") in HOLD_REASONS and get_str(grant, "state") == "Granted":  # the manager may be down
+        return _describe(Stage.BLOCKED, ready)
+    return _describe(Stage.WRITING, ready) if phase in _WRITING_PHASES else _describe(Stage.WAITING, grant)
 
 
 def _assess_warning(config: JsonObject, grant: JsonObject) -> _Finding:
@@ -155,7 +204,7 @@ def _assess_comparison(status: JsonObject, ready: JsonObject, phase: str) -> _Fi
 
 
 def _assess_outcome(config: JsonObject, outcome: JsonObject, ready: JsonObject, phase: str) -> _Finding:
-    if phase in ("Planning", "Applying", "Verifying"):  # a retry, or the read that tells what came back
+    if phase in _WRITING_PHASES:  # a retry, or the read that tells what came back
         return _describe(Stage.WRITING, ready)
     stage = _BY_RESULT.get(get_str(outcome, "result"))
     if stage is None:

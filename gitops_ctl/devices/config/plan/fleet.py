@@ -348,10 +348,11 @@ class _Planner:
             return GrantDecision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
         if consent := describe_missing_consents(config, declaration):
             return GrantDecision("Waiting", GrantReason.CONSENT_REQUIRED, consent)
-        if closed := self._fleet.get_window(config).closed:
-            return GrantDecision(
-                "Waiting", GrantReason.WINDOW_CLOSED, describe_closed_window(closed, config, declaration)
-            )
+        if (window := self._fleet.get_window(config)).hold_reason:
+            return GrantDecision("Waiting", window.hold_reason, window.closed)
+        if window.closed:
+            message = describe_closed_window(window.closed, config, declaration)
+            return GrantDecision("Waiting", GrantReason.WINDOW_CLOSED, message)
         if self._get_device(config).is_upgrading:
             return GrantDecision("Waiting", GrantReason.UPGRADE_IN_PROGRESS, "a software rollout holds the device")
         return None

@@ -46,9 +46,10 @@ class FleetState:
     windows: Mapping[NamespacedName, WriteWindow] = field(default_factory=dict)
 
     def get_window(self, config: ConfigState, *, is_undo: bool = False) -> WriteWindow:
-        """A consent is for writing one spec and taking it back, and not for repairing it ever after."""
+        """A consent is for writing one spec and taking it back, and not for repairing it ever after. It ends no pause."""
+        window = self.windows.get(config.key, WriteWindow())
         is_allowed = self.declarations[config.key].ignores_window and (is_undo or not config.is_settled)
-        return WriteWindow() if is_allowed else self.windows.get(config.key, WriteWindow())
+        return WriteWindow() if is_allowed and not window.hold_reason else window
 
 
 def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Grant]) -> frozenset[NamespacedName]:

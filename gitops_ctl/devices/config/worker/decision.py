@@ -16,6 +16,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Outcome,
     PublishedPlan,
 )
+from gitops_ctl.api.write_holds import WriteHold
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.model import get_rollback_advice
 from gitops_ctl.devices.config.worker.blockers import INVALID_REASON, SECRET_REASONS
@@ -47,7 +48,7 @@ class DecisionInputs:
     """The inputs of one decision.
 
     Attributes:
-        is_requested: the `requested-at` annotation has a value that is not handled yet.
+        is_requested: the `requested-at` annotation has a value that asks for a retry, and is not handled yet.
         unverified: values that were written and did not come back. They are not part of the plan.
         accepted: more of those, which the spec accepts.
         rewritten: values that the device keeps in another form.
@@ -81,6 +82,17 @@ class ConfigDecision:
     action: ConfigAction
     readiness: Readiness
     trigger: Trigger = "Change"
+
+    @property
+    def leads_to_write(self) -> bool:
+        """True if the worker is about to write, or asks for the slot to do so."""
+        return self.action is ConfigAction.WRITE or self.readiness.reason == REASON_SLOT_PENDING
+
+
+def hold_decision(decision: ConfigDecision, hold: WriteHold) -> ConfigDecision:
+    """Return the decision to wait for the end of a pause, instead of one that leads to a write."""
+    readiness = Readiness("Drifted" if decision.trigger == "Drift" else "Pending", hold.reason, hold.message)
+    return replace(decision, action=ConfigAction.AWAIT_GRANT, readiness=readiness)
 
 
 def decide(inputs: DecisionInputs) -> ConfigDecision:

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, PublishedPlan
+from gitops_ctl.api.write_holds import HOLD_REASONS
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.duration import to_seconds
@@ -31,6 +32,7 @@ from gitops_ctl.devices.config.worker.decision import (
     decide,
     describe_failure,
     find_failure,
+    hold_decision,
     read_opt_in,
 )
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
@@ -223,6 +225,8 @@ class _Reconcile:
             return delay_s
 
     async def _undo(self) -> float:
+        if hold := await self._store.fetch_hold():
+            raise ConfigBlocked(hold.reason, hold.message, retry_s=CLUSTER_RETRY_S)
         store, planner = self._store, await self._create_planner()
         if (undone := await self._read_undo_record(store.generation, planner.mask_key)) is None:
             raise UndoImpossible("the change had CLI blocks, or the worker was restarted during it or lost its volume")
@@ -301,7 +305,8 @@ class _Reconcile:
         """A halted device gets no grant that would repeat a failed save, and a reload would bring the commit back."""
         store, undo = self._store, self._store.status.undo
         is_undone = undo is not None and (undo.generation, undo.result) == (store.generation, "Undone")
-        if is_undone and store.status.unsaved and store.spec.write_startup and not self._worker.read_only:
+        is_due = is_undone and store.status.unsaved and store.spec.write_startup and not self._worker.read_only
+        if is_due and not await store.fetch_hold():
             with suppress(ConfigBlocked):
                 await device.read_state(lambda session: session.save_config())
                 store.defer(store.status.model_copy(update={"unsaved": None}))
@@ -337,7 +342,7 @@ class _Reconcile:
                 plan=plan,
                 mode=comparison.mode,
                 secrets_version=planner.secrets_version,
-                is_requested=store.is_requested,
+                is_requested=store.is_retry_requested,
                 is_read_only=self._worker.read_only,
                 now=self._worker.clock.wall(),
                 unverified=comparison.unverified,
@@ -345,6 +350,8 @@ class _Reconcile:
                 rewritten=comparison.plan.rewritten,
             )
         )
+        if decision.leads_to_write and (hold := await store.fetch_hold()):
+            decision = hold_decision(decision, hold)
         record = await self._build_record(
             planner, plan, decision.trigger, encode_filter(device.driver, observed.filter)
         )
@@ -359,6 +366,10 @@ class _Reconcile:
         schedule.awaits_grant = decision.action is ConfigAction.AWAIT_GRANT
         if decision.action not in (ConfigAction.AWAIT_GRANT, ConfigAction.BLOCK):
             schedule.failures = 0
+        grant = self._store.status.grant
+        if decision.readiness.reason in HOLD_REASONS and grant is not None and not grant.needs_slot:
+            # The manager has not seen the hold, so its end may change no grant.
+            return self._back_off(*CLUSTER_RETRY_S)
         return interval_s
 
     async def _record_check(self, planner: ConfigPlanner, check: _CheckResult) -> None:
@@ -409,7 +420,7 @@ class _Reconcile:
             now = self._worker.clock.wall()
             status = statuses.set_unsent_outcome(status, result, readiness, store.generation, now)
         failure = find_failure(status, store.generation)
-        await store.report(status, describe_failure(failure) if failure else readiness)
+        await store.report_unread(status, describe_failure(failure) if failure else readiness)
 
     async def _create_planner(self, memo: PlanMemo | None = None) -> ConfigPlanner:
         secrets = await read_secret_values(self._worker.secrets, self._store.spec.secret_refs)

@@ -14,8 +14,9 @@ import structlog
 from gitops_ctl.api.base import parse, parse_or_none
 from gitops_ctl.api.cisco.config_kinds import CONFIG_MODELS
 from gitops_ctl.api.cisco.iosxe_config_status import Grant, IOSXEConfigStatus
-from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
+from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER, REQUEST_FOR_SECRET, REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.predicates import get_reconcile_request
+from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
 from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_str
@@ -28,6 +29,7 @@ from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.status import set_readiness
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from gitops_ctl.kube.runtime.status import Precondition, patch_status
+from gitops_ctl.kube.write_holds import fetch_hold
 
 CHECK_TIME_REFRESH_S: Final = 3600.0
 """A check that changes nothing but `lastDeviceCheck` is written only when the stored time is this old."""
@@ -79,6 +81,16 @@ class ConfigStore:
         return self._first_request not in ("", handled) and handled == self._handled_request
 
     @property
+    def is_retry_requested(self) -> bool:
+        """True if that request also asks to send a failed write again."""
+        return self.is_requested and not self._first_request.startswith(REQUEST_WITHOUT_RETRY)
+
+    @property
+    def has_newer_request(self) -> bool:
+        """True if a request arrived after this reconcile had begun."""
+        return self.request != self._first_request
+
+    @property
     def is_current(self) -> bool:
         """False once the object is known to have a newer spec."""
         return get_int(self._metadata, "generation") == self.generation
@@ -97,6 +109,11 @@ class ConfigStore:
         async with self._writing:
             return self._take_grant(await self._reader.fetch(self.key))
 
+    async def fetch_hold(self) -> WriteHold | None:
+        """Return the pause or the suspended Sync that holds the writes to the device; raises GitopsError."""
+        device = NamespacedName(self.key.namespace, self.spec.device_ref.name)
+        return await fetch_hold(self._client, get_owning_sync({"metadata": self._metadata}), device)
+
     def apply_readiness(self, status: IOSXEConfigStatus, readiness: Readiness) -> IOSXEConfigStatus:
         """Return `status` with this phase and these conditions for the generation that was read."""
         release = "" if describe_unusable_driver(self.driver) else status.device_release
@@ -112,6 +129,11 @@ class ConfigStore:
     async def report(self, status: IOSXEConfigStatus, readiness: Readiness, *, exclusive: bool = False) -> None:
         """Write the result of a reconcile."""
         await self.update(self.build_report(status, readiness), exclusive=exclusive)
+
+    async def report_unread(self, status: IOSXEConfigStatus, readiness: Readiness) -> None:
+        """Write why the device was not compared. A request after a new secret stays open, because it is still unsent."""
+        is_for_secret = self._first_request.startswith(REQUEST_FOR_SECRET)
+        await self.update((self.apply_readiness if is_for_secret else self.build_report)(status, readiness))
 
     def defer(self, status: IOSXEConfigStatus) -> None:
         """Leave a status to the next `update`, or write it after DEFER_S if none comes."""

@@ -14,6 +14,7 @@ import msgspec
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus, PublishedPlan
 from gitops_ctl.api.cisco.network_checks import NetworkChecks
+from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
@@ -57,7 +58,7 @@ _VERIFYING: Final = Readiness("Verifying", "Verifying", "reading the device agai
 
 
 class PlanOutdated(Exception):
-    """The spec, the grant or the device changed between planning and writing. Nothing was written."""
+    """The spec, the grant or the device changed after planning, or a pause began. Nothing was written."""
 
 
 class DeviceWriter:
@@ -314,6 +315,8 @@ class DeviceWriter:
 
     async def _claim(self, status: IOSXEConfigStatus) -> None:
         """Store the first step. The manager withdraws a grant only while none is stored, so one of the two wins."""
+        if await self._store.fetch_hold():
+            raise PlanOutdated
         if self._locked is not None:
             status = status.model_copy(update={"ownership": self._locked.pending_ownership or None})
         with suppress(Conflict, NotFound):
@@ -352,7 +355,9 @@ class DeviceWriter:
         await self._release_lease()
         status = record_write(store.status, write, to_seconds(store.spec.drift_detect_interval), now)
         # A request from before this outcome was known must not count as one to send a failed generation again.
-        update = {"last_handled_reconcile_at": store.request or None}
+        # One that asks for no retry stays open, because this write may not have had the secret that it announces.
+        is_open = store.request.startswith(REQUEST_WITHOUT_RETRY) and store.has_newer_request
+        update = {} if is_open else {"last_handled_reconcile_at": store.request or None}
         # A save that failed is tried again through `status.unsaved`, which does not hold up later changes.
         if outcome.attempt is not None and outcome.result is not TransactionResult.APPLIED:
             transaction = encode_attempt(outcome.attempt)

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Final
 
-from gitops_ctl.api.names import CONFIG_GROUP, WORKER_KEY_SECRET
+from gitops_ctl.api.names import CONFIG_GROUP, GROUP, WORKER_KEY_SECRET
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
@@ -21,6 +21,8 @@ PODS_ROLE: Final = "app-hosting-pods"
 _DEVICES: Final = ("cisco.vk", "ciscodevices")
 _LEASES: Final = ("coordination.k8s.io", "leases")
 _NODES: Final = ("", "nodes")
+_SYNCS: Final = (GROUP, "syncs")
+"""To see a pause. Optional like those below, and cluster-wide because a Sync can be in another namespace."""
 _GET: Final = frozenset({"get"})
 _READ: Final = frozenset({"get", "list", "watch"})
 _PATCH: Final = frozenset({"patch"})
@@ -56,10 +58,10 @@ _KEY_ROLES: Final = ("network-management-read-only", "network-management-read-wr
 WORKER_PERMISSIONS: Final[Mapping[str, Permissions]] = MappingProxyType(
     {
         "app-hosting-read-only": {_NODES: _GET},
-        "app-hosting-read-write": {_NODES: _GET, ("", "nodes/status"): _PATCH},
+        "app-hosting-read-write": {_NODES: _GET, ("", "nodes/status"): _PATCH, _SYNCS: _GET},
         PODS_ROLE: {("", "pods"): frozenset({"list", "watch", "delete"}), ("", "pods/status"): _PATCH},
         "app-hosting-device-read": {_DEVICES: frozenset({"list", "watch"})},
-        "network-management-global-read": {_NODES: _GET, ("", "pods"): frozenset({"list"})},
+        "network-management-global-read": {_NODES: _GET, ("", "pods"): frozenset({"list"}), _SYNCS: _GET},
         "network-management-read-only": _NETWORK_READ,
         "network-management-read-write": {**_NETWORK_READ, ("ops.cisco.vk", "iosxesoftwareupgrades/status"): _PATCH},
         "network-management-lease-read-only": {_LEASES: frozenset({"get", "list"})},
@@ -97,7 +99,7 @@ def check_role(live: JsonObject | None, name: str) -> str:
     missing = [
         f"{verb} {resource}"
         for key, verbs in desired.items()
-        if key not in _OPTIONAL_PERMISSIONS
+        if key not in (*_OPTIONAL_PERMISSIONS, _SYNCS)
         for resource in key[1:]
         for verb in verbs - granted.get(key, set())
     ]

@@ -5,6 +5,7 @@ Provenance decides, never the live spec. A live value is authorized only while i
 
 from dataclasses import dataclass, field
 
+from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.trust.provenance import FieldOrigin
 
@@ -42,13 +43,14 @@ class GitBlock:
 
 @dataclass(frozen=True, slots=True)
 class RolloutAuthorization:
-    """The Git state of all authorizing blocks of one rollout."""
+    """The Git state of all authorizing blocks of one rollout, and the holds of its Sync."""
 
     control: GitBlock = field(default_factory=GitBlock)
     approval: GitBlock = field(default_factory=GitBlock)
     recovery: GitBlock = field(default_factory=GitBlock)
     activation: GitBlock = field(default_factory=GitBlock)
     invalidation: GitBlock = field(default_factory=GitBlock)
+    holds: SyncHolds = field(default_factory=SyncHolds)
 
     @property
     def halt_message(self) -> str:

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Final
 
+from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_fields import get_time
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
@@ -46,6 +47,7 @@ class GitAuthorizer:
             recovery=read_block(declared, RECOVERY),
             activation=await self._get_approval(rollout, declared, ACTIVATION),
             invalidation=read_block(declared, INVALIDATION),
+            holds=SyncHolds.from_sync(declared.sync),
         )
 
     async def _get_approval(self, rollout: JsonObject, declared: Declaration, key: str) -> GitBlock:

@@ -11,7 +11,8 @@ from typing import Any, TypeVar
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Conflict, GitopsError
-from gitops_ctl.devices.model.claim_gate import check_bindings, evaluate_gate
+from gitops_ctl.devices.model.claim_gate import BindingProblems, ClaimGate, check_bindings, evaluate_gate, hold_gate
+from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.worker import status
 from gitops_ctl.devices.upgrades.worker.context import StepContext
@@ -30,7 +31,7 @@ async def observe_upgrade(ctx: StepContext, upgrade: Upgrade) -> UpgradeObservat
     """
     device, node = await ctx.store.get_device(upgrade), await ctx.store.get_node(upgrade)
     bindings = check_bindings(upgrade, device, node, ctx.access.runtime)
-    gate = evaluate_gate(upgrade, bindings)
+    gate = await _read_gate(ctx, upgrade, device, bindings)
     patch = status.set_worker_control(upgrade, gate, revision=ctx.access.runtime.loaded_revision, now=ctx.now)
     upgrade = await ctx.store.patch_status(upgrade, patch)
     return UpgradeObservation(upgrade, device, node, gate, is_ours=not bindings.identity)
@@ -49,7 +50,12 @@ async def reobserve_upgrade(ctx: StepContext, upgrade: Upgrade) -> UpgradeObserv
     bindings = check_bindings(latest, device, node, ctx.access.runtime)
     if bindings.identity:
         raise Conflict(f"the upgrade's binding does not match: {bindings.identity}", subject=latest.name)
-    return UpgradeObservation(latest, device, node, evaluate_gate(latest, bindings), is_ours=True)
+    return UpgradeObservation(latest, device, node, await _read_gate(ctx, latest, device, bindings), is_ours=True)
+
+
+async def _read_gate(ctx: StepContext, upgrade: Upgrade, device: Device | None, bindings: BindingProblems) -> ClaimGate:
+    gate = evaluate_gate(upgrade, bindings)
+    return hold_gate(upgrade) if gate.may_claim and device is not None and await ctx.store.fetch_hold(device) else gate
 
 
 class StepTimeout(Exception):

@@ -7,7 +7,9 @@ make it untrue, so it is recorded on whatever version exists.
 from typing import Final
 
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
+from gitops_ctl.api.write_holds import WriteHold
 from gitops_ctl.core.errors import Conflict
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device, decode_device
@@ -18,6 +20,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE, UPGRADE
 from gitops_ctl.kube.retry import ConflictRetry, retry_on_conflict
 from gitops_ctl.kube.runtime.status import Precondition, patch_status
+from gitops_ctl.kube.write_holds import fetch_hold
 
 _RETRY: Final = ConflictRetry.immediately(attempts=4)
 
@@ -36,6 +39,10 @@ class UpgradeStore:
         """Return the device that the upgrade refers to, or None."""
         obj = await self._client.find(DEVICE.path(upgrade.namespace, upgrade.device_name))
         return None if obj is None else decode_device(obj)
+
+    async def fetch_hold(self, device: Device) -> WriteHold | None:
+        """Return the pause or the suspended Sync that holds the writes to a device."""
+        return await fetch_hold(self._client, device.owning_sync, NamespacedName(device.namespace, device.name))
 
     async def get_node(self, upgrade: Upgrade) -> DeviceNode | None:
         """Return the Node that the upgrade is bound to, or None."""

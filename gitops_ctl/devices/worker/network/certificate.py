@@ -40,6 +40,7 @@ from gitops_ctl.devices.worker.network.certificate_plan import (
     plan_certificate,
 )
 from gitops_ctl.kube.runtime.status import Precondition, patch_status
+from gitops_ctl.kube.write_holds import fetch_hold
 
 log = structlog.get_logger(__name__)
 
@@ -192,6 +193,8 @@ class CertificateProvisioner:
         """NETCONF must work, because it is the way in if the new certificate does not."""
         if self._deps.read_only:
             raise Unavailable("the network worker is read-only")
+        if hold := await fetch_hold(self._deps.client, device.owning_sync, self._context.key):
+            raise Unavailable(hold.message)
         if not device.physical_identity:
             raise Unavailable("the chassis cannot be verified: set spec.physicalIdentity")
         endpoint, declared = (

@@ -26,6 +26,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.merge_patch import covers
 from gitops_ctl.kube.resources import POD
 from gitops_ctl.kube.runtime.status import patch_status
+from gitops_ctl.kube.write_holds import fetch_hold
 
 log = structlog.get_logger(__name__)
 
@@ -107,6 +108,8 @@ class AppRunner:
 
     async def _find_blocker(self, workload: Workload) -> Wait | None:
         device = self._context.device
+        if device and (hold := await fetch_hold(self._client, device.owning_sync, self._context.key)):
+            return Wait(Problem(*hold))
         blocker = find_maintenance_blocker(device) if device else "the device is gone"
         blocker = blocker or self._lease.find_blocker(workload.name)
         if not blocker:

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from datetime import timedelta
 from typing import Any
 
+from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock, RolloutAuthorization
 from gitops_ctl.devices.upgrades.pipeline import ReconcileResult, RolloutPipeline
 from tests.support.devices.upgrades.admission_harness import ROLLOUTS, AdmissionHarness, assert_consistent
@@ -18,11 +19,12 @@ class PipelineHarness:
     def __init__(self, **plan: Any) -> None:
         self.harness = AdmissionHarness(**{"health": SOAKS, **plan})
         self.control, self.approval, self.recovery = GitBlock(), GitBlock(), GitBlock()
+        self.holds = SyncHolds()
 
     async def once(self) -> ReconcileResult:
         """One pass, and its status in the cluster."""
         async with self.harness.client() as client:
-            authority = RolloutAuthorization(self.control, self.approval, self.recovery)
+            authority = RolloutAuthorization(self.control, self.approval, self.recovery, holds=self.holds)
             passed = await RolloutPipeline(self.harness.ports(client), self.harness.campaign(), authority).run()
         obj = self.harness.get_object(ROLLOUTS, "spring")
         merged = {**obj.get("status", {}), **passed.status}

@@ -6,6 +6,7 @@ from datetime import UTC, datetime
 import click
 import pytest
 
+from gitops_ctl.api.write_holds import Pause
 from gitops_ctl.cli.main import cli
 from gitops_ctl.cli.ui.snapshot import Snapshot, get_key
 from gitops_ctl.cli.ui.steps import FILE, Step
@@ -18,6 +19,7 @@ from tests.support.api.network_controllers import a_controller
 from tests.support.api.proposals import a_proposal
 from tests.support.api.rollouts import a_control, a_device, a_policy_snapshot
 from tests.support.api.topology import a_topology_source
+from tests.support.api.write_holds import a_paused_sync
 from tests.support.devices.config.configs import DIGEST, a_config, a_plan
 from tests.support.devices.upgrades.progress import a_moving_rollout, a_summary
 from tests.support.devices.upgrades.simulation.environment import RolloutSimulation
@@ -84,6 +86,12 @@ CASES = {
         f"recover revert {COMMIT}",
     ),
     "suspended Sync": (a_sync(suspend=True), "resume gsync/fabric -n team-a"),
+    "paused devices": (
+        with_status(
+            a_paused_sync(Pause(by="oncall", namespace="net", names=frozenset("ab"))), conditions=[a_condition()]
+        ),
+        "resume a b -n net",
+    ),
     "blocked prune": (failing(a_sync(), "PruneBlocked", BLOCKED_PRUNE), f"consent prune {DIGEST} FILE --name fabric"),
     "immutable field": (
         holding({"reason": "RecreateRequired", "message": f"commit gitops-ctl.dev/recreate: {UID}"}),

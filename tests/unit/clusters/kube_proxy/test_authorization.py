@@ -17,6 +17,7 @@ from gitops_ctl.trust.attribution.declared import DeclarationReader
 from gitops_ctl.trust.provenance import AcceptedRevisions, Provenance
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
+from tests.support.api.write_holds import HOLDS, RELEASED
 from tests.support.clusters.kube_proxy.simulation.environment import (
     API,
     CLUSTER,
@@ -218,3 +219,12 @@ async def test_an_object_that_the_sync_holds_is_reported_with_its_reason(bench: 
     path = f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs/{SYNC}"
     await bench.client.patch_merge(path, {"status": {"held": [held]}}, subresource="status")
     assert (await bench.reader.read(await bench.live())).held == "ConsentMissing: not yet"
+
+
+@pytest.mark.parametrize("reason", HOLDS)
+async def test_a_pause_or_a_suspended_sync_allows_no_effect(bench, reason):
+    bench.publish()
+    obj = await bench.live()
+    for patch, revision in ((HOLDS[reason], ""), (RELEASED, bench.git.commit)):
+        await bench.client.patch_merge(f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs/{SYNC}", patch)
+        assert (await bench.reader.read(obj)).revision == revision

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from gitops_ctl.api.write_holds import Pause, SyncHolds
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model.claim_gate import BindingProblems, ClaimGate, evaluate_gate
 from gitops_ctl.devices.model.upgrade import decode_upgrade
@@ -232,3 +233,25 @@ def test_a_revocation_ends_the_approval_also_when_its_commit(is_refused: bool) -
         assert await gates(harness) == [ClaimGate("Denied")]
 
     with_rollout_harness(scenario)
+
+
+@pytest.mark.parametrize("has_claimed", [False, True], ids=["granted", "installing"])
+async def test_a_pause_of_a_target_stops_the_rollout_and_that_of_another_device_does_not(campaign, has_claimed):
+    if has_claimed:
+        campaign.harness.claim()
+    campaign.holds = SyncHolds(pauses=(Pause(by="oncall", names=frozenset({"edge-1"})),))
+    await campaign.once()
+    assert gate(campaign) == (ONLY_WHAT_IS_CLAIMED if has_claimed else ClaimGate("Paused"))
+    assert campaign.status["phase"] == "Paused"
+    campaign.holds = SyncHolds(pauses=(Pause(by="oncall", names=frozenset({"core-1"})),))
+    await campaign.once()
+    assert (gate(campaign), campaign.status["phase"]) == (FREE, "Executing")
+
+
+async def test_a_suspended_sync_admits_no_device():
+    rollout = PipelineHarness()
+    await rollout.once()
+    rollout.harness.acknowledge()
+    rollout.holds = SyncHolds(suspended=NamespacedName(NAMESPACE, SYNC))
+    await rollout.once()
+    assert (gate(rollout).may_claim, rollout.status["phase"]) == (False, "Paused")

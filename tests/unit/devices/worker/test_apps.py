@@ -12,6 +12,7 @@ from gitops_ctl.devices.model.apps import APP_HOSTING, TAINT_KEY, get_app_name, 
 from gitops_ctl.devices.worker.network import maintenance
 from gitops_ctl.kube.runtime.leader_election import format_micro_time
 from tests.support.api.devices import a_session
+from tests.support.api.write_holds import MemorySync, build_owner_patch
 from tests.support.devices.access.app_host import PODS
 from tests.support.devices.access.apps import REMOVED, STARTED, list_steps
 from tests.support.devices.nodes.harness import DEVICES, LEASES
@@ -326,3 +327,19 @@ def test_a_device_without_iox_offers_no_pods(hosting):
         assert (await host.planes.node_of())["status"]["allocatable"] == {"pods": "0"}
 
     hosting(scenario, iox={"enabled": False})
+
+
+def test_a_pod_is_not_installed_on_a_paused_switch(hosting):
+    async def scenario(host):
+        sync = MemorySync(host.harness.api, NAMESPACE)
+        sync.set("WritesPaused")
+        (device,) = (await host.admin.list_all(DEVICES)).items
+        await host.admin.patch_merge(f"{DEVICES}/{device['metadata']['name']}", build_owner_patch(NAMESPACE))
+        await host.sleep(5)
+        await host.create()
+        await host.reach("WritesPaused")
+        assert list_steps(host.switch) == []
+        sync.set("")
+        await host.reach("Running")
+
+    hosting(scenario)

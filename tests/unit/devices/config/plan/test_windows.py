@@ -44,3 +44,15 @@ def test_windows_that_follow_each_other_close_with_the_last(schedules, closing):
     now = datetime.fromisoformat("2026-12-02T22:30Z")
     found = find_closing(windows, now, now + timedelta(hours=2))
     assert (found and found.strftime("%H:%M")) == closing
+
+
+@pytest.mark.parametrize("reason", ["WritesPaused", "Suspended"])
+def test_a_hold_takes_back_an_unused_slot_and_yields_to_no_consent(reason):
+    fleet = Fleet("abc")
+    fleet.declare("c", ignores_window=True)
+    fleet.report("a", "Applied")
+    assert fleet.reconcile()[1] == "Admitted"
+    fleet.set("b", is_writing=True)
+    fleet.set("a", wants_slot=True)
+    fleet.windows = dict.fromkeys(fleet.declarations, WriteWindow("paused", hold_reason=reason))
+    assert (fleet.reconcile(), fleet.grant("a").needs_slot) == (["Completed", "Admitted", reason], True)

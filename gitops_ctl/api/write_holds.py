@@ -1,0 +1,117 @@
+"""Decide whether a Sync holds the writes to a device, a network controller or a Talos cluster. No I/O.
+
+A Sync holds them all while it is suspended, and some or all while it has a pause. Pauses are stored in an annotation of
+the Sync. So one request pauses a whole fleet, and no commit and no manager is needed. The manager gives no new grant
+under a hold. The workers also read the Sync just before a write, which covers a grant that they already have.
+"""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Annotated, Final, NamedTuple, Self
+
+import msgspec
+
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_PAUSES
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_str
+from gitops_ctl.core.name_formats import is_subdomain
+from gitops_ctl.core.timestamps import to_rfc3339
+
+WRITES_PAUSED: Final = "WritesPaused"
+HOLD_REASONS: Final = frozenset({WRITES_PAUSED, ErrorCode.SUSPENDED.reason})
+
+_Time = Annotated[datetime, msgspec.Meta(tz=True)]
+
+
+class Pause(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """One `gitops-ctl pause`.
+
+    Attributes:
+        namespace: that of the paused objects; empty for all.
+        names: the paused devices, controllers and clusters; empty for all.
+        resumed: the names that were resumed from a pause of all.
+        until: when it ends by itself; None if only `resume` ends it.
+    """
+
+    by: str
+    at: _Time | None = None
+    reason: str = ""
+    namespace: str = ""
+    names: frozenset[str] = frozenset()
+    resumed: frozenset[str] = frozenset()
+    until: _Time | None = None
+
+    def is_active(self, now: datetime) -> bool:
+        return self.until is None or now < self.until
+
+    def covers(self, target: NamespacedName) -> bool:
+        is_named = target.name in self.names if self.names else target.name not in self.resumed
+        return is_named and self.namespace in ("", target.namespace)
+
+    def describe(self) -> str:
+        """Say who paused, for how long and why."""
+        until = f" until {to_rfc3339(self.until)}" if self.until else ""
+        return f"paused by {self.by}{until}{f' ({self.reason})' if self.reason else ''}"
+
+
+_UNREADABLE: Final = Pause(by="unknown", reason=f"the annotation {ANNOTATION_PAUSES} cannot be read")
+
+
+class WriteHold(NamedTuple):
+    """Why nothing may be written, with the command that ends it."""
+
+    reason: str
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
+class SyncHolds:
+    """The holds of one Sync. `suspended` is its name if it is suspended."""
+
+    suspended: NamespacedName | None = None
+    pauses: tuple[Pause, ...] = ()
+
+    @classmethod
+    def from_sync(cls, sync: JsonObject) -> Self:
+        return cls(NamespacedName.from_object(sync) if get_bool(sync, "spec", "suspend") else None, parse_pauses(sync))
+
+    def find(self, target: NamespacedName, now: datetime) -> WriteHold | None:
+        """Return what holds the writes to a device, a controller or a cluster."""
+        if self.suspended is not None:
+            namespace, name = self.suspended
+            message = f"the Sync {name} is suspended; to go on, run `gitops-ctl resume gsync/{name} -n {namespace}`"
+            return WriteHold(ErrorCode.SUSPENDED.reason, message)
+        for pause in self.pauses:
+            if pause.is_active(now) and pause.covers(target):
+                command = f"gitops-ctl resume {f'{target.name} ' if pause.names else ''}-n {target.namespace}"
+                return WriteHold(WRITES_PAUSED, f"writes are {pause.describe()}; to go on, run `{command}`")
+        return None
+
+
+def parse_pauses(sync: JsonObject) -> tuple[Pause, ...]:
+    """Return the pauses of a Sync, also those that have ended. An annotation that cannot be read pauses everything."""
+    if not (text := get_str(sync, "metadata", "annotations", ANNOTATION_PAUSES)):
+        return ()
+    try:
+        return msgspec.json.decode(text, type=tuple[Pause, ...])
+    except msgspec.DecodeError:
+        return (_UNREADABLE,)
+
+
+def encode_pauses(pauses: Iterable[Pause]) -> str | None:
+    """Return the value of the annotation, or None to remove it."""
+    listed = list(pauses)
+    return msgspec.json.encode(listed, order="deterministic").decode() if listed else None
+
+
+def get_owning_sync(obj: JsonObject) -> NamespacedName | None:
+    """Return the Sync that an object names as its owner. This proves nothing, so use it only to hold a write."""
+    return parse_owning_sync(get_str(obj, "metadata", "annotations", ANNOTATION_OWNER_ID))
+
+
+def parse_owning_sync(owner_id: str) -> NamespacedName | None:
+    """Return the Sync in the value of an owner annotation."""
+    parts = owner_id.partition(":")[0].split("/")
+    return NamespacedName(parts[1], parts[3]) if len(parts) == 4 and all(map(is_subdomain, parts[1::2])) else None

@@ -1,0 +1,174 @@
+"""`gitops-ctl pause` and `resume`: stop the writes to devices without a commit, and let them go on."""
+
+import asyncio
+import sys
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from gitops_ctl.api.write_holds import Pause, SyncHolds
+from gitops_ctl.cli.commands.control import set_suspend_and_report
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async, run_with_client
+from gitops_ctl.cli.kinds import SYNC, ObjectRef, parse_object_ref, suggest_existing_names
+from gitops_ctl.cli.output import confirm, echo
+from gitops_ctl.cli.pause.preview import ResumePreview, build_preview
+from gitops_ctl.cli.pause.records import describe_targets, edit_pauses, end_pauses
+from gitops_ctl.cli.pause.scope import read_scope
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.kube.reviews import fetch_user_info
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+_MAX_REASON_LENGTH: Final = 200
+_MAX_DURATION: Final = timedelta(days=366)
+_PERSON_PREFIX: Final = "system:serviceaccount:gitops-ctl-people:"
+"""That of the accounts of `server grant`, which are named ROLE.PERSON."""
+
+_Holds = dict[NamespacedName, SyncHolds]
+
+
+def _parse_duration(_context: click.Context, _option: click.Parameter, text: str | None) -> timedelta | None:
+    if text is None:
+        return None
+    try:
+        seconds = to_seconds(text)
+    except ValueError:
+        raise click.BadParameter(f"{text!r} is no duration; write 30m, 4h or 72h") from None
+    if not 1 <= seconds <= _MAX_DURATION.total_seconds():
+        raise click.BadParameter("give between a second and a year, or leave it out to pause until `resume`")
+    return timedelta(seconds=round(seconds))
+
+
+@click.command()
+@click.argument("devices", nargs=-1, metavar="[DEVICE]...")
+@click.option("--for", "duration", callback=_parse_duration, help="Resume after this time, such as 4h. Default: never.")
+@click.option("--reason", default="", help="Why, for whoever sees the pause.")
+@cluster_options
+def pause(*, devices: tuple[str, ...], duration: timedelta | None, reason: str, target: ClusterTarget) -> None:
+    """Stop all writes to each DEVICE, or to all devices, without a commit.
+
+    Changes, repairs and upgrades wait until `gitops-ctl resume`. A write in progress ends as usual. Devices are still
+    compared with Git, and their history is kept. A DEVICE can also be a network controller or a Talos cluster.
+    """
+    # An emergency stop is not refused for its reason.
+    reason = " ".join(reason.split())[:_MAX_REASON_LENGTH]
+    run_with_client(
+        target, partial(_pause, namespace=target.namespace, names=devices, duration=duration, reason=reason)
+    )
+
+
+async def _pause(
+    client: "KubeClient", *, namespace: str, names: Sequence[str], duration: timedelta | None, reason: str
+) -> None:
+    scope, user = await asyncio.gather(read_scope(client, namespace), fetch_user_info(client))
+    selected, now = scope.select(names), client.clock.wall().replace(microsecond=0)
+    person = get_str(user, "username")
+    namespaces = {target.namespace for target in selected or scope.targets}
+    pauses = [
+        Pause(
+            by=person.partition(".")[2] if person.startswith(_PERSON_PREFIX) else person,
+            at=now,
+            reason=reason,
+            namespace=each,
+            names=frozenset(target.name for target in selected),
+            until=now + duration if duration else None,
+        )
+        for each in sorted(namespaces)
+    ]
+    stored = await asyncio.gather(*(edit_pauses(client, sync, lambda old: [*old, *pauses]) for sync in scope.syncs))
+    if not pauses or not any(stored):
+        place = f" in the namespace {namespace}" if namespace else ""
+        raise NotFound(f"no Sync manages a device{place}, so nothing was paused", hint="see `gitops-ctl status`")
+    echo(f"Writes to {describe_targets(pauses[0])} in {format_list(sorted(namespaces))} are {pauses[0].describe()}.")
+    if scope.unowned:
+        configs = format_list(sorted(map(str, scope.unowned)))
+        echo(f"warning: not paused, because no Sync manages it: {configs}; set spec.paused of its controller", err=True)
+    command = " ".join(
+        ("gitops-ctl resume", *(target.name for target in selected), *(("-n", namespace) * bool(namespace)))
+    )
+    echo(f"A write in progress ends as usual; `gitops-ctl status` shows it. To go on: `{command}`.")
+
+
+@click.command()
+@click.argument("what", nargs=-1, metavar="[DEVICE... | gsrc/NAME | gsync/NAME]")
+@click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
+@cluster_options
+def resume(*, what: tuple[str, ...], yes: bool, target: ClusterTarget) -> None:
+    """End the pause of each DEVICE or of all devices, or resume a suspended GitSource or Sync.
+
+    First the devices are compared with Git, and what will be written is shown. To keep a change that was made by hand,
+    take it into Git with `gitops-ctl nac adopt` before you resume. For a Sync, it asks only on a terminal.
+    """
+    if not any("/" in word for word in what):
+        run_with_client(target, partial(_resume_devices, namespace=target.namespace, names=what, yes=yes))
+        return
+    if len(what) > 1:
+        raise click.UsageError("name devices, or one GitSource or Sync")
+    ref = parse_object_ref(what[0], namespace=target.namespace)
+    if ref.kind is SYNC:
+        # Scripts of earlier releases resume a Sync without --yes.
+        _confirm_writes(run_with_client(target, partial(_preview_sync, ref=ref)), yes=yes or not sys.stdin.isatty())
+    run_async(set_suspend_and_report(target, ref=ref, value=False))
+
+
+async def _preview_sync(client: "KubeClient", *, ref: ObjectRef) -> ResumePreview:
+    async with suggest_existing_names(client, ref):
+        sync = await client.get(ref.path)
+    before = {NamespacedName(ref.namespace, ref.name): SyncHolds.from_sync(sync)}
+    namespace = get_str(sync, "spec", "targetNamespace") or ref.namespace
+    return await _preview(client, namespace, before, lambda holds: replace(holds, suspended=None))
+
+
+async def _resume_devices(client: "KubeClient", *, namespace: str, names: Sequence[str], yes: bool) -> None:
+    scope = await read_scope(client, namespace)
+    selected, now = scope.select(names), client.clock.wall()
+    edit = partial(
+        end_pauses, namespace=selected[0].namespace if selected else namespace, names={key.name for key in selected}
+    )
+    # A Sync keeps its pause after its last device has left.
+    keys = scope.syncs | set(map(NamespacedName.from_object, (await client.list_all(SYNC.path(namespace))).items))
+    before = {key: SyncHolds.from_sync(sync) for key in keys if (sync := await client.find(SYNC.path(*key)))}
+    active = {key: [pause for pause in holds.pauses if pause.is_active(now)] for key, holds in before.items()}
+    paused = [key for key, pauses in active.items() if list(edit(pauses)) != pauses]
+    if paused:
+        preview = await _preview(
+            client, namespace, before, lambda holds: replace(holds, pauses=tuple(edit(holds.pauses)))
+        )
+        _confirm_writes(preview, yes=yes)
+        await asyncio.gather(*(edit_pauses(client, key, edit) for key in paused))
+    what = format_list([key.name for key in selected]) or "all devices"
+    echo(f"Writes to {what} are no longer paused." if paused else f"There is no pause of {what}.")
+    for key in sorted(key for key, holds in before.items() if holds.suspended and key in scope.syncs):
+        command = f"gitops-ctl resume gsync/{key.name} -n {key.namespace}"
+        echo(f"note: the Sync {key.name} is suspended, which holds the writes too; run `{command}`", err=True)
+
+
+async def _preview(
+    client: "KubeClient", namespace: str, before: _Holds, change: Callable[[SyncHolds], SyncHolds]
+) -> ResumePreview:
+    after, now = {key: change(holds) for key, holds in before.items()}, client.clock.wall()
+
+    def is_released(sync: NamespacedName | None, target: NamespacedName) -> bool:
+        return sync in before and bool(before[sync].find(target, now)) and not after[sync].find(target, now)
+
+    return await build_preview(client, namespace, is_released) if before != after else ResumePreview()
+
+
+def _confirm_writes(preview: ResumePreview, *, yes: bool) -> None:
+    if not preview.lines:
+        return
+    echo(*preview.lines, "")
+    if preview.reverted:
+        command = f"gitops-ctl nac adopt {preview.reverted[0] if len(preview.reverted) == 1 else 'DEVICE'}"
+        echo(f"To keep a change that was made by hand, first run `{command}`, `gitops-ctl commit` and `follow`.")
+    if not yes:
+        confirm("Resume?", hint="review the writes above, then pass --yes")

@@ -1,0 +1,119 @@
+"""Show what is written once a pause or a suspended Sync no longer holds it."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Final
+
+from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
+from gitops_ctl.api.write_holds import HOLD_REASONS, get_owning_sync
+from gitops_ctl.cli.iosxe.requests import request_comparisons
+from gitops_ctl.cli.iosxe.status import summarize_config
+from gitops_ctl.cli.kinds import get_ready_condition, list_visible_objects, make_request_token
+from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.config.objects import list_configs
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, NETWORK_CONTROLLER_CONFIG, ROLLOUT
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+_POLL_S: Final = 0.25
+_PATIENCE_S: Final = 30.0
+"""How long to wait for the next device to be compared."""
+_COMPARED: Final = frozenset({"InSync", "Drifted", "Failed"})
+
+IsReleased = Callable[[NamespacedName | None, NamespacedName], bool]
+"""Tells from its Sync and its name whether a device or a controller is no longer held afterwards."""
+
+
+@dataclass(slots=True)
+class ResumePreview:
+    """The lines to show, and the devices on which a change by hand is reverted."""
+
+    lines: list[str] = field(default_factory=list)
+    reverted: list[str] = field(default_factory=list)
+
+
+async def build_preview(client: "KubeClient", namespace: str, is_released: IsReleased) -> ResumePreview:
+    """Have the enforced devices compared again, because a change by hand may be newer than their status."""
+
+    def select(config: JsonObject) -> str:
+        key = NamespacedName.from_object(config)
+        device = NamespacedName(key.namespace, get_str(config, "spec", "deviceRef", "name"))
+        is_affected = get_str(config, "spec", "driftPolicy") == "revert" and is_released(
+            get_owning_sync(config), device
+        )
+        return DEVICE_CONFIGS[get_str(config, "kind")].path(*key) if is_affected else ""
+
+    paths = [path for path in await list_configs(client, namespace, keep=select) if path]
+    token, preview = REQUEST_WITHOUT_RETRY + make_request_token(client.clock), ResumePreview()
+    try:
+        await request_comparisons(client, paths, token)
+        patience_s = _PATIENCE_S
+    except Forbidden:
+        patience_s = 0.0  # each device is then listed as not compared
+    for config in await _wait_for_answers(client, paths, token, patience_s=patience_s):
+        _add_config(preview, config, is_answered=get_str(config, "status", "lastHandledReconcileAt") == token)
+    await _add_others(client, preview, namespace, is_released)
+    return preview
+
+
+async def _wait_for_answers(
+    client: "KubeClient", paths: Sequence[str], token: str, *, patience_s: float
+) -> list[JsonObject]:
+    clock, configs = client.clock, []
+    deadline_s = clock.boot_s() + patience_s
+    for path in paths:
+        while (config := await client.find(path)) is not None:
+            if get_str(config, "status", "lastHandledReconcileAt") == token:
+                deadline_s = clock.boot_s() + patience_s
+            elif clock.boot_s() < deadline_s:
+                await clock.sleep(_POLL_S)
+                continue
+            configs.append(config)
+            break
+    return configs
+
+
+def _add_config(preview: ResumePreview, config: JsonObject, *, is_answered: bool) -> None:
+    status, ready = get_object(config, "status"), get_ready_condition(config)
+    summary, generation = summarize_config(config), get_int(config, "metadata", "generation")
+    device, phase = get_str(summary, "device"), get_str(status, "phase")
+    if is_answered and phase in ("InSync", "Failed"):  # a failed change is not sent again
+        return
+    # A device that waits for its grant has been read. One with any other cause may not have been.
+    causes = (*HOLD_REASONS, get_str(status, "grant", "reason"), "GrantPending", "SlotPending")
+    if not is_answered or (phase not in _COMPARED and get_str(ready, "reason") not in causes):
+        cause = get_str(ready, "message") if is_answered else "the network worker did not answer"
+        preview.lines.append(f"{device}: not compared, so any change by hand would be reverted unseen: {cause}")
+    lines = [f"  ! {note}" for note in get_list(summary, "notes")]
+    lines += [f"  {get_str(change, 'line')}" for change in get_objects(summary, "changes")]
+    if lines:
+        outcome = get_object(status, "outcome")
+        has_had_it = (get_int(outcome, "generation"), get_str(outcome, "result") != "Blocked") == (generation, True)
+        what = (
+            "goes back to Git" if has_had_it else "gets what was committed, and loses any other change to these values"
+        )
+        preview.lines += [f"{device} {what} (device -> Git):", *lines]
+        preview.reverted.append(device)
+
+
+async def _add_others(client: "KubeClient", preview: ResumePreview, namespace: str, is_released: IsReleased) -> None:
+    """Network controllers and rollouts show their own details, so they are only named."""
+    for config in await list_visible_objects(client, NETWORK_CONTROLLER_CONFIG.path(namespace)):
+        key = NamespacedName.from_object(config)
+        controller = NamespacedName(key.namespace, get_str(config, "spec", "controllerRef", "name"))
+        if get_str(config, "spec", "mode") == "apply" and is_released(get_owning_sync(config), controller):
+            count, checked = get_int(config, "status", "driftCount"), get_str(config, "status", "lastControllerCheck")
+            command = f"gitops-ctl explain nccfg/{key.name} -n {key.namespace}"
+            preview.lines.append(
+                f"{controller.name} goes back to Git: {count} differences at its last comparison "
+                f"({checked or 'never'}); see `{command}`"
+            )
+    for rollout in await list_visible_objects(client, ROLLOUT.path(namespace)):
+        key, sync = NamespacedName.from_object(rollout), get_owning_sync(rollout)
+        names = (get_str(target, "deviceName") for target in get_objects(rollout, "status", "targets"))
+        is_running = get_str(rollout, "status", "phase") in ("Paused", "Executing", "Soaking")
+        if is_running and any(is_released(sync, NamespacedName(key.namespace, name)) for name in names):
+            preview.lines.append(f"the software rollout {key.name} may go on")

@@ -1,0 +1,85 @@
+"""Add pauses to the annotation of a Sync, end them, and list them."""
+
+from collections.abc import Callable, Collection, Iterable, Iterator
+from contextlib import suppress
+from datetime import datetime
+from typing import TYPE_CHECKING, Final
+
+import msgspec
+
+from gitops_ctl.api.names import ANNOTATION_PAUSES
+from gitops_ctl.api.write_holds import Pause, encode_pauses, parse_pauses
+from gitops_ctl.cli.kinds import CLI_MANAGER, SYNC
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Conflict, TransientError
+from gitops_ctl.core.ids import NamespacedName, get_resource_version
+from gitops_ctl.core.json_value import JsonObject, get_list, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+_TRIES: Final = 20
+
+
+def end_pauses(pauses: Iterable[Pause], *, namespace: str, names: Collection[str]) -> Iterator[Pause]:
+    """Yield what remains after the named targets of a namespace are resumed. Without names, all of them are."""
+    for pause in pauses:
+        if namespace and pause.namespace not in ("", namespace):
+            yield pause
+        elif names and not pause.names:
+            yield msgspec.structs.replace(pause, resumed=pause.resumed.union(names))
+        elif names and (remaining := pause.names.difference(names)):
+            yield msgspec.structs.replace(pause, names=remaining)
+
+
+async def edit_pauses(
+    client: "KubeClient", sync: NamespacedName, edit: Callable[[list[Pause]], Iterable[Pause]]
+) -> bool:
+    """Replace the active pauses of a Sync with what `edit` makes of them. Return False if the Sync does not exist.
+
+    Raises:
+        GitopsError: the Sync cannot be written.
+    """
+    for _ in range(_TRIES):
+        if (obj := await client.find(SYNC.path(*sync))) is None:
+            return False
+        value = encode_pauses(edit([pause for pause in parse_pauses(obj) if pause.is_active(client.clock.wall())]))
+        if (value or "") == get_str(obj, "metadata", "annotations", ANNOTATION_PAUSES):
+            return True
+        # With the version, so that two people who pause at once both keep their pause.
+        metadata: JsonObject = {"resourceVersion": get_resource_version(obj), "annotations": {ANNOTATION_PAUSES: value}}
+        with suppress(Conflict):
+            await client.patch_merge(SYNC.path(*sync), {"metadata": metadata}, manager=CLI_MANAGER)
+            return True
+    raise TransientError("the Sync keeps changing", subject=f"Sync/{sync}", hint="run the command again")
+
+
+def summarize_pauses(sync: JsonObject, now: datetime) -> list[JsonObject]:
+    """Return the active pauses of a Sync. The keys are part of the JSON output of `status`."""
+    return [
+        {
+            "namespace": pause.namespace,
+            "devices": sorted(pause.names),
+            "resumed": sorted(pause.resumed),
+            "by": pause.by,
+            "reason": pause.reason,
+            "since": to_rfc3339(pause.at) if pause.at else "",
+            "until": to_rfc3339(pause.until) if pause.until else "",
+            "message": f"writes to {describe_targets(pause)} are {pause.describe()}",
+        }
+        for pause in parse_pauses(sync)
+        if pause.is_active(now)
+    ]
+
+
+def describe_targets(pause: Pause) -> str:
+    """Name what a pause covers."""
+    if pause.names:
+        return format_list(sorted(pause.names))
+    return f"all devices but {format_list(sorted(pause.resumed))}" if pause.resumed else "all devices"
+
+
+def list_resume_words(pause: JsonObject) -> list[str]:
+    """Return the arguments of `gitops-ctl` that end a pause of `summarize_pauses`, without its namespace."""
+    return ["resume", *map(str, get_list(pause, "devices"))]

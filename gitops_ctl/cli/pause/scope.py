@@ -1,0 +1,73 @@
+"""Find what can be paused in a namespace, and the Syncs that have to store the pause."""
+
+import asyncio
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from gitops_ctl.api.write_holds import get_owning_sync
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.kube import resources
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+_TARGETS: Final = (resources.DEVICE, resources.NETWORK_CONTROLLER, resources.TALOS_CLUSTER)
+_WRITERS: Final = (*resources.DEVICE_CONFIGS.values(), resources.NETWORK_CONTROLLER_CONFIG, resources.ROLLOUT)
+
+
+@dataclass(frozen=True, slots=True)
+class PauseScope:
+    """The devices, network controllers and Talos clusters of a namespace, or of all.
+
+    Attributes:
+        syncs: those that own a target, or an object that writes to one.
+        unowned: the configs of network controllers that were made by hand. No Sync can hold their writes.
+    """
+
+    targets: frozenset[NamespacedName]
+    syncs: frozenset[NamespacedName]
+    unowned: frozenset[NamespacedName]
+
+    def select(self, names: Sequence[str]) -> list[NamespacedName]:
+        """Return the targets with these names, which may be spelt as in the data.
+
+        Raises:
+            NotFound, Refused: a name is unknown, or is in several namespaces.
+        """
+        wanted = {build_object_name(name): name for name in names}
+        selected = sorted(target for target in self.targets if target.name in wanted)
+        if unknown := [given for name, given in wanted.items() if name not in {target.name for target in selected}]:
+            known = format_list(sorted({target.name for target in self.targets})) or "none"
+            raise NotFound(f"there is no device {format_list(unknown)}", hint=f"nothing changed; the names are {known}")
+        if len(namespaces := sorted({target.namespace for target in selected})) > 1:
+            message = f"these devices are in the namespaces {format_list(namespaces)}"
+            raise Refused(message, code=ErrorCode.USAGE, hint="choose one with --namespace")
+        return selected
+
+
+async def read_scope(client: "KubeClient", namespace: str) -> PauseScope:
+    """Read only metadata, which keeps this quick for a large fleet."""
+
+    async def list_owners(resource: resources.Resource) -> dict[NamespacedName, NamespacedName | None]:
+        with suppress(NotFound):  # the kind is not installed
+            listed = await client.collect(
+                resource.path(namespace),
+                keep=lambda obj: (NamespacedName.from_object(obj), get_owning_sync(obj)),
+                metadata_only=True,
+            )
+            return dict(listed.items)
+        return {}
+
+    kinds = (*_TARGETS, *_WRITERS)
+    owners = dict(zip(kinds, await asyncio.gather(*map(list_owners, kinds)), strict=True))
+    return PauseScope(
+        targets=frozenset(key for kind in _TARGETS for key in owners[kind]),
+        syncs=frozenset(sync for by_key in owners.values() for sync in by_key.values() if sync is not None),
+        unowned=frozenset(key for key, sync in owners[resources.NETWORK_CONTROLLER_CONFIG].items() if sync is None),
+    )

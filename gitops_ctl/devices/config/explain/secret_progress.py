@@ -1,0 +1,30 @@
+"""Decide from the status of a device configuration whether the device has the value that `secret` stored. No I/O."""
+
+from gitops_ctl.api.names import REQUEST_FOR_SECRET
+from gitops_ctl.api.predicates import get_reconcile_request
+from gitops_ctl.core.conditions import is_true
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+
+SECRET_PENDING = "SecretPending"  # noqa: S105 - a reason
+
+
+def has_secret_request(config: JsonObject) -> bool:
+    """Return True if the last request to the worker came from `gitops-ctl secret`. The metadata is enough."""
+    return get_reconcile_request(config).startswith(REQUEST_FOR_SECRET)
+
+
+def has_uncompared_secret(config: JsonObject) -> bool:
+    """Return True until the worker has compared the device with the new value."""
+    handled = get_str(config, "status", "lastHandledReconcileAt")
+    return has_secret_request(config) and get_reconcile_request(config) != handled
+
+
+def has_unsent_secret(config: JsonObject) -> bool:
+    """Return True while an enforced device may still have the former value."""
+    status = get_object(config, "status")
+    if get_str(config, "spec", "driftPolicy") != "revert" or not has_secret_request(config):
+        return False
+    # The secrets of a later commit are part of that change.
+    is_same_spec = get_int(status, "outcome", "generation") == get_int(config, "metadata", "generation")
+    differs = any(get_bool(entry, "secret") for entry in get_objects(status, "drift", "entries"))
+    return has_uncompared_secret(config) or (is_same_spec and differs and not is_true(status, "Ready"))

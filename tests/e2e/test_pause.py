@@ -1,0 +1,116 @@
+"""A pause or a suspended Sync stops a change to ten switches at any step, whether the manager runs or not."""
+
+import itertools
+import os
+import signal
+from contextlib import suppress
+
+import pytest
+
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_WITHOUT_RETRY
+from gitops_ctl.kube.resources import IOSXE_CONFIG, SYNC
+from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
+from tests.support.cluster.server import NAMESPACE, run_server
+from tests.support.cluster.watched_site import Site, check_change
+from tests.support.runner.processes import until
+
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+
+# The first switch is the canary. Each switch gets one edit, one commit with a timer, one that confirms it, and one save.
+STEPS = [("edit-config", 1), ("commit", 1), ("commit", 2), ("save-config", 1), ("edit-config", 2), ("save-config", 3)]
+EVERY_RUN = {("WritesPaused", "down", "edit-config", 2), ("Suspended", "up", "commit", 1)}
+CASES = [
+    pytest.param(*case, marks=() if case in EVERY_RUN else pytest.mark.soak)
+    for case in (
+        (reason, manager, *step)
+        for reason, manager, step in itertools.product(("WritesPaused", "Suspended"), ("up", "down"), STEPS)
+    )
+]
+_REQUESTS = itertools.count()
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    with SwitchServer() as switches, run_server(tmp_path_factory.mktemp("server")) as server:
+        site = Site(server)
+        devices = [f"{switch.name}=127.0.0.1:{switches.add(switch).port}" for switch in site.switches]
+        server.onboard(devices, username=switches.username, password=switches.password)
+        site.commit("--enforce")
+        site.wait_until_landed()
+        site.operator = ("--kubeconfig", str(server.grant("oncall", "operator")), "-n", NAMESPACE)
+        yield site
+
+
+def read_statuses(site):
+    return {item["metadata"]["name"]: item["status"] for item in site.server.list_objects(IOSXE_CONFIG.path(NAMESPACE))}
+
+
+def compare_all(site):
+    """Return once the worker has looked at each switch again, and has ended every write."""
+    token = f"{REQUEST_WITHOUT_RETRY}{next(_REQUESTS)}"
+    for switch in site.switches:
+        patch = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
+        site.server.patch_object(IOSXE_CONFIG.path(NAMESPACE, switch.name), patch)
+
+    def is_answered():
+        answers = [(item.get("lastHandledReconcileAt"), "attempt" in item) for item in read_statuses(site).values()]
+        return answers == [(token, False)] * len(site.switches)
+
+    until(is_answered, timeout_s=240)
+
+
+@pytest.mark.parametrize(("reason", "manager", "request_name", "number"), CASES)
+def test_no_further_switch_is_touched_and_none_is_left_half_changed(site, reason, manager, request_name, number):
+    state, begun = site.server.wait_for_state(), set()
+    owner = site.server.list_objects(SYNC.path(NAMESPACE))[0]["metadata"]["name"]
+    hold, *what = ("pause",) if reason == "WritesPaused" else ("suspend", f"gsync/{owner}")
+
+    def stop():
+        if manager == "down":
+            os.kill(state.processes["manager"]["pid"], signal.SIGSTOP)
+        site.server.run(hold, *what, *site.operator)
+        begun.update(name for name, status in read_statuses(site).items() if "attempt" in status)
+        begun.update(switch.name for switch in site.switches if site.value in switch.show())
+
+    def check_switches():
+        compare_all(site)
+        for switch in site.switches:
+            wanted = expected[switch.name][switch.name in begun]
+            assert (switch.show(), switch.show("startup"), switch.has_pending_commit()) == (wanted, wanted, False)
+
+    def list_waiting():
+        return {name for name, status in read_statuses(site).items() if status["grant"]["reason"] == reason}
+
+    site.strike_at(request_name, number, stop)
+    expected = site.commit()
+    try:
+        assert site.was_struck.wait(240)
+        assert len(begun) < len(site.switches)
+        check_switches()
+    finally:
+        with suppress(ProcessLookupError):
+            os.kill(state.processes["manager"]["pid"], signal.SIGCONT)
+    until(lambda: list_waiting() == expected.keys() - begun, timeout_s=240)
+    check_switches()
+    assert site.server.run("status", *site.operator, code=None).code == 1
+    site.server.run("resume", *what, "--yes", *site.operator)
+    check_change(site, expected, state.url)
+
+
+def test_an_emergency_change_outlasts_a_restart_and_a_commit_and_resume_shows_it(site):
+    switch, server = site.switches[3], site.server
+    server.run("pause", switch.name, "--reason", "incident", *site.operator)
+    entry = "<id>30</id><name>emergency</name>"
+    switch.edit(f'<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{entry}</vlan-list></vlan>')
+    site.kill("manager", "worker-network")
+    site.commit()
+    followed = server.run("follow", "-o", "json", code=1).json
+    stages = {step["name"]: (step["stage"], step["reason"]) for step in followed["devices"]}
+    assert stages.pop(switch.name) == ("Blocked", "WritesPaused")
+    assert {stage for stage, _reason in stages.values()} == {"Applied"}
+    shown = server.run("status", *site.operator, code=1).out
+    assert ("oncall" in shown, "incident" in shown) == (True, True)
+    preview = server.run("resume", *site.operator, code=1).out
+    assert ("emergency" in preview, f"nac adopt {switch.name}" in preview, "emergency" in switch.show()) == (True,) * 3
+    server.run("resume", "--yes", *site.operator)
+    site.wait_until_landed()

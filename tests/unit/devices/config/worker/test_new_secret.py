@@ -1,0 +1,90 @@
+"""The value that `gitops-ctl secret` stores is sent at once, and no status passes before the device has it."""
+
+from gitops_ctl.api.names import REQUEST_FOR_SECRET
+from gitops_ctl.cli.iosxe.requests import request_comparisons
+from gitops_ctl.cli.iosxe.status import summarize_config
+from gitops_ctl.devices.config.explain.progress import Stage, assess_secret_progress
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.lab.simulators.iosxe.switch import Fault
+from tests.support.devices.config.worker import DEVICE, build_vlans, run_with_worker
+
+USER = {"aaa": {"usernames": [{"name": "backup", "secret": SECRET_PLACEHOLDER}]}}
+REFS = [{"pointer": "/aaa/usernames/0/secret", "name": "passwords", "key": "backup"}]
+
+
+async def prepare(rig):
+    await rig.store_secret(backup="tulip-one")
+    await rig.declare({**build_vlans(10), **USER}, secretRefs=REFS)
+    await rig.wait_for_reason("InSync")
+
+
+async def rotate(rig, value="tulip-two"):
+    await rig.store_secret(backup=value)
+    await request_comparisons(rig.admin, [f"{rig.configs}/{DEVICE}"], REQUEST_FOR_SECRET + value[-3:])
+
+
+async def observe(rig):
+    config = await rig.admin.get(f"{rig.configs}/{DEVICE}")
+    return summarize_config(config)["ready"], assess_secret_progress(config).stage
+
+
+def test_it_is_pending_while_the_worker_is_down_the_device_is_away_or_it_waits_for_a_slot(tmp_path):
+    async def scenario(rig):
+        await prepare(rig)
+        await rig.grant(reason="Completed", needsSlot=True)
+        await rig.stop()
+        await rotate(rig)
+        assert await observe(rig) == ("False", Stage.WAITING)
+        rig.is_away = True
+        rig.start()
+        await rig.clock.sleep(30)
+        assert await observe(rig) == ("False", Stage.BLOCKED)
+        rig.is_away = False
+        await rig.wait_for_reason("SlotPending", within_s=400)
+        assert (await observe(rig), "tulip-one" in rig.read_xml()) == (("False", Stage.WAITING), True)
+        await rig.grant(reason="Repair", needsSlot=False)
+        await rig.wait_for_reason("InSync")
+        assert (await observe(rig), "tulip-two" in rig.read_xml("startup")) == (("True", Stage.APPLIED), True)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_value_that_is_stored_during_the_write_of_another_is_sent_next(tmp_path):
+    async def scenario(rig):
+        await prepare(rig)
+        rig.delays["edit-config"] = 4
+        await rotate(rig)
+        await rig.clock.sleep(2)
+        await rotate(rig, "tulip-six")
+        for _ in range(100):
+            assert (await observe(rig))[0] == "False" or "tulip-six" in rig.read_xml()
+            await rig.clock.sleep(0.2)
+        assert (await observe(rig), "tulip-six" in rig.read_xml()) == (("True", Stage.APPLIED), True)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_value_that_the_device_refuses_is_a_failure(tmp_path):
+    async def scenario(rig):
+        await prepare(rig)
+        rig.switch.inject(Fault("refuse", "edit-config"))
+        await rotate(rig)
+        await rig.wait_for_reason("EditRefused")
+        ready, stage = await observe(rig)
+        assert (ready, stage.is_failure) == ("False", True)
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_it_does_not_repeat_a_change_that_has_failed(tmp_path):
+    async def scenario(rig):
+        await prepare(rig)
+        rig.switch.inject(Fault("refuse", "edit-config"))
+        await rig.declare({**build_vlans(10, 20), **USER}, secretRefs=REFS)
+        await rig.wait_for_reason("EditRefused")
+        before = rig.count_writes()
+        await rotate(rig, "tulip-one")
+        await rig.clock.sleep(30)
+        assert (rig.count_writes(), (await observe(rig))[0]) == (before, "False")
+
+    run_with_worker(tmp_path, scenario)

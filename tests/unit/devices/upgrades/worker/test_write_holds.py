@@ -1,0 +1,36 @@
+"""The worker starts no step of an upgrade under a pause, also if the manager has not halted it."""
+
+import pytest
+
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from tests.support.api.write_holds import MemorySync, build_owner_patch
+from tests.support.devices.upgrades.admission_harness import DEVICES
+from tests.support.devices.upgrades.planning import NAMESPACE
+
+
+@pytest.mark.parametrize(
+    ("call", "reason", "done"),
+    [
+        ("", "Suspended", []),
+        ("Install", "WritesPaused", ["Install"]),
+        ("Activate", "WritesPaused", ["Install", "Activate", "Commit"]),
+    ],
+)
+async def test_the_step_in_progress_ends_and_the_next_one_waits(build, call, reason, done):
+    harness = build()
+    await harness.grant()
+    sync, owner = MemorySync(harness.api, NAMESPACE), build_owner_patch(NAMESPACE)["metadata"]["annotations"]
+    harness.change(DEVICES, "edge-1", "metadata", "annotations", ANNOTATION_OWNER_ID, to=owner[ANNOTATION_OWNER_ID])
+
+    async def hold(method, _when):
+        if method == call:
+            sync.set(reason)
+
+    harness.on_call = hold
+    await hold("", "before")
+    await harness.run(hours=3)
+    assert (harness.mutations(), harness.status.get("phase") == "Succeeded") == (done, "Commit" in done)
+    harness.on_call = None
+    sync.set("")
+    await harness.run()
+    assert (harness.status["phase"], harness.mutations()) == ("Succeeded", ["Install", "Activate", "Commit"])
