@@ -9,6 +9,7 @@ from pathlib import Path
 import click
 
 from gitops_ctl.cli.authority import list_held_documents
+from gitops_ctl.cli.checkout_sources import reads_checkout
 from gitops_ctl.cli.commit.draft import Draft
 from gitops_ctl.cli.commit.shared_data import require_authorized_data
 from gitops_ctl.cli.draft_commit import find_draft_refusal, find_local_signer
@@ -18,6 +19,8 @@ from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_first_parents
 from gitops_ctl.core.repository.tree import PathChange, find_entry
 from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY
@@ -38,6 +41,26 @@ def require_no_lost_edits(files: ProjectFiles, updates: Sequence[DirectoryUpdate
                 code=ErrorCode.NAC_RESOLVED_STALE,
                 subject=path,
                 hint="make the change in the data instead, and restore this file with `git restore`",
+            )
+
+
+def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonObject]) -> None:
+    """Refuse a commit on a followed branch that has lost the accepted commit, as after `git commit --amend`.
+
+    The cluster would accept nothing from that branch. A branch that is merely behind its remote can still be merged.
+    """
+    branch = "" if checkout.repository.head_is_detached else checkout.repository.head.shorthand
+    for source in (source for source in sources if branch and get_str(source, "spec", "ref", "branch") == branch):
+        accepted = get_str(source, "status", "accepted", "revision")
+        if not accepted or not checkout.store.contains(accepted) or is_ancestor(checkout.store, accepted, parent):
+            continue
+        earlier_tips = run_git("reflog", "--format=%H", f"refs/heads/{branch}", "--", directory=checkout.path).split()
+        if reads_checkout(source, checkout) or accepted in earlier_tips:
+            raise Refused(
+                f"the branch {branch} was rewritten: it no longer has {accepted[:12]}, which the cluster has accepted, "
+                "so no commit on it would be applied",
+                code=ErrorCode.HISTORY_REWRITTEN,
+                hint=f"run `git reset --soft {accepted[:12]}`, which keeps your files as they are, and commit again",
             )
 
 

@@ -9,7 +9,7 @@ from typing import Any
 import click
 
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
-from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, require_no_lost_edits
+from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, require_no_lost_edits, require_no_rewrite
 from gitops_ctl.cli.commit.cluster import ClusterView, read_cluster
 from gitops_ctl.cli.commit.draft import Draft, build_draft, require_plain_head
 from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_arguments, sign_draft
@@ -136,6 +136,7 @@ def _commit_draft(checkout: Checkout, draft: Draft, updates: Sequence[DirectoryU
     wanted = {key: key.name for key in opt_ins}
     wanted |= {key: spec.device for key, spec in list_enforced(changed, namespace).items()}
     view = read_cluster(request.target, checkout, wanted.items())
+    require_no_rewrite(checkout, draft.parent, view.sources)
     diffs = add_released_writes(build_diffs(checkout.store, changed, view, namespace), changed, opt_ins, view)
     print_review(draft, changed, diffs, view)
     message = request.message.strip() or _build_message(changed, diffs)

@@ -1,6 +1,7 @@
 """`gitops-ctl commit`, with real Git and a real signing key."""
 
 import json
+import re
 import subprocess
 from dataclasses import dataclass
 
@@ -259,3 +260,17 @@ def test_a_document_that_will_be_held_is_named_before_the_signature(repo):
     repo.checkout.write({"site/source.yaml": json.dumps(a_source("own"))})
     repo.git("add", "site/source.yaml")
     assert "without the verb trust" in repo.commit().err
+
+
+@pytest.mark.parametrize("url", ["file://{}", "https://git.example.net/network.git"])
+def test_a_commit_on_an_amended_branch_is_refused_and_the_hint_mends_it(repo, monkeypatch, url):
+    repo.commit()
+    accepted = repo.git("rev-parse", "HEAD")
+    spec = {"url": url.format(repo.checkout.root), "ref": {"branch": repo.git("branch", "--show-current")}}
+    view = ClusterView(({"spec": spec, "status": {"accepted": {"revision": accepted}}},))
+    monkeypatch.setattr(command, "read_cluster", lambda *_arguments: view)
+    repo.git("commit", "-q", "-S", "--amend", "-m", "Rename the VLAN")
+    repo.checkout.edit(GROUP, "staff", "guests")
+    repo.git(*re.search(r"`git ([^`]+)`", repo.refuse("--yes").err)[1].split())
+    repo.commit()
+    assert (repo.git("rev-parse", "HEAD~"), "guests" in repo.git("show", f"HEAD:{GROUP}")) == (accepted, True)
