@@ -12,7 +12,7 @@ import click
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.follow.follower import CommitFollower, FollowRequest
-from gitops_ctl.cli.follow.steps import FollowResult, Step, decide_result
+from gitops_ctl.cli.follow.steps import FollowResult, Step, decide_result, is_finished
 from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.manager_hint import fetch_manager_hint
 from gitops_ctl.cli.nac.stale import find_stale_in_commit
@@ -48,10 +48,12 @@ def follow(revision: str, timeout: float, directory: Path, output: str | None, t
     """Follow COMMIT (default: HEAD) through the cluster to each device that it changes.
 
     `A..B` follows all that changed from A to B, such as a push of several commits. The cluster is asked to fetch at
-    once. Stopping this command stops nothing on the devices.
+    once. Devices that still lack a new value of `gitops-ctl secret` are followed too. Stopping this command stops nothing
+    on the devices; `gitops-ctl pause` does.
 
     Exit code: 0 if it has landed; 1 if it failed, halted, waits for a person, was rejected, is not pushed or has stale
-    resolved files; 2 if a device was not written, such as under driftPolicy report; 3 if the time is up.
+    resolved files; 2 if a device was not written, such as under driftPolicy report; 3 if the time is up, or would be
+    before its window opens.
     """
     with open_checkout(directory) as checkout:
         base, commit = _parse_range(checkout, revision)
@@ -106,4 +108,9 @@ def _summarize(commit: str, result: FollowResult, steps: Sequence[Step]) -> str:
     devices = f" Devices: {'; '.join(parts)}." if parts else ""
     if result is FollowResult.LANDED and not parts:
         devices = " It changes the configuration of no device."
-    return f"Commit {commit[:12]} {_VERDICTS[result]}.{devices}"
+    verdict = _VERDICTS[result]
+    if result is FollowResult.STOPPED and not is_finished(steps):
+        verdict = "needs a person, and is still on its way to other devices; `gitops-ctl pause` stops it"
+    elif result is FollowResult.TIMED_OUT and is_finished(steps):
+        verdict = "waits for a window that does not open within --timeout; follow it again then"
+    return f"Commit {commit[:12]} {verdict}.{devices}"

@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from datetime import timedelta
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
@@ -18,6 +19,7 @@ from gitops_ctl.cli.follow.steps import (
     assess_sync,
     describe_device,
     is_finished,
+    mark_window_waits,
     reads_file,
 )
 from gitops_ctl.cli.history import Checkout
@@ -37,8 +39,10 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_reachable
 from gitops_ctl.core.repository.tree import PathChange
-from gitops_ctl.devices.config.explain.progress import Stage, assess_progress
+from gitops_ctl.devices.config.explain.progress import Stage, assess_progress, assess_secret_progress
+from gitops_ctl.devices.config.explain.secret_progress import has_secret_request, has_unsent_secret
 from gitops_ctl.devices.config.model import HARM_REASONS
+from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 
 if TYPE_CHECKING:
@@ -49,6 +53,8 @@ _SETTLE_S: Final = 5.0
 """A device that waits for a person may only be waiting for the manager to see what this commit brought."""
 _QUIET_WAIT_S: Final = 15.0
 _MAX_SINGLE_READS: Final = 20
+_LONGEST_WAIT_S: Final = 1e9
+"""Stands in for a timeout that no date can express."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,35 +121,46 @@ class CommitFollower:
         for key in (key for scope in scopes for key in scope.syncs):
             await self._request_reconcile(SYNC, key)
         keeps_spec = any(any(scope.configs.values()) for scope in scopes)
+        rotated = await self._find_unsent_secrets(scopes)
+
+        def is_doubtful(step: Step) -> bool:
+            """Return True for a stage that may be from before the manager or the worker saw this commit."""
+            return step.is_device and (step.stage is Stage.BLOCKED or (keeps_spec and step.stage.is_failure))
 
         def may_clear(steps: Sequence[Step]) -> bool:
-            stages = {step.stage for step in steps if step.is_device}
-            may_undo = Stage.APPLIED in stages and any(step.reason in HARM_REASONS for step in steps)
-            return may_undo or Stage.BLOCKED in stages or (keeps_spec and any(stage.is_failure for stage in stages))
+            is_applied = any(step.is_device and step.stage is Stage.APPLIED for step in steps)
+            may_undo = is_applied and any(step.reason in HARM_REASONS for step in steps)
+            return may_undo or any(is_doubtful(step) or not step.stage.is_final for step in steps)
 
         async def read() -> list[Step]:
-            return [step for scope in scopes for step in await self._read_scope(scope)]
+            steps = [step for scope in scopes for step in await self._read_scope(scope)]
+            configs = await self._read_configs(rotated)
+            found = (assess_secret_progress(configs[key]) for key in rotated if key in configs)
+            return [*steps, *(describe_device(progress, commit="") for progress in found)]
 
-        return [*sources, *await self._poll(read, may_clear)]
+        return [*sources, *await self._poll(read, may_clear, is_doubtful)]
 
     async def _poll(
-        self, read: Callable[[], Awaitable[list[Step]]], may_clear: Callable[[Sequence[Step]], bool]
+        self,
+        read: Callable[[], Awaitable[list[Step]]],
+        may_clear: Callable[[Sequence[Step]], bool],
+        is_doubtful: Callable[[Step], bool] = lambda _step: False,
     ) -> list[Step]:
         clock, steps = self._client.clock, await read()
         changed_s = clock.boot_s()
         while True:
-            if self._show(steps):
+            if self._show(steps, is_doubtful):
                 changed_s = clock.boot_s()
             is_settled = not may_clear(steps) or clock.boot_s() - changed_s >= _SETTLE_S
             if (is_finished(steps) and is_settled) or clock.boot_s() >= self._deadline_s:
-                self._show(steps, is_last=True)
+                self._show(steps, is_doubtful, is_last=True)
                 return steps
             await clock.sleep(_POLL_S * max(1, len(steps) / 100))
             with suppress(TransientError):  # the devices go on without us, so one failed read is no result
                 steps = await read()
 
-    def _show(self, steps: Sequence[Step], *, is_last: bool = False) -> bool:
-        """Report new stages, and waits that last. Return True if any object has moved."""
+    def _show(self, steps: Sequence[Step], is_doubtful: Callable[[Step], bool], *, is_last: bool = False) -> bool:
+        """Report new stages. A wait or a doubtful stage is reported only if it lasts. Return True if any object has moved."""
         now_s, has_moved = self._client.clock.boot_s(), False
         for step in steps:
             # A write passes through many reasons in a few seconds.
@@ -151,7 +168,8 @@ class CommitFollower:
             state = (step.stage, "") if step.stage is Stage.WRITING else state
             if key not in self._seen or self._seen[key][0] != state:
                 self._seen[key], has_moved = (state, now_s), True
-            is_due = step.stage is not Stage.WAITING or is_last or now_s - self._seen[key][1] >= _QUIET_WAIT_S
+            quiet_s = _QUIET_WAIT_S if step.stage is Stage.WAITING else _SETTLE_S if is_doubtful(step) else 0.0
+            is_due = is_last or now_s - self._seen[key][1] >= quiet_s
             if is_due and self._shown.get(key) != state:
                 self._shown[key] = state
                 self._report(step)
@@ -258,11 +276,32 @@ class CommitFollower:
                 message = f"the cluster does not have this {key.kind}; a later commit may have removed it"
                 steps.append(Step(*key[1:], Stage.BLOCKED, "NotFound", message))
             elif key not in configs or (keeps_spec and not is_applied):
-                steps.append(Step(*key[1:], Stage.WAITING, message="the Sync has not applied it yet"))
+                steps.append(Step(*key[1:], Stage.WAITING, message="the Sync has not applied it yet", is_reached=False))
             else:
                 progress = assess_progress(configs[key], commits=scope.commits, later=later, keeps_spec=keeps_spec)
                 steps.append(describe_device(progress, commit=self._commit.id))
-        return [*steps, *scope.unread]
+        return [*(mark_window_waits(steps) if self._opens_too_late(syncs) else steps), *scope.unread]
+
+    def _opens_too_late(self, syncs: Sequence[JsonObject]) -> bool:
+        """Return True if some of the Syncs are outside their windows, and none of those opens before the time is up."""
+        now = self._client.clock.wall()
+        end = now + timedelta(seconds=min(self._deadline_s - self._client.clock.boot_s(), _LONGEST_WAIT_S))
+        states = (evaluate_windows(get_objects(sync, "spec", "windows"), now=now) for sync in syncs)
+        closed = [state for state in states if state.closed]
+        return bool(closed) and all(state.opens_at is None or state.opens_at > end for state in closed)
+
+    async def _find_unsent_secrets(self, scopes: Sequence[_Scope]) -> list[ObjectId]:
+        """Return the configurations that the commit does not change, and whose device lacks a new secret."""
+        keys: set[ObjectId] = set()
+        for namespace in {self._request.namespace or scope.source.namespace for scope in scopes}:
+            for resource in DEVICE_CONFIGS.values():
+                with suppress(Forbidden, NotFound):  # as in `list_visible_objects`
+                    listed = await self._client.collect(resource.path(namespace), keep=_trim, metadata_only=True)
+                    asked = filter(has_secret_request, listed.items)
+                    keys |= {ObjectId(*resource.gvk.group_kind, *NamespacedName.from_object(obj)) for obj in asked}
+        keys -= {key for scope in scopes for key in scope.configs}
+        configs = await self._read_configs(sorted(keys))
+        return [key for key in sorted(keys) if key in configs and has_unsent_secret(configs[key])]
 
     async def _read_configs(self, keys: Sequence[ObjectId]) -> dict[ObjectId, JsonObject]:
         found: list[JsonObject | None] = []

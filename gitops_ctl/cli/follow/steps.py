@@ -34,7 +34,12 @@ class FollowResult(enum.StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """The stage of a commit in one object. For a GitSource, `APPLIED` means accepted."""
+    """The stage of a commit in one object. For a GitSource, `APPLIED` means accepted.
+
+    Attributes:
+        is_reached: False for a device whose Sync has not applied the commit yet.
+        awaits_window: it waits for a window that opens only after the time is up.
+    """
 
     kind: str
     namespace: str
@@ -43,6 +48,8 @@ class Step:
     reason: str = ""
     message: str = ""
     next_step: str = ""
+    is_reached: bool = True
+    awaits_window: bool = False
 
     @property
     def is_device(self) -> bool:
@@ -143,9 +150,10 @@ def assess_sync(sync: JsonObject, commit: FollowedCommit, files: Collection[str]
 
 
 def describe_device(progress: DeviceProgress, *, commit: str) -> Step:
-    """Return a device's step, with what the user can do next."""
+    """Return a device's step, with what the user can do next. `commit` is empty if a new secret is followed."""
     config = f"{progress.kind.lower()}/{progress.name} -n {progress.namespace}"
-    repair = f"commit a fix or `git revert {commit[:12]}`; to send it again, run `gitops-ctl reconcile {config}`"
+    fix = f"commit a fix or `git revert {commit[:12]}`" if commit else "store a correct value with `gitops-ctl secret`"
+    repair = f"{fix}; to send it again, run `gitops-ctl reconcile {config}`"
     enforce = f"to write it, run `gitops-ctl commit --enforce {progress.name}`"
     next_steps = {
         Stage.FAILED: repair,
@@ -166,14 +174,25 @@ def describe_device(progress: DeviceProgress, *, commit: str) -> Step:
     elif (progress.stage, progress.reason) == (Stage.COMPARED, "InSync"):
         next_step = ""
     names = (progress.kind, progress.namespace, progress.name)
-    return Step(*names, progress.stage, progress.reason, progress.message, next_step)
+    return Step(*names, progress.stage, progress.reason, progress.message, next_step, progress.is_reached)
+
+
+def mark_window_waits(steps: Iterable[Step]) -> list[Step]:
+    """Mark the steps that wait for a window. Call it if none opens in time."""
+    reason = ErrorCode.WINDOW_CLOSED.reason
+    return [replace(step, awaits_window=(step.stage, step.reason) == (Stage.WAITING, reason)) for step in steps]
 
 
 def is_finished(steps: Collection[Step]) -> bool:
-    """Return True if nothing more happens without a person. Devices behind a blocked Sync would wait forever."""
-    if any(step.stage.is_failure and not step.is_device for step in steps):
-        return all(step.stage is not Stage.WRITING for step in steps)
-    return all(step.stage.is_final for step in steps)
+    """Return True if nothing more happens without a person, or before the time is up.
+
+    What is behind a Sync that has stopped would wait forever. The devices that it did apply are still written.
+    """
+    has_stopped = any(not step.is_device and (step.stage.is_failure or step.awaits_window) for step in steps)
+    return all(
+        step.stage.is_final or step.awaits_window or (has_stopped and not (step.is_device and step.is_reached))
+        for step in steps
+    )
 
 
 def decide_result(steps: Iterable[Step], *, is_stale: bool) -> FollowResult:

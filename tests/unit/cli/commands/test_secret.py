@@ -10,13 +10,17 @@ import pytest
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
 from gitops_ctl.cli.commands import secret
 from gitops_ctl.cli.main import run
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.devices.config.explain.secret_progress import has_secret_request
+from gitops_ctl.kube.resources import IOSXE_CONFIG
 
 VALUE = "correct horse"
 PATH = "/api/v1/namespaces/campus/secrets"
 
 
 def build_config(device, policy, name, key):
-    return {"spec": {"deviceRef": {"name": device}, "driftPolicy": policy, "secretRefs": [{"name": name, "key": key}]}}
+    spec = {"deviceRef": {"name": device}, "driftPolicy": policy, "secretRefs": [{"name": name, "key": key}]}
+    return {"kind": "IOSXEConfig", "metadata": {"namespace": "campus", "name": device}, "spec": spec}
 
 
 @pytest.fixture
@@ -26,8 +30,10 @@ def client(monkeypatch, tmp_path):
         build_config("access-2", "report", "east", "SNMP"),
         build_config("access-3", "report", "west", "SNMP"),
     ]
-    client = AsyncMock()
-    client.collect.side_effect = lambda _path, keep, **_: SimpleNamespace(items=[keep(item) for item in configs])
+    client = AsyncMock(clock=SystemClock())
+    client.collect.side_effect = lambda path, keep, **_: SimpleNamespace(
+        items=[keep(item) for item in configs if path == IOSXE_CONFIG.path("campus")]
+    )
     client.find.return_value = None
     monkeypatch.setattr(secret, "connect", lambda _target: nullcontext(client))
     monkeypatch.chdir(tmp_path)
@@ -53,7 +59,7 @@ def test_a_missing_secret_is_created_with_the_value_alone(client, capsys):
 def test_only_the_key_of_an_existing_secret_is_set(client):
     client.find.return_value = {"type": CONFIG_SECRET_TYPE, "data": {"OTHER": "eA=="}}
     assert store("SNMP", "--secret", "west") == 0
-    path, body = client.patch_merge.call_args.args
+    path, body = client.patch_merge.call_args_list[0].args
     assert (path, list(body["data"])) == (f"{PATH}/west", ["SNMP"])
 
 
@@ -62,6 +68,8 @@ def test_only_the_key_of_an_existing_secret_is_set(client):
     [
         pytest.param(["ENABLE"], None, id="enforced and not confirmed"),
         pytest.param([VALUE, "--yes"], None, id="unknown key"),
+        pytest.param(["TACACS_KEY", "--secret", "east"], None, id="new key and not confirmed"),
+        pytest.param(["TACACS_KEY", "--yes"], None, id="new key and several Secrets"),
         pytest.param(["SNMP"], None, id="two Secrets"),
         pytest.param(["ENABLE", "--yes", "--value-file", "empty"], None, id="empty value"),
         pytest.param(["ENABLE", "--yes"], {"type": "Opaque"}, id="a login"),
@@ -73,3 +81,20 @@ def test_a_refusal_stores_nothing(client, capsys, arguments, existing):
     assert not client.create.called
     assert not client.patch_merge.called
     assert VALUE not in "".join(capsys.readouterr())
+
+
+def test_each_device_that_uses_the_key_is_asked_to_send_it_after_it_is_stored(client):
+    assert store("ENABLE", "--yes") == 0
+    assert [call[0] for call in client.method_calls[-2:]] == ["create", "patch_merge"]
+    path, body = client.patch_merge.call_args.args
+    assert (path, has_secret_request(body)) == (IOSXE_CONFIG.path("campus", "access-1"), True)
+
+
+def test_a_value_can_be_stored_before_the_commit_that_uses_it(client):
+    assert store("TACACS_KEY", "--yes", "--secret", "east") == 0
+    body = client.create.call_args.args[1]
+    assert (body["metadata"], list(body["data"]), client.patch_merge.called) == (
+        {"name": "east"},
+        ["TACACS_KEY"],
+        False,
+    )

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_FOR_SECRET
 from gitops_ctl.cli.follow import command
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC
 from gitops_ctl.core.errors import Forbidden
@@ -87,6 +87,9 @@ class Cluster:
     async def list_all(self, path):
         kind = path.rpartition("/")[2]
         return SimpleNamespace(items=[obj for name, obj in self.objects.items() if f"/{kind}/" in name])
+
+    async def collect(self, path, *, keep, **_options):
+        return SimpleNamespace(items=list(map(keep, (await self.list_all(path)).items)))
 
     async def patch_merge(self, path, body, **_options):
         if self.is_read_only:
@@ -208,3 +211,51 @@ def test_a_stale_commit_does_not_land_and_a_range_covers_earlier_commits(resolve
     cluster.set_device("sw1", "Failed")
     cluster.set_device("sw2", "Applied")
     assert follow(resolved, "HEAD~2..") == (1, "Stopped", ["Accepted", "Applied", "Failed", "Applied"])
+
+
+def test_a_device_that_needs_a_person_does_not_end_it_while_others_are_written(resolved, cluster):
+    cluster.accept(cluster.new)
+    held = [{"object": "X", "reason": "ApplyRefused", "file": "site/sw1.yaml"}]
+    conditions = [build_ready("False", "ObjectsHeld")]
+    cluster.set_status(SYNC_PATH, lastAppliedRevision=cluster.old, held=held, conditions=conditions)
+    cluster.set_device("sw2", reason="SlotPending")
+    cluster.script = [*[lambda: None] * 60, lambda: cluster.set_device("sw2", "Applied")]
+    code, result, stages = follow(resolved)
+    assert (code, result, stages[-1]) == (1, "Stopped", "Applied")
+
+
+def test_an_obstacle_that_clears_at_once_is_not_printed(resolved, cluster):
+    cluster.accept(cluster.new)
+    cluster.set_device("sw1", "Applied")
+    cluster.set_device("sw2", reason="ConsentRequired")
+    cluster.script = [lambda: None, lambda: cluster.set_device("sw2", "Applied")]
+    done = resolved.run("follow")
+    assert (done.code, "ConsentRequired" in done.out) == (0, False)
+
+
+@pytest.mark.parametrize(("schedule", "waits"), [("0 0 4 1 *", False), ("5 0 * * *", True)])
+def test_it_waits_only_for_a_window_that_opens_in_time(resolved, cluster, schedule, waits):
+    cluster.accept(cluster.new)
+    cluster.objects[SYNC_PATH]["spec"]["windows"] = [{"kind": "Allow", "schedule": schedule, "duration": "1h"}]
+    for name in ("sw1", "sw2"):
+        cluster.set_device(name, reason="WindowClosed")
+    assert (resolved.run("follow", "--timeout", "600").code, cluster.now_s > 60) == (3, waits)
+
+
+@pytest.mark.parametrize("reason", ["WritesPaused", "Suspended"])
+def test_a_held_device_ends_it_with_the_reason(resolved, cluster, reason):
+    cluster.accept(cluster.new)
+    cluster.set_device("sw1", "Applied")
+    cluster.set_device("sw2", reason=reason)
+    assert follow(resolved) == (1, "Stopped", ["Accepted", "Applied", "Applied", reason])
+
+
+def test_a_new_secret_is_followed_on_a_device_that_the_commit_does_not_change(resolved, cluster):
+    cluster.accept(cluster.new)
+    for name in ("sw1", "sw2", "sw3"):
+        cluster.set_device(name, "Applied")
+    path, token = IOSXE_CONFIG.path("net", "sw3"), f"{REQUEST_FOR_SECRET}1"
+    cluster.objects[path]["metadata"]["annotations"] = {ANNOTATION_REQUESTED_AT: token}
+    assert follow(resolved) == (3, "TimedOut", ["Accepted", *["Applied"] * 3, "Waiting"])
+    cluster.script = [*[lambda: None] * 9, lambda: cluster.set_status(path, lastHandledReconcileAt=token)]
+    assert follow(resolved) == (0, "Landed", ["Accepted", *["Applied"] * 4])
