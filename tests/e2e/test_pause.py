@@ -61,7 +61,7 @@ def compare_all(site):
 
 @pytest.mark.parametrize(("reason", "manager", "request_name", "number"), CASES)
 def test_no_further_switch_is_touched_and_none_is_left_half_changed(site, reason, manager, request_name, number):
-    state, begun = site.server.wait_for_state(), set()
+    state, before, begun = site.server.wait_for_state(), read_statuses(site), set()
     owner = site.server.list_objects(SYNC.path(NAMESPACE))[0]["metadata"]["name"]
     hold, *what = ("pause",) if reason == "WritesPaused" else ("suspend", f"gsync/{owner}")
 
@@ -69,8 +69,10 @@ def test_no_further_switch_is_touched_and_none_is_left_half_changed(site, reason
         if manager == "down":
             os.kill(state.processes["manager"]["pid"], signal.SIGSTOP)
         site.server.run(hold, *what, *site.operator)
-        begun.update(name for name, status in read_statuses(site).items() if "attempt" in status)
-        begun.update(switch.name for switch in site.switches if site.value in switch.show())
+        # The switches wait for this function, so it must not read them.
+        for name, status in read_statuses(site).items():
+            if "attempt" in status or status["outcome"]["generation"] > before[name]["outcome"]["generation"]:
+                begun.add(name)
 
     def check_switches():
         compare_all(site)

@@ -171,3 +171,8 @@ def test_a_kept_key_or_certificate_that_is_empty_is_named_with_a_remedy_that_wor
     assert (caught.value.code, caught.value.subject) == (ErrorCode.LOCAL_SYSTEM, str(tmp_path / name))
     (tmp_path / name).unlink()
     load()
+
+
+def test_a_new_directory_is_closed_to_other_users(tmp_path):
+    SystemDirectory(tmp_path / "state").create()
+    assert (tmp_path / "state").stat().st_mode & 0o077 == 0
