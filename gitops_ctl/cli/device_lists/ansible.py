@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Final
@@ -13,12 +14,24 @@ from gitops_ctl.cli.device_lists.ansible_files import (
     parse_yaml,
     read_variables,
 )
-from gitops_ctl.cli.device_lists.model import NETCONF_PORT, DeviceList, build_device, build_refusal, describe_skipped
+from gitops_ctl.cli.device_lists.model import (
+    NETCONF_PORT,
+    UNKNOWN_JUMP_HOST,
+    DeviceList,
+    build_device,
+    build_refusal,
+    describe_skipped,
+)
 from gitops_ctl.cli.device_lists.text import read_list_text
 
 _IGNORED_SUFFIXES: Final = ("~", ".bak", ".cfg", ".md", ".orig", ".pyc", ".retry", ".rst", ".swp", ".txt")
 _IMPLICIT_GROUPS: Final = frozenset(("all", "ungrouped"))
 _IOS: Final = re.compile(r"(cisco[._-])?(ios(xr)?\.)?ios([_-]?x[er])?", re.IGNORECASE)
+_PROXY_VARIABLES: Final = ("proxy_command", "paramiko_proxy_command", "libssh_proxy_command", "netconf_proxy_command")
+_PROXY_OPTION: Final = re.compile(
+    r"""(?:proxy(jump|command)[=\s]+|(?<![\w-])(?-i:-J)\s*)["']?([^\s"']+)""", re.IGNORECASE
+)
+_JUMP_HOST: Final = re.compile(r"([\w.-]+@)?([\w.-]+|\[[0-9a-fA-F:]+\])(:[0-9]+)?")
 _DEVICE_CONNECTIONS: Final = ("network_cli", "netconf")
 
 
@@ -41,7 +54,8 @@ def read_ansible_inventory(path: Path) -> DeviceList:
             other_ports += [name] if port != "22" else []
             port = ""
         username = "" if "{{" in username else username
-        devices.append(build_device(name, address, place, port=port, username=username, groups=groups))
+        device = build_device(name, address, place, port=port, username=username, groups=groups)
+        devices.append(replace(device, jump_host=_find_jump_host(variables)))
     if other_ports:
         notes.append(f"ansible_port is not known to be the NETCONF port, and is not used: {', '.join(other_ports)}")
     return DeviceList(tuple(devices), (*notes, *describe_skipped(skipped)))
@@ -127,6 +141,15 @@ def _get_setting(variables: Mapping[str, str], name: str) -> str:
     for _ in range(3):
         value = re.sub(r"\{\{\s*(\w+)\s*\}\}", lambda match: variables.get(match[1], match[0]), value[:1000])
     return value.strip()
+
+
+def _find_jump_host(variables: Mapping[str, str]) -> str:
+    """Return the jump host in the SSH options. A command is not quoted, because it may hold a password."""
+    options = " ".join(_get_setting(variables, f"ssh_{name}") for name in ("args", "common_args", "extra_args"))
+    if (found := _PROXY_OPTION.search(options)) and found[2] != "none":
+        is_plain = (found[1] or "").lower() != "command" and _JUMP_HOST.fullmatch(found[2])
+        return found[2] if is_plain else UNKNOWN_JUMP_HOST
+    return UNKNOWN_JUMP_HOST if any(_get_setting(variables, name) for name in _PROXY_VARIABLES) else ""
 
 
 def _get_connection(variables: Mapping[str, str]) -> str:

@@ -17,11 +17,13 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.cli.device_lists.model import build_refusal
+from gitops_ctl.cli.device_lists.model import MAX_DEVICES, build_refusal, require_within_limit
 from gitops_ctl.cli.device_lists.text import read_list_text
 
 YAML_SUFFIXES: Final = (".yml", ".yaml", ".json")
-_MAX_RANGE: Final = 100_000
+_MAX_MENTIONS: Final = 10 * MAX_DEVICES
+"""Of hosts and groups together. A host can be in several groups, and a YAML alias repeats all below it."""
+_MAX_PATTERN_LENGTH: Final = 300
 _SECTION: Final = re.compile(r"\[([^:\]\s]+)(?::(\w+))?\]\s*(?:#.*)?")
 _RANGE: Final = re.compile(r"\[(\w*):(\w+)(?::([1-9][0-9]*))?\]")
 _EXPORT_HINT: Final = "export it with `ansible-inventory -i INVENTORY --list --yaml > hosts.yml`, and pass that file"
@@ -43,13 +45,24 @@ class AnsibleInventory:
 
     hosts: dict[str, AnsibleEntry] = field(default_factory=dict)
     groups: dict[str, AnsibleEntry] = field(default_factory=lambda: defaultdict(AnsibleEntry))
+    mentions: int = 0
+
+    def count_mentions(self, count: int, place: str) -> None:
+        """Refuse an inventory that would take too long to read, although it may have few hosts."""
+        self.mentions += count
+        if self.mentions > _MAX_MENTIONS:
+            message = f"the inventory names hosts and groups more than {_MAX_MENTIONS:,} times"
+            raise build_refusal(message, place, "check its ranges and aliases, or onboard it in parts")
 
     def add_hosts(self, pattern: str, group: str, variables: dict[str, str], place: str) -> None:
         if match := re.fullmatch(r"\[([0-9a-fA-F:]*:[0-9a-fA-F:]*:[0-9a-fA-F:]*)\]:([0-9]+)", pattern) or re.fullmatch(
             r"((?:[^:\[]|\[[^\]]*\])+):([0-9]+)", pattern
         ):
             pattern, variables = match[1], {"ansible_port": match[2], **variables}
-        for name in _expand_ranges(pattern, place):
+        names = _expand_ranges(pattern, place)
+        self.count_mentions(len(names), place)
+        require_within_limit(len(self.hosts) + sum(name not in self.hosts for name in names), place)
+        for name in names:
             host = self.hosts.setdefault(name, AnsibleEntry(place))
             host.parents.add(group)
             host.variables |= variables
@@ -81,16 +94,18 @@ def _expand_ranges(pattern: str, place: str) -> list[str]:
     match = _RANGE.search(pattern)
     if match is None:
         return [pattern]
+    if len(pattern) > _MAX_PATTERN_LENGTH:
+        raise build_refusal("the range of host names is too long", place, _SYNTAX_HINT)
     first, last, step = match[1] or "0", match[2], int(match[3] or 1)
     values: list[str] = []
-    if first.isdecimal() and last.isdecimal() and len(last) < 10 and int(last) - int(first) < _MAX_RANGE:
+    if first.isdecimal() and last.isdecimal() and len(last) < 10 and int(last) - int(first) < MAX_DEVICES:
         width = len(first) if first.startswith("0") else 0
         values = [str(number).zfill(width) for number in range(int(first), int(last) + 1, step)]
     elif len(first + last) == 2 and {first, last} <= set(letters := string.ascii_letters):
         values = list(letters[letters.index(first) : letters.index(last) + 1 : step])
     tails = _expand_ranges(pattern[match.end() :], place)
-    if not 0 < len(values) * len(tails) <= _MAX_RANGE:
-        hint = f"write it like [01:20] or [a:f], for at most {_MAX_RANGE:,} hosts"
+    if not 0 < len(values) * len(tails) <= MAX_DEVICES:
+        hint = f"write it like [01:20] or [a:f], for at most {MAX_DEVICES:,} hosts"
         raise build_refusal("the range of host names is not valid", place, hint)
     return [f"{pattern[: match.start()]}{value}{tail}" for value in values for tail in tails]
 
@@ -180,6 +195,7 @@ def _add_yaml_group(
 ) -> None:
     if name in above:
         raise build_refusal(f"the group {name} contains itself", str(path), _SYNTAX_HINT)
+    inventory.count_mentions(1, str(path))
     inventory.groups[name].parents.update(above[-1:])
     for key, value in _list_pairs(body, path):
         if key.value == "vars":

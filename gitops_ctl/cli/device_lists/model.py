@@ -11,12 +11,20 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.documents.nac.device import build_object_name
 
 NETCONF_PORT: Final = 830
+UNKNOWN_JUMP_HOST: Final = "USER@HOST"
 _HOST_NAME: Final = re.compile(r"(?=.{1,253}$)([a-z0-9]([-a-z0-9]*[a-z0-9])?\.)*[a-z0-9]([-a-z0-9]*[a-z0-9])?")
 _ADDRESS_HINT: Final = "write an IP address or a host name, such as 192.0.2.1, sw1.example.net:830 or [2001:db8::1]:830"
-_OTHER_SYSTEM: Final = re.compile(
-    r"nx.?os|nexus|junos|juniper|arista|aruba|forti|pan.?os|vyos|routeros|meraki|aireos|linux|windows|"
-    r"(?<![a-z])(asa|ftd|aci|eos)(?![a-z])"
+MAX_DEVICES: Final = 100_000
+_IOS: Final = re.compile(r"(?<![a-z])(cisco)?(ios(x[er]v?|v|vl)?|x[er]v?|xrd)(?![a-z])")
+_CISCO_MODEL: Final = re.compile(
+    r"(cisco\W*)?(catalyst|cat[ -]?[0-9]|ws-c|c[0-9]{3,4}|(isr|asr|csr|ncs|ie|ir)[ -]?[0-9]|(isr|asr|csr|ncs)$)"
 )
+_NO_SYSTEM: Final = re.compile(
+    r"cisco|switch|router|access|core|distribution|edge|stack|l[23]|autodetect|unknown|none|n|a|tbd|v?[0-9]+[a-z]{0,3}"
+)
+"""A text of such words says nothing against IOS: a role, a bare release or model number, or the maker alone."""
+_OTHER_SYSTEM: Final = re.compile(r"nx.?os|nexus|meraki|aireos|apple|(?<![a-z])(asa|ftd|aci|ap)(?![a-z])")
+"""These come with the words of IOS, as in `Catalyst 9120 AP`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,6 +33,7 @@ class ListedDevice:
 
     Attributes:
         port: of NETCONF; None if the list does not say.
+        jump_host: what the list says of the way to it, as `[USER@]HOST[:PORT]` or UNKNOWN_JUMP_HOST.
         place: where it is listed, for messages.
     """
 
@@ -34,6 +43,7 @@ class ListedDevice:
     username: str = ""
     groups: tuple[str, ...] = ()
     place: str = ""
+    jump_host: str = ""
 
     @property
     def object_name(self) -> str:
@@ -79,8 +89,25 @@ def is_ip_address(text: str) -> bool:
 
 
 def is_other_system(platform: str) -> bool:
-    """Return True if the name of a platform shows that it is neither IOS-XE nor IOS-XR."""
-    return _OTHER_SYSTEM.search(platform.lower()) is not None
+    """Return True if a platform is named, and is not known to be IOS-XE or IOS-XR.
+
+    A listed device is offered the password of the switches, so an unknown name counts as another system.
+    """
+    text = platform.lower().replace("_", " ")
+    is_ours = names_ios(text) or _CISCO_MODEL.match(text) or all(map(_NO_SYSTEM.fullmatch, re.findall(r"\w+", text)))
+    return not is_ours or _OTHER_SYSTEM.search(text) is not None
+
+
+def names_ios(platform: str) -> bool:
+    """Return True for a name such as `cisco_xe` or `IOS XR 7`."""
+    return _IOS.search(platform.lower()) is not None
+
+
+def require_within_limit(count: int, place: str) -> None:
+    """Refuse a list with more than MAX_DEVICES entries."""
+    if count > MAX_DEVICES:
+        hint = "check its ranges and filters, or onboard it in parts"
+        raise build_refusal(f"the list has more than {MAX_DEVICES:,} entries", place, hint)
 
 
 def _parse_address(text: str, place: str) -> tuple[str, str]:

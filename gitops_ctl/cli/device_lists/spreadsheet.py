@@ -16,6 +16,8 @@ from gitops_ctl.cli.device_lists.model import (
     describe_skipped,
     is_ip_address,
     is_other_system,
+    names_ios,
+    require_within_limit,
 )
 from gitops_ctl.cli.device_lists.text import read_list_text
 
@@ -31,7 +33,11 @@ _HEADINGS: Final = {
     "name": (r"name|(device|switch|router|sys|system|node)name", "hostname", r"device|switch|router|node", *_HOST_NAME),
     "port": (r"netconfport", r"(tcp)?port(number)?"),
     "username": (r"user(name)?|login|ansibleuser",),
-    "platform": (r"os|(ansible)?networkos", r"platform", r"devicetype"),
+    "os": (r"os|(ansible)?networkos", r"operatingsystem|ostype"),
+    "platform": (r"platform",),
+    "type": (r"devicetype",),
+    "model": (r"model",),
+    "maker": (r"manufacturer", r"vendor", r"make|maker|brand"),
 }
 _GROUP_HEADING: Final = re.compile(r"(device)?(groups?|role)|site")
 _PASSWORD_HEADING: Final = re.compile(r"pass|pwd|secret|kennwort|community|^enable$|^pw$")
@@ -58,6 +64,7 @@ class _Row:
 def read_csv(path: Path) -> DeviceList:
     """Read a table with a header row, or rows of `address`, `name,address` or `name,address,port`."""
     rows = _read_rows(read_list_text(path), path)
+    require_within_limit(len(rows) - 1, str(path))
     start = _find_header(rows)
     if start is None:
         return _read_without_header([row for row in rows if not row.is_comment], path)
@@ -171,7 +178,11 @@ def _check_shape(row: _Row, header: _Row, place: str) -> None:
 def _find_skip_reason(fields: Mapping[str, str]) -> str:
     if fields["address"].lower() in ("", "-", "n/a", "#n/a", "na", "none", "null", "tbd", "dhcp"):
         return "no address"
-    return "not IOS-XE or IOS-XR" if is_other_system(fields["platform"]) else ""
+    system = fields["os"] or fields["platform"] or fields["type"] or fields["model"]
+    if is_other_system(system):
+        return "its OS, platform, type or model is not known to be IOS-XE or IOS-XR (if it is, write ios-xe or ios-xr)"
+    is_other_maker = is_other_system(fields["maker"]) and "cisco" not in fields["maker"].lower()
+    return "not made by Cisco" if is_other_maker and not names_ios(system) else ""
 
 
 def _read_without_header(rows: list[_Row], path: Path) -> DeviceList:

@@ -79,6 +79,11 @@ def _describe_server(
             hint = f"pass --jump-host USER@{wanted}"
             raise Refused(f"it is behind the jump host {wanted}", code=ErrorCode.USAGE, subject=device.name, hint=hint)
         jump_host = jump_host if get_jump_secret(declared) else None
+    elif (listed := device.listed.jump_host) and jump_host is None:
+        # From here, its address may be that of another device.
+        hint = f"pass --jump-host {listed if '@' in listed else f'USER@{listed}'}"
+        message = "it was not contacted, because the inventory reaches it through a jump host"
+        raise Refused(message, code=ErrorCode.USAGE, subject=device.name, hint=hint)
     secret = stored.get(get_str(declared, "credentialSecretRef", "name"), {})
     pinned = known.find(host, device.port, stored=_get_known_hosts(secret))
     allow_sha1 = get_bool(declared, "allowSshSha1") if declared else options.allow_ssh_sha1

@@ -132,4 +132,7 @@ def _read_lists(options: dict[str, Any]) -> tuple[DeviceList, ...]:
         from gitops_ctl.cli.device_lists.netbox import read_netbox  # noqa: PLC0415 - slow to import
 
         lists.append(read_netbox(options["netbox"], options["netbox_filter"], os.environ))
+    named = sorted({device.jump_host for listed in lists for device in listed.devices} - {""})
+    if options["jump_host"] and named not in ([], [options["jump_host"]]):
+        lists.append(DeviceList((), (f"--jump-host replaces the jump hosts of the inventory: {', '.join(named)}",)))
     return tuple(lists)

@@ -1,7 +1,10 @@
 import pytest
 
+from gitops_ctl.cli.device_lists import ansible_files
 from gitops_ctl.cli.device_lists.files import read_device_file
+from gitops_ctl.cli.device_lists.model import UNKNOWN_JUMP_HOST
 from gitops_ctl.cli.device_lists.nac_project import read_project_hosts
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.documents.nac.files import DirectoryFiles
 
@@ -132,3 +135,34 @@ iosxe:
         ("rest", "192.0.2.3", None, (), "data/devices.nac.yaml:6"),
     ]
     assert [note.rpartition(": ")[2] for note in listed.notes] == ["spare", "unknown"]
+
+
+@pytest.mark.parametrize(
+    ("variable", "jump_host"),
+    [
+        ("ansible_ssh_common_args='-o ProxyJump=ops@192.0.2.9:2222'", "ops@192.0.2.9:2222"),
+        ("ansible_ssh_extra_args=-J bastion.example.net", "bastion.example.net"),
+        ("""ansible_ssh_common_args='-o ProxyCommand="sshpass -p hunter2 ssh -W %h:%p b"'""", UNKNOWN_JUMP_HOST),
+        ("ansible_paramiko_proxy_command=ssh -W %h:%p b", UNKNOWN_JUMP_HOST),
+        ("ansible_ssh_common_args='-o ProxyJump=none -o StrictHostKeyChecking=no'", ""),
+    ],
+)
+def test_the_jump_host_of_a_device_is_read(tmp_path, variable, jump_host):
+    (tmp_path / "hosts.ini").write_text(f"[branch]\nsw1\n[branch:vars]\n{variable}\n")
+    assert [device.jump_host for device in read_device_file(tmp_path / "hosts.ini").devices] == [jump_host]
+
+
+def test_the_limit_of_hosts_is_for_all_ranges_together(tmp_path):
+    (tmp_path / "hosts.ini").write_text("".join(f"site{site}-[1:60000]\n" for site in range(100)))
+    with pytest.raises(Refused) as caught:
+        read_device_file(tmp_path / "hosts.ini")
+    assert (caught.value.code, caught.value.subject) == (ErrorCode.DEVICE_LIST_INVALID, f"{tmp_path}/hosts.ini:2")
+
+
+def test_aliases_cannot_multiply_an_inventory_without_end(tmp_path, monkeypatch):
+    monkeypatch.setattr(ansible_files, "_MAX_MENTIONS", 1000)
+    levels = (f"g{n + 1}: &g{n + 1} {{children: {{a{n}: *g{n}, b{n}: *g{n}}}}}\n" for n in range(40))
+    (tmp_path / "hosts.yml").write_text("g0: &g0 {}\n" + "".join(levels))
+    with pytest.raises(Refused) as caught:
+        read_device_file(tmp_path / "hosts.yml")
+    assert caught.value.code is ErrorCode.DEVICE_LIST_INVALID

@@ -3,11 +3,14 @@
 import json
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from types import SimpleNamespace
+from typing import ClassVar
 from urllib.parse import parse_qs, urlencode, urlsplit
 
 import pytest
 
 from gitops_ctl.cli.device_lists.netbox import read_netbox
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 
 TOKEN = {"NETBOX_TOKEN": "0123456789abcdef"}
@@ -35,7 +38,15 @@ def build_record(base, number, name, address, *, maker="cisco", platform=None, s
 
 
 class NetBox(BaseHTTPRequestHandler):
+    """`script` has, by the number of a request, a status with its headers, or how many devices are gone by then."""
+
+    script: ClassVar[dict] = {}
+    requests: ClassVar[list] = []
+
     def do_GET(self):
+        self.requests.append(self.headers["Host"])
+        if isinstance(step := self.script.get(len(self.requests), 0), tuple):
+            return self.reply(step[0], "{}", step[1])
         url = urlsplit(self.path)
         query = parse_qs(url.query)
         if url.path != "/netbox/api/dcim/devices/":
@@ -56,14 +67,17 @@ class NetBox(BaseHTTPRequestHandler):
         ]
         for name, key in (("site", "slug"), ("status", "value")):
             records = [record for record in records if name not in query or record[name][key] in query[name]]
+        records = records[step:]
         start = int(query.get("offset", ["0"])[0])
         end = start + min(int(query["limit"][0]) or MAX_PAGE_SIZE, MAX_PAGE_SIZE)
-        following = f"{base}/api/dcim/devices/?{urlencode(query | {'offset': end}, doseq=True)}"
+        following = f"http://localhost:{self.server.server_port}/netbox/api/dcim/devices/?{urlencode(query | {'offset': end}, doseq=True)}"
         page = {"count": len(records), "next": following if end < len(records) else None, "results": records[start:end]}
         return self.reply(200, json.dumps(page))
 
-    def reply(self, status, text):
+    def reply(self, status, text, headers=()):
         self.send_response(status)
+        for name, value in dict(headers).items():
+            self.send_header(name, value)
         self.end_headers()
         self.wfile.write(text.encode())
 
@@ -74,12 +88,66 @@ class NetBox(BaseHTTPRequestHandler):
 @pytest.fixture(scope="module")
 def url():
     with HTTPServer(("127.0.0.1", 0), NetBox) as server, pytest.MonkeyPatch.context() as patch:
-        patch.setenv("no_proxy", "127.0.0.1")
+        patch.setenv("no_proxy", "127.0.0.1,localhost")
         thread = threading.Thread(target=server.serve_forever, args=(0.01,))
         thread.start()
         yield f"http://127.0.0.1:{server.server_port}/netbox"
         server.shutdown()
         thread.join()
+
+
+@pytest.fixture(autouse=True)
+def _forget_requests():
+    NetBox.script, NetBox.requests = {}, []
+
+
+def list_names(url, **options):
+    return [device.name for device in read_netbox(url, (), TOKEN, **options).devices]
+
+
+def refuse(url, **options):
+    with pytest.raises(Refused) as caught:
+        list_names(url, **options)
+    assert caught.value.code is ErrorCode.DEVICE_LIST_INVALID
+    return caught.value
+
+
+def test_every_page_is_asked_of_the_given_address_whatever_next_says(url):
+    assert list_names(url) == ["sw1", "2001-db8-2", "sw7"]
+    assert NetBox.requests == [urlsplit(url).netloc] * 4
+
+
+def test_a_redirect_is_followed_only_within_the_given_address(url):
+    NetBox.script = {1: (301, {"Location": f"{url}/api/dcim/devices/?limit=2"})}
+    assert len(list_names(url)) == 3
+    NetBox.script, NetBox.requests = {1: (301, {"Location": url.replace("127.0.0.1", "localhost")})}, []
+    assert "localhost" in refuse(url).message
+    assert NetBox.requests == [urlsplit(url).netloc]
+
+
+def test_a_list_that_changes_between_pages_is_read_again_but_not_for_ever(url):
+    NetBox.script = dict.fromkeys(range(2, 9), 1)
+    listed = read_netbox(url, (), TOKEN)
+    assert ([device.name for device in listed.devices], "sw1-member2" in listed.notes[0]) == (
+        ["2001-db8-2", "sw7"],
+        True,
+    )
+    NetBox.script, NetBox.requests = dict.fromkeys((2, 4, 6), 1), []
+    refuse(url)
+    assert len(NetBox.requests) == 6
+
+
+def test_a_limited_rate_is_waited_for_unless_that_takes_too_long(url):
+    async def sleep(seconds):
+        waits.append(seconds)
+
+    waits, clock = [], SimpleNamespace(sleep=sleep)
+    NetBox.script = {2: (429, {"Retry-After": "7"})}
+    assert (len(list_names(url, clock=clock)), waits) == (3, [7])
+    NetBox.script, NetBox.requests = {1: (429, {"Retry-After": "3600"})}, []
+    assert ("3600" in refuse(url, clock=clock).hint, waits) == (True, [7])
+    NetBox.script, NetBox.requests = dict.fromkeys(range(99), (429, {})), []
+    assert ("429" in refuse(url, clock=clock).message, len(NetBox.requests)) == (True, 6)
 
 
 def test_all_pages_are_read_and_each_skipped_device_is_named(url):

@@ -117,3 +117,23 @@ def test_a_duplicate_names_both_places(arguments):
 def test_arguments_without_a_usable_device_are_refused(arguments):
     with pytest.raises(Refused):
         combine_lists([read_arguments(arguments)])
+
+
+OURS = "cisco_ios,cisco_xe,cisco_xr,IOS-XE 17.9,iosxr,cisco.ios.ios,Cisco IOS XR,C9300-48P,Catalyst 9200,ASR 9001,Switch,17.9.4a,"
+OTHERS = "hp_procurve,huawei,dell_os10,nokia_sros,cisco-apic,cisco-ise,cisco_s300,cisco_nxos,FortiOS,N9K-C9336C,Catalyst 9120 AP,BIOS"
+
+
+@pytest.mark.parametrize("heading", ["platform", "OS", "device type", "model"])
+def test_only_a_system_that_can_be_ios_is_listed(read, heading):
+    systems = f"{OURS},{OTHERS}".split(",")
+    rows = "".join(f"sw{number},192.0.2.{number},{system}\n" for number, system in enumerate(systems))
+    listed = read(f"name,ip,{heading}\n{rows}")
+    assert [systems[int(device.name[2:])] for device in listed.devices] == OURS.split(",")
+    assert listed.notes[0].count("list.csv:") == len(OTHERS.split(","))
+
+
+def test_a_device_of_another_maker_is_skipped(read):
+    listed = read(
+        "name,ip,vendor,os,model\na,192.0.2.1,Cisco Systems\nb,192.0.2.2,Huawei\nc,192.0.2.3\nd,192.0.2.4,,,EX4300\n"
+    )
+    assert [device.name for device in listed.devices] == ["a", "c"]
