@@ -9,13 +9,14 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP
+from gitops_ctl.api.names import CISCO_GROUP
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.core.repository.git_cli import read_git_config
 from gitops_ctl.trust.policy.keys import KeyOwner, OwnerKind, TrustedKey
+from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG
 from gitops_ctl.trust.signatures.openpgp import CertificateRefused, load_certificate, split_certificates
 from gitops_ctl.trust.signatures.ssh_key import SshFormatError, SshUnsupported, parse_key_line
 
@@ -28,7 +29,7 @@ _FURTHER_VERBS = (
     *("topology", "plan", "approve", "activate", "recover", "control", "endpoint", "policy", "enforce", "prune"),
     *("cli", "secret", "unconfirmed", "apps", "mass-removal", "management-change", "install"),
 )
-_CONFIG_KIND = f"IOSXEConfig.{CONFIG_GROUP}"
+_CONFIG_KIND = str(ANY_DEVICE_CONFIG)
 DEVICE_RULES: Final[tuple[JsonObject, ...]] = (
     {
         "kinds": [f"CiscoDevice.{CISCO_GROUP}"],

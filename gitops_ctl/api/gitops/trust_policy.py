@@ -187,7 +187,10 @@ class PolicyRule(StrictModel):
     paths: Annotated[tuple[PathGlob, ...], Field(min_length=1, max_length=100)] | None = None
     """Glob patterns of the paths that the rule applies to, relative to the repository root."""
     kinds: Annotated[tuple[KindRef, ...], Field(min_length=1, max_length=100)] | None = None
-    """Kinds that the rule applies to, as `<Kind>.<group>`, or `<Kind>` for the core group."""
+    """Kinds that the rule applies to, as `<Kind>.<group>`, or `<Kind>` for the core group.
+
+    `AnyDeviceConfig.config.cisco.vk` stands for IOSXEConfig, IOSXRConfig and DeviceConfig.
+    """
     verbs: Annotated[tuple[RuleVerb, ...], Field(min_length=1, max_length=20)]
     """Verbs that the rule grants."""
     roles: Annotated[tuple[DnsLabel, ...], Field(min_length=1, max_length=100)]

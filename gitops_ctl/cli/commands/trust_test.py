@@ -20,7 +20,7 @@ from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.history_report import CommitReport, report_history
-from gitops_ctl.trust.policy.model import PolicyRule
+from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, PolicyRule
 from gitops_ctl.trust.policy.parser import TrustPolicy, load_policy
 from gitops_ctl.trust.report import to_json
 from gitops_ctl.trust.verify.authorize import FORGE_GATED_VERBS
@@ -78,6 +78,8 @@ def test(  # noqa: PLR0913 - one parameter per option
         return _replay(policy, history, policy_path=policy_path, directory=directory, output=output)
     if len(question) != 3 or history is not None:
         raise click.UsageError("pass either PERSON VERB PATH or --history RANGE")
+    if kind and GroupKind.parse(kind).kind == ANY_DEVICE_CONFIG.kind:
+        raise click.BadParameter("a document has one kind, such as IOSXRConfig.config.cisco.vk", param_hint="--kind")
     return _evaluate_permission(policy, *question, kind=GroupKind.parse(kind) if kind else None, output=output)
 
 

@@ -1,9 +1,9 @@
 """Makes the signed commits of a run, with the trust policy that they need."""
 
 import shutil
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import product
 from pathlib import Path
-from typing import Final
 
 import pygit2
 
@@ -12,7 +12,7 @@ from gitops_ctl.cli.draft_commit import find_draft_refusal
 from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.onboard.repository import DraftRepository
 from gitops_ctl.cli.policy_template import DEVICE_RULES, read_keys, render_initial_policy
-from gitops_ctl.cli.setup.policy_edits import add_rule
+from gitops_ctl.cli.setup.policy_edits import add_kind, add_rule
 from gitops_ctl.cli.setup.signed_commit import (
     commit_files,
     configure_signing,
@@ -25,10 +25,9 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.core.repository.git_cli import run_git
-from gitops_ctl.trust.policy.model import POLICY_KIND
+from gitops_ctl.trust.changes.config_verbs import IOSXE_CONFIG
+from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, POLICY_KIND, PolicyRule, TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
-
-_FIRST_KIND: Final = f"IOSXEConfig.{CONFIG_GROUP}"
 
 
 class CommitPlan:
@@ -50,16 +49,20 @@ class CommitPlan:
             raise Refused(message, code=ErrorCode.USAGE, subject=POLICY_PATH, hint=hint)
 
     def permit(self, kinds: Iterable[str]) -> None:
-        """Plan the rules for these kinds of configuration, beside those for IOSXEConfig."""
-        more = sorted({f"{kind}.{CONFIG_GROUP}" for kind in kinds} - {_FIRST_KIND})
-        copies = (
-            {**rule, "kinds": [kind]}
-            for kind in more
-            for rule in DEVICE_RULES
-            if _FIRST_KIND in get_list(rule, "kinds")
-        )
-        self._needed = (*DEVICE_RULES, *copies)
-        self._rules = list(_list_missing_rules(self._policy, self._needed, self._directories)) if self._policy else []
+        """Plan the rules for IOSXEConfig and for these kinds of configuration."""
+        self._extended: list[tuple[PolicyRule, GroupKind]] = []
+        self._rules: list[JsonObject] = []
+        if self._policy:
+            more = sorted({GroupKind(CONFIG_GROUP, kind) for kind in kinds} - {IOSXE_CONFIG})
+            self._extended = list(_list_rules_to_extend(load_policy(self._policy, path=POLICY_PATH), more))
+            policy = load_policy(self._extend_rules(), path=POLICY_PATH)
+            self._rules = list(_list_missing_rules(policy, more, self._directories))
+
+    def _extend_rules(self) -> bytes:
+        policy = self._policy
+        for rule, kind in self._extended:
+            policy = add_kind(policy, str(kind), rule_number=rule.number)
+        return policy
 
     def describe(self) -> Iterator[str]:
         """Yield the steps that come before the commit, for confirmation."""
@@ -70,9 +73,12 @@ class CommitPlan:
             yield f"sign the commits of this repository with the {'' if key.exists() else 'new '}SSH key {key}"
         if not self._policy:
             yield f"write {POLICY_PATH}, by which only commits that you sign reach the devices"
+        for extended, kind in self._extended:
+            yield f"add {kind} to the kinds of {extended} in {POLICY_PATH}"
         for rule in self._rules:
             verbs, kinds, roles = (", ".join(map(str, get_list(rule, name))) for name in ("verbs", "kinds", "roles"))
-            yield f"add a rule to {POLICY_PATH}: {verbs} on {kinds} for {roles}"
+            people = f", {rule['threshold']} of them" if "threshold" in rule else ""
+            yield f"add a rule to {POLICY_PATH}: {verbs} on {kinds} for {roles}{people}"
 
     def commit(self, files: Mapping[str, bytes], *, message: str) -> None:
         """Commit the files. If the first commit of a new repository fails, the directory is as it was."""
@@ -88,18 +94,18 @@ class CommitPlan:
             raise
 
     def _commit(self, files: dict[str, bytes], message: str) -> None:
-        checkout, policy = self._repository.checkout, self._policy
+        checkout, policy = self._repository.checkout, self._extend_rules()
         if not policy:
             person = configure_signing(checkout, key=self._key)
             people = [(person, entry) for entry in read_keys(person)]
             files[POLICY_PATH] = render_initial_policy(
-                people, policy_path=POLICY_PATH, more_rules=self._needed
+                people, policy_path=POLICY_PATH, more_rules=DEVICE_RULES
             ).encode()
         elif self._needs_signing:
             configure_signing(checkout, key=self._key)
         for rule in self._rules:
             policy = add_rule(policy, rule, policy_path=POLICY_PATH)
-        if self._rules or (policy and POLICY_PATH in files):
+        if self._extended or self._rules or (policy and POLICY_PATH in files):
             # A commit is verified by the policy of its parent.
             files.pop(POLICY_PATH, None)
             _commit_if_accepted(checkout, {POLICY_PATH: policy}, "Permit configuring devices")
@@ -107,21 +113,42 @@ class CommitPlan:
             _commit_if_accepted(checkout, files, message)
 
 
+def _list_rules_to_extend(policy: TrustPolicy, kinds: Sequence[GroupKind]) -> Iterator[tuple[PolicyRule, GroupKind]]:
+    """Yield the rules for switches that a further kind lacks. Extending them keeps their order and their conditions."""
+    for kind in kinds:
+        decided = {verb for rule in policy.rules if kind in (rule.kinds or ()) for verb in rule.verbs}
+        for rule in policy.rules:
+            if IOSXE_CONFIG in (rule.kinds or ()) and decided.isdisjoint(rule.verbs):
+                yield rule, kind
+
+
 def _list_missing_rules(
-    text: bytes, needed: Iterable[JsonObject], directories: Mapping[str, str]
+    policy: TrustPolicy, more_kinds: Sequence[GroupKind], directories: Mapping[str, str]
 ) -> Iterator[JsonObject]:
-    """Yield rules for the verbs that nobody has. They go to those who may change the policy in any case."""
-    policy = load_policy(text, path=POLICY_PATH)
+    """Yield rules for the verbs that nobody has.
+
+    A further kind gets the conditions of the switches. Other verbs go to those who may change the policy in any case.
+    """
+
+    def find_rule(verb: object, kind: GroupKind) -> PolicyRule | None:
+        return policy.find_rule(path=f"{directories[kind.kind]}/device.yaml", verb=str(verb), kind=kind)
+
     admins = policy.find_rule(path=POLICY_PATH, verb="trust", kind=POLICY_KIND)
-    for rule in needed if admins else ():
-        kind, _, group = str(get_list(rule, "kinds")[0]).partition(".")
-        path = f"{directories[kind]}/device.yaml"
-        verbs = get_list(rule, "verbs")
-        if missing := [
-            verb for verb in verbs if not policy.find_rule(path=path, verb=str(verb), kind=GroupKind(group, kind))
-        ]:
-            assert admins is not None
-            yield {**rule, "verbs": missing, "roles": sorted(admins.roles)}
+    for needed in DEVICE_RULES:
+        named, verbs = GroupKind.parse(str(get_list(needed, "kinds")[0])), get_list(needed, "verbs")
+        first = IOSXE_CONFIG if named == ANY_DEVICE_CONFIG else named
+        if admins and (missing := [verb for verb in verbs if not find_rule(verb, first)]):
+            yield {**needed, "verbs": missing, "roles": sorted(admins.roles)}
+        for kind, verb in product(more_kinds if first == IOSXE_CONFIG else (), verbs):
+            if (model := find_rule(verb, first)) and not find_rule(verb, kind):
+                yield _copy_rule(model, kind, str(verb))
+
+
+def _copy_rule(rule: PolicyRule, kind: GroupKind, verb: str) -> JsonObject:
+    paths: JsonObject = {"paths": [glob.text for glob in rule.paths]} if rule.paths else {}
+    threshold: JsonObject = {"threshold": rule.threshold} if rule.threshold > 1 else {}
+    distinct: JsonObject = {} if rule.distinct is None else {"distinctFromAuthor": rule.distinct}
+    return {**paths, "kinds": [str(kind)], "verbs": [verb], "roles": list(rule.roles), **threshold, **distinct}
 
 
 def _commit_if_accepted(directory: Path, files: Mapping[str, bytes], message: str) -> None:

@@ -61,6 +61,13 @@ def add_rule(text: bytes, rule: JsonObject, *, policy_path: str) -> bytes:
     return changed
 
 
+def add_kind(text: bytes, kind: str, *, rule_number: int) -> bytes:
+    """Return the policy with one more kind in a rule; raises SpliceRefused."""
+    return splice_addition(
+        text, YamlEdit(_read_policy(text)[0], f"/rules/{rule_number - 1}/kinds/-", "add", after=kind)
+    )
+
+
 def _read_policy(text: bytes) -> tuple[int, JsonObject]:
     return next((index, obj) for index, obj in enumerate(read_documents(text)) if isinstance(obj, dict))
 

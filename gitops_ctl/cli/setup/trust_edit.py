@@ -32,7 +32,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.trust.policy.lockout import HINT, find_lockout
-from gitops_ctl.trust.policy.model import POLICY_KIND, TrustPolicy
+from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, POLICY_KIND, TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.policy.shadowed_rules import list_wider_rules
 
@@ -144,7 +144,13 @@ def add_key(file: _PolicyFile, *, name: str, key: str) -> bytes:
 @click.option("--role", "roles", metavar="ROLE", multiple=True, required=True, help="Who may do it. Repeatable.")
 @click.option("--member", "members", metavar="NAME", multiple=True, help="Give NAME the roles, creating new ones.")
 @click.option("--path", "paths", metavar="GLOB", multiple=True, help="Where, such as 'sites/east/**'. Repeatable.")
-@click.option("--kind", "kinds", metavar="KIND", multiple=True, help="On what, such as CiscoDevice. Repeatable.")
+@click.option(
+    "--kind",
+    "kinds",
+    metavar="KIND",
+    multiple=True,
+    help="On what, such as CiscoDevice or AnyDeviceConfig. Repeatable.",
+)
 @click.option("--threshold", type=click.IntRange(1, 10), default=1, help="Number of people who must agree.")
 @click.option("--distinct-from-author", is_flag=True, help="Require a person other than the author.")
 @_edit_policy
@@ -214,6 +220,8 @@ def _list_roles(policy: TrustPolicy) -> str:
 
 def _qualify_kind(text: str) -> str:
     """Add the group to a kind of ours. Without one, the rule would name a core kind and never match."""
+    if text.lower() == ANY_DEVICE_CONFIG.kind.lower():
+        return str(ANY_DEVICE_CONFIG)
     kinds = map(get_custom_kind, ALL_KINDS)
     return next((f"{kind.kind}.{kind.group}" for kind in kinds if kind.singular == text.lower()), text)
 

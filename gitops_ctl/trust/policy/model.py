@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from gitops_ctl.api.names import GROUP
+from gitops_ctl.api.names import CONFIG_GROUP, GROUP
 from gitops_ctl.core.canonical import digest_bytes, digest_lines
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.documents.single_upgrade import ROLLOUT, UPGRADE
@@ -15,6 +15,8 @@ from gitops_ctl.trust.policy.globs import Glob
 from gitops_ctl.trust.policy.keys import KeyRing
 
 POLICY_KIND = GroupKind(GROUP, "TrustPolicy")
+ANY_DEVICE_CONFIG = GroupKind(CONFIG_GROUP, "AnyDeviceConfig")
+"""In `kinds` of a rule, this name stands for every kind of device configuration."""
 POLICY_LIMIT_BYTES = 1024 * 1024
 ORDINARY_VERBS = frozenset({"edit", "delete"})
 """The verbs of files without documents, and of documents without special verbs."""

@@ -20,9 +20,11 @@ from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
 from gitops_ctl.trust.policy.globs import Glob
 from gitops_ctl.trust.policy.keys import KeyOwner, KeyRing, OpenPgpKey, OwnerKind, TrustedKey
 from gitops_ctl.trust.policy.model import (
+    ANY_DEVICE_CONFIG,
     POLICY_KIND,
     POLICY_LIMIT_BYTES,
     ForgeMerges,
@@ -288,7 +290,7 @@ class _PolicyParser:
         return PolicyRule(
             number=number + 1,
             paths=None if rule.paths is None else self._parse_globs(rule.paths, f"/rules/{number}/paths"),
-            kinds=None if rule.kinds is None else frozenset(GroupKind.parse(kind) for kind in rule.kinds),
+            kinds=None if rule.kinds is None else _parse_kinds(rule.kinds),
             verbs=frozenset(rule.verbs),
             roles=rule.roles,
             threshold=rule.threshold,
@@ -315,3 +317,8 @@ class _PolicyParser:
                 if pointer:
                     self._report(f"{pointer}/{index}", f"{pattern!r}: {error}")
         return tuple(globs)
+
+
+def _parse_kinds(names: Iterable[str]) -> frozenset[GroupKind]:
+    kinds = frozenset(map(GroupKind.parse, names))
+    return kinds.union(DEVICE_CONFIG_KINDS) - {ANY_DEVICE_CONFIG} if ANY_DEVICE_CONFIG in kinds else kinds

@@ -1,22 +1,64 @@
-"""Find rules that never apply, because an earlier rule always matches first.
+"""Find rules that never apply because an earlier rule always matches first, or that guard only some kinds of device.
 
-Only shadowing that is evident from the patterns is reported, so there are no false warnings. It rejects no commit.
+Only what is evident from the patterns is reported. It rejects no commit.
 """
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from typing import Final
 
+from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.documents.single_upgrade import ROLLOUT, UPGRADE
+from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
 from gitops_ctl.trust.policy.globs import Glob
-from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
+from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, PolicyRule, TrustPolicy
 
 _HINT: Final = "the first rule that matches decides: put the narrower rule first, or remove it"
+_GAP_HINT: Final = f"write {ANY_DEVICE_CONFIG} in its kinds, or give the other kinds a rule of their own"
+_OWN_DIRECTORY: Final = ".gitops-ctl/"
 _EVERYWHERE: Final = (Glob("**"),)
 
 
 def find_ineffective_rules(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str, str]]:
     """Yield each rule that does not apply as it is written, with a message and a hint."""
     yield from ((rule, message, _HINT) for rule, message in find_shadowed_rules(policy))
+    yield from ((rule, message, _GAP_HINT) for rule, message in find_device_gaps(policy))
+
+
+def find_device_gaps(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str]]:
+    """Yield each rule that guards some kinds of device configuration, while a laxer rule decides for the others."""
+    for rule in policy.rules:
+        named = [kind.kind for kind in DEVICE_CONFIG_KINDS if kind in (rule.kinds or ())]
+        others = [kind for kind in DEVICE_CONFIG_KINDS if named and kind.kind not in named]
+        if laxer := {kind.kind: found for kind in others if (found := _find_laxer_rule(policy, rule, kind))}:
+            covered, open_kinds = " and ".join(named), " and ".join(laxer)
+            yield rule, f"{rule} covers {covered} but not {open_kinds}, for which {next(iter(laxer.values()))} decides"
+
+
+def _find_laxer_rule(policy: TrustPolicy, rule: PolicyRule, kind: GroupKind) -> PolicyRule | None:
+    """Return a later rule without kinds that lets others do with `kind` what `rule` reserves."""
+    wanted = replace(rule, kinds=frozenset({kind}))
+    for verb in sorted(rule.verbs):
+        for other in (other for other in policy.rules if verb in other.verbs):
+            is_fallback = other.kinds is None and other.number > rule.number and _overlaps(other, rule)
+            if is_fallback and _is_laxer(policy, other, rule, verb):
+                return other
+            if _covers(other, wanted):
+                break
+    return None
+
+
+def _overlaps(first: PolicyRule, second: PolicyRule) -> bool:
+    """Return True if both rules may match one file. No Sync applies the directory of the policy."""
+    ours, theirs = ([glob.directory for glob in rule.paths or _EVERYWHERE] for rule in (first, second))
+    pairs = ((one, other) for one in ours for other in theirs if not one.startswith(_OWN_DIRECTORY))
+    return any(one.startswith(other) or other.startswith(one) for one, other in pairs)
+
+
+def _is_laxer(policy: TrustPolicy, rule: PolicyRule, than: PolicyRule, verb: str) -> bool:
+    people = (name for role in rule.roles for name in policy.roles.get(role, ()))
+    has_others = not all(policy.has_role(name, than.roles) for name in people)
+    return has_others or rule.threshold < than.threshold or (than.is_distinct(verb) and not rule.is_distinct(verb))
 
 
 def find_shadowed_rules(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str]]:

@@ -10,6 +10,7 @@ import pytest
 import yaml
 from lxml import etree
 
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.cli.nac.options import load_project
@@ -18,16 +19,21 @@ from gitops_ctl.cli.onboard.publishing import push_branch
 from gitops_ctl.cli.onboard.repository import DraftRepository, RepositoryContents
 from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.lab.simulators.iosxe import server as simulator
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import WRITABLE_RUNNING
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
+from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG
+from gitops_ctl.trust.policy.parser import load_policy
+from tests.support.core.repository.keys import SshKey
 from tests.support.devices.config.nac_checkout import NacCheckout
 from tests.support.devices.config.onboarding import HASH, PASSWORD, ListedSwitches, become_new_user
 from tests.support.devices.config.router import a_config, an_interface
 from tests.support.devices.config.router_projects import ManagedRouter
+from tests.support.trust.scenario import ssh_line
 
 pytestmark = pytest.mark.slow
 SCRIPT = ("onboard", "--yes", "--username", "automation")
@@ -305,3 +311,40 @@ def test_a_saved_reply_is_imported_and_what_no_table_has_is_listed(checkout):
         "IOSXRConfig",
         [],
     )
+
+
+def test_a_switch_behind_the_jump_host_of_an_inventory_is_not_contacted_directly(checkout, switches, logins, tmp_path):
+    port = switches.add("sw1").rpartition(":")[2]
+    host = f"sw1 ansible_host=127.0.0.1 ansible_port={port} ansible_connection=netconf"
+    (tmp_path / "hosts.ini").write_text(f"{host} ansible_ssh_common_args='-J ops@127.0.0.1:2222'\n")
+    done = checkout.run(*SCRIPT, "--inventory", str(tmp_path / "hosts.ini"))
+    assert (done.code, logins, "--jump-host ops@127.0.0.1:2222" in done.out + done.err) == (1, [], True)
+
+
+@pytest.mark.parametrize("has_own_rule", [False, True])
+def test_a_first_router_gets_the_rules_of_the_switches_with_their_conditions(
+    checkout, switches, tmp_path, has_own_rule
+):
+    onboard(checkout, switches.add("sw1"))
+    switch, router = (f"{kind}.config.cisco.vk" for kind in ("IOSXEConfig", "IOSXRConfig"))
+    policy = yaml.safe_load((checkout.root / POLICY_PATH).read_text().replace(str(ANY_DEVICE_CONFIG), switch))
+    policy["people"].append({"name": "second", "keys": [{"ssh": ssh_line(SshKey.generate(tmp_path, name="second"))}]})
+    policy["roles"]["network"] = [person["name"] for person in policy["people"]]
+    strict = {"verbs": ["enforce", "delete"], "roles": ["network"], "threshold": 2, "distinctFromAuthor": True}
+    policy["rules"].insert(0, {"kinds": [switch], **strict})
+    policy["rules"][-2]["verbs"].remove("enforce")
+    if has_own_rule:
+        policy["rules"].insert(0, {"kinds": [router], "verbs": ["delete"], "roles": ["policy-admin"]})
+    checkout.write({POLICY_PATH: yaml.safe_dump(policy)})
+    git(checkout, "commit", "-am", "Ask for two people")
+    onboard(checkout, add_router(switches, "r1"))
+    written = load_policy((checkout.root / POLICY_PATH).read_bytes())
+    rules = [
+        written.find_rule(path=f"{CONFIGS}/r1.yaml", verb=verb, kind=GroupKind.parse(router))
+        for verb in strict["verbs"]
+    ]
+    two_people = (("network",), 2, True)
+    assert [(rule.roles, rule.threshold, rule.distinct) for rule in rules] == [
+        two_people,
+        (("policy-admin",), 1, None) if has_own_rule else two_people,
+    ]
