@@ -1,6 +1,7 @@
 """The backup file: a JSON document, compressed with gzip and encrypted with age. No error holds a key or a value."""
 
 import gzip
+import io
 import os
 import tempfile
 import zlib
@@ -21,6 +22,10 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.documents.sops.decryption import parse_identities
 
+MAX_BYTES: Final = 512 * 2**20
+"""Of the file, and of the JSON in it."""
+_MAX_KEY_BYTES: Final = 2**20
+_TOO_LARGE: Final = f"larger than {MAX_BYTES // 2**20} MiB, which is the limit of a backup"
 _MAGIC: Final = b"age-encryption.org/v1\n"
 _SSH_KEY: Final = b"-----BEGIN OPENSSH PRIVATE KEY-----"
 _DAMAGED: Final = "the file is damaged or truncated"
@@ -50,13 +55,23 @@ def parse_recipients(lines: Iterable[str], *, subject: str) -> list[Any]:
     return recipients
 
 
+def read_key_file(path: Path) -> bytes:
+    """Return the content of a file with keys; raises Refused for one that is too large to be that."""
+    with path.open("rb") as stream:
+        data = stream.read(_MAX_KEY_BYTES + 1)
+    if len(data) > _MAX_KEY_BYTES:
+        hint = "give the file that `age-keygen` or `ssh-keygen` wrote"
+        raise Refused("the file is too large to be a key", code=ErrorCode.USAGE, subject=str(path), hint=hint)
+    return data
+
+
 def read_identities(path: Path, *, ask_passphrase: Callable[[], str]) -> list[Any]:
     """Return the private keys of a file of `age-keygen` or `ssh-keygen`.
 
     Raises:
         Refused: USAGE, it has none.
     """
-    data = path.read_bytes()
+    data = read_key_file(path)
     if identities := parse_identities([data]):
         return identities
     with suppress(ValueError, UnsupportedAlgorithm, pyrage.IdentityError):
@@ -72,9 +87,41 @@ def read_identities(path: Path, *, ask_passphrase: Callable[[], str]) -> list[An
 
 
 def encrypt_backup(backup: Backup, key: Sequence[Any] | str) -> bytes:
-    """Return the file's content, for recipients or a passphrase."""
-    packed = gzip.compress(msgspec.json.encode(backup), compresslevel=6, mtime=0)
+    """Return the file's content, for recipients or a passphrase.
+
+    Raises:
+        Refused: BACKUP_INCOMPLETE, a restore would refuse it for its size.
+    """
+    if len(text := msgspec.json.encode(backup)) > MAX_BYTES:
+        hint = "back up the cluster with a snapshot of etcd"
+        raise Refused(f"the objects are {_TOO_LARGE}", code=ErrorCode.BACKUP_INCOMPLETE, hint=hint)
+    packed = gzip.compress(text, compresslevel=6, mtime=0)
     return bytes(pyrage.passphrase.encrypt(packed, key) if isinstance(key, str) else pyrage.encrypt(packed, list(key)))
+
+
+def read_file(path: Path) -> bytes:
+    """Return the content of a backup. Another file is told by its first bytes and its size.
+
+    Raises:
+        Refused: BACKUP_UNREADABLE.
+    """
+    with path.open("rb") as stream:
+        needs_passphrase(start := stream.read(len(_MAGIC)), subject=str(path))
+        # A pipe has no size.
+        if os.fstat(stream.fileno()).st_size > MAX_BYTES or (data := _read_within_limit(stream, start)) is None:
+            raise _refuse(f"this is not a backup: it is {_TOO_LARGE}", str(path))
+    return data
+
+
+def _read_within_limit(stream: io.BufferedIOBase, start: bytes = b"") -> bytes | None:
+    """Read to the end, or return None once there are more than MAX_BYTES."""
+    data = io.BytesIO()
+    data.write(start)
+    while chunk := stream.read(2**20):
+        if data.tell() + len(chunk) > MAX_BYTES:
+            return None
+        data.write(chunk)
+    return data.getvalue()
 
 
 def needs_passphrase(data: bytes, *, subject: str) -> bool:
@@ -101,7 +148,8 @@ def decrypt_backup(data: bytes, key: Sequence[Any] | str, *, subject: str) -> Ba
         wrong = "the passphrase is wrong" if isinstance(key, str) else "the file is not encrypted for this key"
         raise _refuse(wrong if is_key_wrong else _DAMAGED, subject) from None
     try:
-        text = gzip.decompress(packed)
+        if (text := _read_within_limit(gzip.GzipFile(fileobj=io.BytesIO(packed)))) is None:
+            raise _refuse(f"this is not a backup: its content is {_TOO_LARGE}", subject)
         header = msgspec.json.decode(text, type=_Header)
         if header.format != FORMAT:
             message = f"gitops-ctl {header.version} wrote format {header.format}, and this release reads {FORMAT}"

@@ -1,12 +1,14 @@
 """The passphrase of a backup."""
 
 import sys
-from typing import BinaryIO
+from typing import BinaryIO, Final
 
 import click
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+
+_MAX_LINE_BYTES: Final = 2**20
 
 
 def read_passphrase(file: BinaryIO | None, *, prompt: str = "Passphrase", confirm: bool = False) -> str:
@@ -21,7 +23,7 @@ def read_passphrase(file: BinaryIO | None, *, prompt: str = "Passphrase", confir
     if file is None:
         return str(click.prompt(prompt, hide_input=True, confirmation_prompt=confirm, err=True))
     try:
-        passphrase = file.readline().decode("utf-8-sig").rstrip("\r\n")
+        passphrase = file.readline(_MAX_LINE_BYTES).decode("utf-8-sig").rstrip("\r\n")
     except UnicodeDecodeError:
         passphrase = ""
     if not passphrase:

@@ -8,7 +8,7 @@ from typing import Any, BinaryIO, Final
 
 import click
 
-from gitops_ctl.app.backup.archive import decrypt_backup, needs_passphrase, read_identities
+from gitops_ctl.app.backup.archive import decrypt_backup, needs_passphrase, read_file, read_identities
 from gitops_ctl.app.backup.model import Backup, format_name
 from gitops_ctl.app.backup.plan import has_other_content, list_notes
 from gitops_ctl.app.backup.progress import wait_until_compared
@@ -80,7 +80,7 @@ def restore(  # noqa: PLR0913 - one for each option
 
     Exit code: 0 if everything is Ready, 2 if it was restored and something waits, 1 on error.
     """
-    data = file.read_bytes()
+    data = read_file(file)
     backup = decrypt_backup(data, _choose_key(data, file, identities, passphrase_file), subject=str(file))
     request = _Request(backup, digest_bytes(data), dry_run, yes, wait_s)
     echo(*_describe_backup(request))

@@ -8,7 +8,7 @@ from typing import Any, BinaryIO
 
 import click
 
-from gitops_ctl.app.backup.archive import encrypt_backup, parse_recipients, write_file
+from gitops_ctl.app.backup.archive import encrypt_backup, parse_recipients, read_key_file, write_file
 from gitops_ctl.app.backup.collect import collect_backup
 from gitops_ctl.app.backup.model import Backup, format_name
 from gitops_ctl.app.backup.move import require_movable, stop_installation
@@ -98,7 +98,7 @@ def _choose_key(recipients: Sequence[str], files: Sequence[Path], passphrase_fil
         raise Refused("age encrypts for recipients or with a passphrase, not both", code=ErrorCode.USAGE, hint=hint)
     keys = parse_recipients(recipients, subject="--recipient")
     for path in files:
-        keys += parse_recipients(path.read_text(encoding="utf-8", errors="replace").splitlines(), subject=str(path))
+        keys += parse_recipients(read_key_file(path).decode(errors="replace").splitlines(), subject=str(path))
     if not keys:
         raise Refused("no public key is given", code=ErrorCode.USAGE, hint="create one with `age-keygen`")
     return keys

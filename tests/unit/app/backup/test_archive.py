@@ -130,3 +130,26 @@ def test_bad_arguments_are_refused_before_the_cluster_is_read(tmp_path, monkeypa
     told = capsys.readouterr().err
     assert ("GC9002" in told, str(IDENTITY) in told) == (True, False)
     assert sorted(file.name for file in tmp_path.iterdir()) == ["empty", "key"]
+
+
+@pytest.mark.parametrize("start", [b"", b"age-encryption.org/v1\n"])
+def test_a_huge_file_is_refused_without_being_read(tmp_path, capsys, start):
+    file = tmp_path / "disk.img"
+    file.write_bytes(start)
+    os.truncate(file, 2**40)
+    assert run(["restore", str(file), "--verify"]) == 1
+    assert ErrorCode.BACKUP_UNREADABLE.label in capsys.readouterr().err
+    with pytest.raises(Refused) as raised:
+        archive.read_identities(file, ask_passphrase=str)
+    assert raised.value.code is ErrorCode.USAGE
+
+
+def test_what_is_too_large_to_restore_is_neither_unpacked_nor_saved(monkeypatch):
+    large = a_backup(an_object("Secret", data={"password": "A" * 4000}))
+    data = archive.encrypt_backup(large, RECIPIENTS)
+    monkeypatch.setattr(archive, "MAX_BYTES", 2000)
+    assert len(data) < archive.MAX_BYTES
+    refuse(data)
+    with pytest.raises(Refused) as raised:
+        archive.encrypt_backup(large, RECIPIENTS)
+    assert raised.value.code is ErrorCode.BACKUP_INCOMPLETE
