@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Final, TypeVar
 
 from gitops_ctl.cli.check_target import CheckScope
+from gitops_ctl.cli.nac.kept_types import check_kept_types
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key, digest_file
 from gitops_ctl.documents.check.file_report import ProblemRow, decode_problem, encode_problem
 from gitops_ctl.documents.check.repository import CheckReport
@@ -108,13 +109,14 @@ def check_raw_data(target: CheckScope, report: CheckReport, *, use_cache: bool) 
         stored = _check_projects(target.root, key, data_files, config_files, is_managed=is_managed)
         if cache:
             cache.save(stored)
-    return [
+    problems = [
         decode_problem(file, row)
         for files, rows in stored.projects
         if any(map(target.shows, (*files, *(file for file, _ in rows))))
         or any(not (target.root / file).exists() for file in target.shown_files)
         for file, row in rows
     ]
+    return [*problems, *check_kept_types(target.root, list(filter(target.shows, config_files)))]
 
 
 def _check_projects(

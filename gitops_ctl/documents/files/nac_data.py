@@ -37,6 +37,8 @@ _PRODUCT: Final = re.compile(
     re.MULTILINE,
 )
 _TEMPLATE_FILE: Final = re.compile(rb"""\bfile["']?[ \t]*:[ \t]*["']?(?:\.\.?/)*([^\s"',}]+\.(?:ya?ml|json))\b""")
+_DOCUMENT_START: Final = re.compile(rb"^(---(?=\s))", re.MULTILINE)
+_FIRST_CONTENT: Final = re.compile(rb"^(?!---|%)( *+)[^\s#]", re.MULTILINE)
 _BOM: Final = b"\xef\xbb\xbf"
 
 
@@ -46,9 +48,12 @@ def is_data_file(path: str, content: bytes) -> bool:
     has_word = any(word in content for word in _WORDS)
     if not path.endswith(_DATA_SUFFIXES) and (not has_word or path.endswith(".json")):
         return False
-    return not _is_manifest(content) and (
-        path.endswith(_DATA_SUFFIXES) or _PRODUCT.search(content.removeprefix(_BOM).replace(b"\r", b"\n")) is not None
-    )
+    if _is_manifest(content):
+        return False
+    if path.endswith(_DATA_SUFFIXES):
+        return True
+    content = _remove_indent(content)
+    return not _is_manifest(content) and _PRODUCT.search(content) is not None
 
 
 def is_terraform_file(path: str, content: bytes) -> bool:
@@ -90,6 +95,15 @@ def _is_manifest(content: bytes) -> bool:
         return True  # not text: assume a manifest, so that the loader reports the encoding
     has_word = b"apiVersion" in content or b"kind" in content
     return has_word and _MANIFEST.search(content.removeprefix(_BOM)) is not None
+
+
+def _remove_indent(content: bytes) -> bytes:
+    """Return the text with LF line ends, and with the top-level keys of each document at the start of their lines."""
+    documents = _DOCUMENT_START.split(content.removeprefix(_BOM).replace(b"\r", b"\n"))
+    for number, document in enumerate(documents):
+        if (first := _FIRST_CONTENT.search(document)) and first[1]:
+            documents[number] = (b"\n" + document).replace(b"\n" + first[1], b"\n")
+    return b"".join(documents)
 
 
 def is_cabling(document: ObjectId) -> bool:

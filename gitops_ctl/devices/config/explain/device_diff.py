@@ -13,8 +13,10 @@ from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_devic
 from gitops_ctl.devices.yang.data.diff import DataChange, DataDiff, chain_changes, diff_data, fold_entries
 from gitops_ctl.devices.yang.data.tree import build_data_tree
 from gitops_ctl.devices.yang.plan.changes import diff_trees
+from gitops_ctl.devices.yang.plan.kept_secrets import list_ignored_types
 from gitops_ctl.devices.yang.plan.model import Change
 from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.tables.data import MappingDiagnostic
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.devices.yang.tree import DesiredConfig
 from gitops_ctl.documents.pointer import format_pointer
@@ -114,9 +116,22 @@ def compare_specs(old: DeviceSpec | None, new: DeviceSpec | None) -> DeviceDiff:
         trees = _render_both(old, new)
     except Refused as error:
         return replace(diff, error=error.message)
-    if trees is None or not (changes := diff_trees(*trees)):
+    if trees is None:
+        return diff
+    ignored = {found.pointer: f"{found.message}; {found.hint}" for found in list_ignored_types(*trees)}
+    diff = replace(diff, notes=(*diff.notes, *dict.fromkeys(ignored.values())))
+    if not (changes := tuple(change for change in diff_trees(*trees) if change.pointer not in ignored)):
         return diff
     return replace(diff, changes=changes, data=_describe_data(old, new, changes, diff_trees(*reversed(trees))))
+
+
+def find_ignored_types(old: DeviceSpec, new: DeviceSpec) -> list[MappingDiagnostic]:
+    """Return a warning for each encryption type that has changed beside `(on device)`. Invalid data has none."""
+    try:
+        trees = _render_both(old, new)
+    except Refused:
+        return []  # the check of the document reports it
+    return list(list_ignored_types(*trees)) if trees else []
 
 
 def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], undone: Sequence[Change]) -> DataDiff:

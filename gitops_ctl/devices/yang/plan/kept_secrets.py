@@ -1,9 +1,27 @@
 """Secrets that the data leaves as the device has them. No I/O."""
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from gitops_ctl.devices.yang.plan.overlay import TreeOverlay, find_node, find_trail
+from gitops_ctl.devices.yang.tables.data import MappingDiagnostic, describe_pointer
 from gitops_ctl.devices.yang.tree import AssumedNode, ConfigNode, DesiredConfig
+from gitops_ctl.documents.nac.model import KEPT_SECRET
+
+
+def list_ignored_types(old: DesiredConfig, new: DesiredConfig) -> Iterator[MappingDiagnostic]:
+    """Yield a warning for each encryption type that has changed beside a secret that stays on the device."""
+    parents = {tuple(node.node_id for node in cursor): cursor[-2] for cursor in old.secret_leaves if cursor[-1].kept}
+    for cursor in new.secret_leaves:
+        if not cursor[-1].kept or (before := parents.get(tuple(node.node_id for node in cursor))) is None:
+            continue
+        for node_id, leaf in cursor[-2].children.items():
+            was = before.children.get(node_id)
+            if leaf.kept and not leaf.secret and (was is None or was.value != leaf.value):
+                secret = describe_pointer(cursor[-1].pointer)
+                message = f"the new {describe_pointer(leaf.pointer)} is not sent, because {secret} is {KEPT_SECRET}"
+                hint = f"to change the type, replace {KEPT_SECRET} with !env KEY, and store a value of that type"
+                yield MappingDiagnostic(leaf.pointer, message, hint, "warning")
 
 
 def fill_kept_secrets(desired: DesiredConfig, observed: ConfigNode) -> tuple[DesiredConfig, tuple[str, ...]]:
