@@ -24,6 +24,7 @@ from gitops_ctl.devices.access.lab_clients import LabGnoiClient, LabNetconfClien
 from gitops_ctl.devices.access.netconf.client import MAX_SESSIONS, NetconfClient
 from gitops_ctl.devices.access.shell import SshShell
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
+from gitops_ctl.devices.config.worker.known_secrets import KnownSecretFiles
 from gitops_ctl.devices.config.worker.mask_key import MaskKeyCopy, MaskKeyFile, fetch_shared_key
 from gitops_ctl.devices.config.worker.step_files import StepFiles
 from gitops_ctl.devices.config.worker.undo import UndoFiles
@@ -156,7 +157,11 @@ def _build_history(settings: DeviceWorkerSettings, reader: SecretReader) -> Hist
         push = remote.HistoryRemote(store, parse_url(settings.history, allow_file=True), reader).push
     netconf = _build_netconf_client(settings, settings.history_sessions)
     return HistoryDependencies(
-        append=store.append, push=push, netconf=netconf, max_subscriptions=settings.history_sessions
+        append=store.append,
+        purge=store.purge_replaced,
+        push=push,
+        netconf=netconf,
+        max_subscriptions=settings.history_sessions,
     )
 
 
@@ -183,6 +188,7 @@ class NetworkPlane:
             events=EventRecorder(deps.client, instance=deps.identity.pod_name, controller=_CONTROLLER),
             steps=StepFiles(volume / "steps"),
             undo_files=UndoFiles(volume / "undo"),
+            known_secrets=KnownSecretFiles(volume / "known-secrets"),
             load_mask_key=key.load,
             copy_mask_key=self._key_copy.update if deps.share.number == 1 else fetch_key,
             observe_write=metrics.observe_config_write,

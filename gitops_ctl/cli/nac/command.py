@@ -12,6 +12,7 @@ SUBCOMMANDS: Final = (
     "explain",
     "history",
     "import",
+    "mask-history",
     "render",
     "resolve",
     "restore",
@@ -28,7 +29,8 @@ class NacGroup(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in SUBCOMMANDS:
             return None
-        command: click.Command = importlib.import_module(f"gitops_ctl.cli.nac.{cmd_name}_command").command
+        module = importlib.import_module(f"gitops_ctl.cli.nac.{cmd_name.replace('-', '_')}_command")
+        command: click.Command = module.command
         return command
 
 

@@ -95,6 +95,13 @@ def list_locations(directory: Path, kubeconfig: Path | None = None) -> list[str]
     return sorted(map(str, system.devices.glob(f"*/worker-network/journal/{DIRECTORY_NAME}")))
 
 
+def require_locations(given: str, directory: Path, kubeconfig: Path | None = None) -> list[str]:
+    """Return the location that the user gave, or else the result of `list_locations`; raises NotFound."""
+    if not (locations := [given] if given else list_locations(directory, kubeconfig)):
+        raise NotFound("no configuration history is known here", hint=_SETUP_HINT)
+    return locations
+
+
 @contextmanager
 def open_history(
     device: str, *, location: str, namespace: str, directory: Path, git: Callable[..., str] = run_git
@@ -105,12 +112,10 @@ def open_history(
         NotFound: there is no history, or none of this device.
         Refused: USAGE, the fetch failed, or several namespaces have the device.
     """
-    name, locations = build_object_name(device), [location] if location else list_locations(directory)
-    if not locations:
-        raise NotFound("no configuration history is known here", hint=_SETUP_HINT)
+    name, locations = build_object_name(device), require_locations(location, directory)
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as temporary:
         wanted = NamespacedName(build_object_name(namespace) or "*", name)
-        repositories = [_open_location(item, wanted, Path(temporary), git) for item in locations] if name else []
+        repositories = [open_location(item, wanted, Path(temporary), git) for item in locations] if name else []
         found = {space: repository for repository in repositories for space in repository.list_namespaces(name)}
         recorded = read_checkout_cluster(directory)
         if len(found) > 1 and not namespace and recorded and recorded.namespace in found:
@@ -126,10 +131,11 @@ def open_history(
         yield DeviceHistory(repository, key, repository.list_entries(key))
 
 
-def _open_location(location: str, device: NamespacedName, scratch: Path, git: Callable[..., str]) -> HistoryRepository:
+def open_location(location: str, device: NamespacedName, scratch: Path, git: Callable[..., str]) -> HistoryRepository:
+    """Open a directory, or fetch from a URL into `scratch`. The namespace may be `*`; with no name, all is fetched."""
     if os.path.isdir(location):
         return HistoryRepository(Path(location))
-    ref = f"refs/heads/{format_branch(device)}"
+    ref = f"refs/heads/{format_branch(device)}".removesuffix("/")
     # A pattern, because Git takes a missing branch for a failure.
     pattern = ref if "*" in ref else f"{ref}*"
     git("init", "--quiet", "--bare", directory=scratch)

@@ -3,6 +3,7 @@
 import os
 import sys
 import tempfile
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, Final
 
@@ -11,16 +12,20 @@ from click.core import ParameterSource
 from lxml import etree
 
 from gitops_ctl.cli.checkout_cluster import require_no_rehearsal
-from gitops_ctl.cli.connection import cluster_options, run_async
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.nac.render_command import override_profile, platform_option, release_option
+from gitops_ctl.cli.nac.secret_sources import fetch_origins, load_checkout_places
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.core.errors import BlockedError, Forbidden, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.unreadable_text import decode_xml
 from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
+from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.drivers.importing import DeviceRead, detect_driver, load_importer
 from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage
+from gitops_ctl.devices.yang.plan.changes import hide_referenced_keys
+from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.data import describe_pointer
 from gitops_ctl.devices.yang.tables.importer import ImportResult
 from gitops_ctl.documents.nac.device import build_object_name
@@ -66,7 +71,7 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
     It may run IOS-XE or IOS-XR. Address, host key and credentials come from the CiscoDevice in --namespace, or from --address and its options. The
     password, or the passphrase of the key, is taken from GITOPS_CTL_DEVICE_PASSWORD, and that of a jump host from
     GITOPS_CTL_JUMP_PASSWORD; a terminal is asked for a password. Secrets are not copied and stay as the device has
-    them. What no table covers is listed.
+    them. What no table covers is listed, and so is a key that the data fills from a Secret.
     """
     if not build_object_name(device) or not device.isprintable():
         raise click.BadParameter(
@@ -76,10 +81,9 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
         hint = "name another file, or add --force"
         raise Refused("the file exists", code=ErrorCode.USAGE, subject=str(file), hint=hint)
     read = _read_source(device, source)
-    importer, profile = load_importer(read.driver), override_profile(read.profile, release, source["platform"])
-    imported = import_resolvable(importer.parse(read.running, profile), profile, env_secrets=source["env_secrets"])
+    profile = override_profile(read.profile, release, source["platform"])
+    imported, coverage = _import(read, profile, _find_origins(device, source), env_secrets=source["env_secrets"])
     text, keys = format_raw_data(device, imported, profile), name_secret_keys(device, imported)
-    coverage = importer.measure_coverage(read.running, imported.unmapped, profile)
     if file is not None:
         _write_file(file, text)
     if output is not None:
@@ -104,6 +108,39 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
         f"Imported {coverage} of {device}{f' into {file}' if file else ''}.",
         err=True,
     )
+
+
+def _find_origins(device: str, source: dict[str, Any]) -> SecretOrigins:
+    """Return what the checkout says of the device's Secrets, and the cluster too if the device is read through it."""
+    name, target = build_object_name(device), source["target"]
+    origins = SecretOrigins()
+    if not (source["from_xml"] or source["address"]):
+        origins = run_async(_fetch_origins(name, target))
+    return origins.extend((), load_checkout_places(Path(), name))
+
+
+async def _fetch_origins(device: str, target: ClusterTarget) -> SecretOrigins:
+    async with connect(target) as client:
+        try:
+            origins, _ = await fetch_origins(client, target.namespace, device)
+        except (Forbidden, NotFound) as error:
+            echo(f"warning: the keys that come from Secrets are not known: {error.message}", err=True)
+            origins = {}
+    return origins.get(device, SecretOrigins())
+
+
+def _import(
+    read: DeviceRead, profile: DeviceProfile, origins: SecretOrigins, *, env_secrets: bool
+) -> tuple[ImportResult, ImportCoverage]:
+    """Convert a read into data. Keys with the value of a Secret are left out, and their names do not show it."""
+    importer = load_importer(read.driver)
+    mask = origins.build_mask(b"", read.running, read.driver, profile) if origins.places else None
+    imported = import_resolvable(importer.parse(read.running, profile), profile, env_secrets=env_secrets, mask=mask)
+    if mask is not None and read.running is not None:
+        imported = replace(imported, unmapped=tuple(hide_referenced_keys(path, mask) for path in imported.unmapped))
+        for element in read.running.iter("*"):
+            element.text = element.text and mask.redact_referenced(element.text)
+    return imported, importer.measure_coverage(read.running, imported.unmapped, profile)
 
 
 def _read_source(device: str, source: dict[str, Any]) -> DeviceRead:

@@ -3,15 +3,39 @@
 import base64
 import hmac
 import re
+from collections.abc import Iterable
 from collections.abc import Set as AbstractSet
+from typing import Final
 
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESSIV
 
+from gitops_ctl.core.redact import REDACTED
+
+MIN_SUBSTRING_LENGTH: Final = 6
+"""A shorter secret would match inside other words by chance."""
+_MASKED: Final = re.compile("masked-[0-9a-f]{12}")
+_NO_SECRETS: Final = frozenset(("", "true", "false"))
+
 
 def has_masked(text: str) -> bool:
     """Return True if a text contains a result of `SecretMask.format_masked`."""
-    return re.search("masked-[0-9a-f]{12}", text) is not None
+    return _MASKED.search(text) is not None
+
+
+def is_masked(text: str) -> bool:
+    """Return True if a text is a result of `SecretMask.format_masked`, and nothing else."""
+    return _MASKED.fullmatch(text) is not None
+
+
+def compile_search(values: Iterable[str]) -> re.Pattern[str]:
+    """Return a pattern for each line of these secrets: a long one anywhere, and a short one as a word of its own."""
+    lines = {line.strip() for value in values for line in value.splitlines()} - _NO_SECRETS
+    forms = [
+        re.escape(line) if len(line) >= MIN_SUBSTRING_LENGTH else rf"(?<![\w./:-]){re.escape(line)}(?![\w/:-])"
+        for line in sorted(lines, key=len, reverse=True)
+    ]
+    return re.compile("|".join(forms) or "(?!)")
 
 
 class SecretMask:
@@ -20,6 +44,9 @@ class SecretMask:
     def __init__(self, key: bytes) -> None:
         self._key = key
         self._values: set[str] = set()
+        self._referenced: set[str] = set()
+        self._search: re.Pattern[str] | None = None
+        self._placed: set[str] = set()
 
     @property
     def values(self) -> AbstractSet[str]:
@@ -29,6 +56,25 @@ class SecretMask:
     def remember(self, value: str) -> None:
         if value:
             self._values.add(value)
+
+    def add_referenced(self, values: Iterable[str]) -> None:
+        """Learn values that come or came from Secrets. They are secret in any key, however short they are."""
+        self._referenced.update(filter(None, values))
+        self._values |= self._referenced
+        self._search = compile_search(self._referenced) if self._referenced else None
+
+    def add_placed(self, values: Iterable[str]) -> None:
+        """Learn what a device has in place of such values. It can be ordinary text, so only an equal value is hidden."""
+        self._placed |= {value.strip() for value in values} - _NO_SECRETS
+
+    def has_referenced(self, text: str) -> bool:
+        """Return True if a text has a value that `add_referenced` or `add_placed` was given."""
+        return text.strip() in self._placed or (self._search is not None and self._search.search(text) is not None)
+
+    def redact_referenced(self, text: str) -> str:
+        """Return a text without the values that `add_referenced` or `add_placed` was given."""
+        text = self._search.sub(REDACTED, text) if self._search else text
+        return compile_search(self._placed).sub(REDACTED, text) if self._placed else text
 
     def fingerprint(self, value: str) -> str:
         return hmac.digest(self._key, value.encode(), "sha256")[:12].hex()

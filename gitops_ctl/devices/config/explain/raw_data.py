@@ -1,7 +1,7 @@
 """Turns the configuration of a device into a raw data file."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
@@ -10,6 +10,7 @@ from gitops_ctl.core.unreadable_text import is_unreadable
 from gitops_ctl.devices.config.validation.configuration import find_unresolved_values, is_unresolved
 from gitops_ctl.devices.config.validation.products import find_module_defaults
 from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.secret_mask import SecretMask
 from gitops_ctl.devices.yang.tables.engine import render_configuration
 from gitops_ctl.devices.yang.tables.importer import ImportResult, import_configuration
 from gitops_ctl.devices.yang.tree import ConfigNode
@@ -27,13 +28,16 @@ class _EnvTag:
         return f"!env {self.key}"
 
 
-def import_resolvable(observed: ConfigNode, profile: DeviceProfile, *, env_secrets: bool = False) -> ImportResult:
+def import_resolvable(
+    observed: ConfigNode, profile: DeviceProfile, *, env_secrets: bool = False, mask: SecretMask | None = None
+) -> ImportResult:
     """Import a tree. Nodes with text that is unreadable, or not for a resolved file, are removed and listed as unmapped.
 
     Secrets stay on the device, and so do the entries that a secret names. With `env_secrets`, both get placeholders.
+    Other keys in which `mask` finds the value of a Secret are removed too.
     """
     named = () if env_secrets else tuple(_remove_secret_entries(observed, ""))
-    imported = _import_readable(observed, profile)
+    imported = _import_readable(observed, profile, mask)
     _declare_unset_flags(imported.configuration, find_module_defaults(profile.dialect.data_key))
     if env_secrets:
         return imported
@@ -68,32 +72,37 @@ def _keep_secrets(value: Any, pointer: str, secrets: frozenset[str]) -> Any:
     return KEPT_SECRET if pointer in secrets else value
 
 
-def _import_readable(observed: ConfigNode, profile: DeviceProfile) -> ImportResult:
+def _import_readable(observed: ConfigNode, profile: DeviceProfile, mask: SecretMask | None) -> ImportResult:
+    def is_left_out(text: str) -> bool:
+        return is_unresolved(text) or is_unreadable(text) or (mask is not None and mask.has_referenced(text))
+
     imported = import_configuration(observed, profile)
-    if not any(find_unresolved_values(imported.configuration)) and not is_unreadable(str(imported.configuration)):
+    if not (mask or any(find_unresolved_values(imported.configuration)) or is_unreadable(str(imported.configuration))):
         return imported
     # Only the desired tree knows which entries are replaced as a whole, and so must be left out as a whole.
     configuration = import_configuration(observed, profile, keep_secrets=True).configuration
-    removed = tuple(_remove_unresolved(observed, render_configuration(configuration, profile), ""))
+    removed = tuple(_remove_nodes(observed, render_configuration(configuration, profile), "", is_left_out))
     imported = import_configuration(observed, profile)
     return replace(imported, unmapped=(*imported.unmapped, *removed))
 
 
-def _remove_unresolved(observed: ConfigNode, desired: ConfigNode, path: str) -> Iterator[str]:
+def _remove_nodes(
+    observed: ConfigNode, desired: ConfigNode, path: str, is_left_out: Callable[[str], bool]
+) -> Iterator[str]:
     for node_id in [node_id for node_id in desired.children if node_id in observed.children]:
         child = desired.children[node_id]
         below = f"{path}/{child.format_step()}"
-        if _holds_unresolved(child, deep=child.atomic):
+        if _holds_text(child, is_left_out, deep=child.atomic):
             del observed.children[node_id]
             yield below
         else:
-            yield from _remove_unresolved(observed.children[node_id], child, below)
+            yield from _remove_nodes(observed.children[node_id], child, below, is_left_out)
 
 
-def _holds_unresolved(node: ConfigNode, *, deep: bool) -> bool:
-    if not node.secret and any(is_unresolved(text) or is_unreadable(text) for text in (node.value, *node.keys)):
+def _holds_text(node: ConfigNode, matches: Callable[[str], bool], *, deep: bool) -> bool:
+    if not node.secret and any(map(matches, (node.value, *node.keys))):
         return True
-    return deep and any(_holds_unresolved(child, deep=True) for child in node.children.values())
+    return deep and any(_holds_text(child, matches, deep=True) for child in node.children.values())
 
 
 def name_secret_keys(device: str, imported: ImportResult) -> dict[str, str]:

@@ -5,9 +5,12 @@ merge. The prefix keeps the branches apart from any that holds the desired state
 """
 
 import errno
+import os
 import shutil
+import tempfile
 import threading
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
@@ -18,12 +21,13 @@ from pygit2.enums import FileMode, RepositoryOpenFlag
 
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.repository.clones.layout import lock_repository, prepare_repository
+from gitops_ctl.core.repository.clones.layout import LOCK_FILE, PACKS_FILE, lock_repository, prepare_repository
 from gitops_ctl.devices.config.history.model import FIRST_READ, HistoryEntry, StateOrigin, format_message, parse_message
 
 DIRECTORY_NAME: Final = "history.git"
 FILE_NAME: Final = "running-config.xml"
 BRANCH_PREFIX: Final = "history/"
+_REPLACED_FILE: Final = "has-replaced-entries"
 MIN_FREE_BYTES: Final = 128 * 2**20
 """The history shares its volume with the claim journal, which must never run out of space."""
 
@@ -41,35 +45,99 @@ class HistoryRepository:
         self._lock = threading.Lock()
         self._is_prepared = False
 
-    def append(self, device: NamespacedName, content: bytes, origin: StateOrigin, at: datetime) -> HistoryEntry | None:
-        """Add an entry, unless the last one has this content."""
+    @property
+    def is_of_worker(self) -> bool:
+        """True for the repository on a worker's volume, and False for a server's or a clone."""
+        return os.path.exists(self.path / LOCK_FILE)
+
+    def append(
+        self,
+        device: NamespacedName,
+        content: bytes,
+        origin: StateOrigin,
+        at: datetime,
+        mask_again: Callable[[bytes], bytes] = bytes,
+    ) -> HistoryEntry | None:
+        """Add an entry, unless the last one has this content.
+
+        `mask_again` masks stored content as `content` was. A value that has become a secret is no change of the device.
+        """
         with self._open_to_write() as repository:
             tip = _find_tip(repository, device)
-            if tip is not None and tip.tree[FILE_NAME].id == pygit2.hash(content):
+            if tip is not None and ((last := _read_content(tip)) == content or mask_again(last) == content):
                 return None
             if shutil.disk_usage(self.path).free < MIN_FREE_BYTES:
                 raise OSError(errno.ENOSPC, f"less than {MIN_FREE_BYTES // 2**20} MiB are free on its volume")
-            builder = repository.TreeBuilder()
-            builder.insert(FILE_NAME, repository.create_blob(content), FileMode.BLOB)
+            tree = _write_tree(repository, content)
             author = pygit2.Signature("gitops-ctl", "history@gitops-ctl.invalid", int(at.timestamp()), 0)
             message, parents = format_message(device.name, origin, is_first=tip is None), [tip.id] if tip else []
-            commit = repository.create_commit(_format_ref(device), author, author, message, builder.write(), parents)
+            commit = repository.create_commit(_format_ref(device), author, author, message, tree, parents)
             return _read_entry(repository[commit].peel(pygit2.Commit))
 
     def continue_from(self, device: NamespacedName, base: str) -> str:
-        """Move the entries that `base` lacks onto it, and return the new tip. `base` is the tip of the remote."""
+        """Move the entries that `base` lacks onto it, and return the new tip. `base` is the tip of the remote.
+
+        If the remote was rewritten, its entries take the place of the own ones, whose secrets must not come back.
+        """
         with self._open_to_write() as repository:
             head, tip = repository[base].peel(pygit2.Commit), _find_tip(repository, device)
-            shared = {commit.id for commit in _walk(head)}
-            own = [commit for commit in _walk(tip) if commit.id not in shared]
+            theirs, ours = ({commit.id: commit for commit in _walk(start)} for start in (head, tip))
+            own = [commit for commit in ours.values() if commit.id not in theirs]
             if own and own[-1].parent_ids == [head.id]:
                 return str(own[0].id)
+            # A rewrite keeps the time and the message of each entry.
+            rewritten = Counter(_identify(commit) for commit in theirs.values() if commit.id not in ours)
+            while own and rewritten[_identify(own[-1])]:
+                rewritten[_identify(own.pop())] -= 1
+                (self.path / _REPLACED_FILE).touch()
             for commit in (commit for commit in reversed(own) if commit.tree_id != head.tree_id):
                 author, message = commit.author, commit.message
                 created = repository.create_commit(None, author, author, message, commit.tree_id, [head.id])
                 head = repository[created].peel(pygit2.Commit)
             repository.references.create(_format_ref(device), head.id, force=True)
             return str(head.id)
+
+    def replace_contents(self, device: NamespacedName, contents: Mapping[str, bytes]) -> None:
+        """Give the entries with these ids another content. They and all later entries get new ids."""
+        with self._open_to_write() as repository:
+            (self.path / _REPLACED_FILE).touch()
+            parents: list[pygit2.Oid] = []
+            for commit in reversed(list(_walk(_find_tip(repository, device)))):
+                content = contents.get(str(commit.id))
+                tree = commit.tree_id if content is None else _write_tree(repository, content)
+                parents = [repository.create_commit(None, commit.author, commit.author, commit.message, tree, parents)]
+            repository.references.create(_format_ref(device), parents[0], force=True)
+
+    def purge_replaced(self) -> None:
+        """Delete replaced entries from the disk, by packing what the branches have and removing all other objects."""
+        if not (self.path / _REPLACED_FILE).exists():
+            return
+        with self._open_to_write() as repository:
+            objects, packer = self.path / "objects", pygit2.PackBuilder(repository)
+            for name in list(repository.references):
+                if not name.startswith("refs/heads/"):
+                    repository.references.delete(name)  # of a fetch
+                    continue
+                for commit in _walk(repository.references[name].peel(pygit2.Commit)):
+                    packer.add_recur(commit.id)
+            stale = {*objects.glob("??/*"), *objects.glob("pack/*")}
+            with tempfile.TemporaryDirectory(dir=objects) as staging:
+                packer.write(Path(staging))
+                # The index comes last, because it makes the pack visible.
+                for file in sorted(Path(staging).iterdir(), key=lambda file: file.suffix == ".idx"):
+                    with file.open("rb") as written:
+                        os.fsync(written.fileno())
+                    stale.discard(file.replace(objects / "pack" / file.name))
+            for file in (self.path / PACKS_FILE, *stale, self.path / _REPLACED_FILE):
+                file.unlink(missing_ok=True)
+
+    def list_devices(self) -> list[NamespacedName]:
+        with self._open() as repository:
+            prefix = f"refs/heads/{BRANCH_PREFIX}"
+            names = (ref.removeprefix(prefix) for ref in repository.references if ref.startswith(prefix))
+            return sorted(
+                NamespacedName(*name.replace("_lock", ".lock").split("/")) for name in names if name.count("/") == 1
+            )
 
     def has_commit(self, commit: str) -> bool:
         with self._open() as repository:
@@ -92,7 +160,7 @@ class HistoryRepository:
 
     def read_content(self, entry: HistoryEntry) -> bytes:
         with self._open() as repository:
-            return repository[entry.id].peel(pygit2.Commit).tree[FILE_NAME].peel(pygit2.Blob).data
+            return _read_content(repository[entry.id].peel(pygit2.Commit))
 
     @contextmanager
     def _open(self) -> Iterator[pygit2.Repository]:
@@ -109,7 +177,8 @@ class HistoryRepository:
             if not self._is_prepared:
                 self._prepare()
                 self._is_prepared = True
-            with self._open() as repository:
+            # A rewrite is another process.
+            with self._report_errors(), lock_repository(self.path), self._open() as repository:
                 yield repository
 
     def _prepare(self) -> None:
@@ -145,6 +214,20 @@ def _walk(commit: pygit2.Commit | None) -> Iterator[pygit2.Commit]:
     while commit is not None:
         yield commit
         commit = commit.parents[0] if commit.parent_ids else None
+
+
+def _write_tree(repository: pygit2.Repository, content: bytes) -> pygit2.Oid:
+    builder = repository.TreeBuilder()
+    builder.insert(FILE_NAME, repository.create_blob(content), FileMode.BLOB)
+    return builder.write()
+
+
+def _read_content(commit: pygit2.Commit) -> bytes:
+    return commit.tree[FILE_NAME].peel(pygit2.Blob).data
+
+
+def _identify(commit: pygit2.Commit) -> tuple[int, str]:
+    return commit.author.time, commit.message
 
 
 def _read_entry(commit: pygit2.Commit) -> HistoryEntry:

@@ -1,7 +1,7 @@
 """Clients and callbacks of the configuration worker."""
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Protocol
@@ -9,6 +9,7 @@ from typing import Protocol
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.config.history.model import HistoryEntry, StateOrigin
+from gitops_ctl.devices.config.worker.known_secrets import KnownSecretFiles
 from gitops_ctl.devices.config.worker.model import ConfigBlocked
 from gitops_ctl.devices.config.worker.step_files import StepFiles
 from gitops_ctl.devices.config.worker.undo import UndoFiles
@@ -40,14 +41,16 @@ class HistoryDependencies:
 
     Attributes:
         append: see `HistoryRepository.append`.
+        purge: see `HistoryRepository.purge_replaced`.
         push: sends a device's entries to the remote, if there is one.
         netconf: for the subscriptions, so that they never take the sessions of reads and writes.
     """
 
-    append: Callable[[NamespacedName, bytes, StateOrigin, datetime], HistoryEntry | None]
+    append: Callable[[NamespacedName, bytes, StateOrigin, datetime, Callable[[bytes], bytes]], HistoryEntry | None]
     push: Callable[[NamespacedName], Awaitable[None]] | None
     netconf: NetconfClient
     max_subscriptions: int
+    purge: Callable[[], None] | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -65,6 +68,7 @@ class ConfigWorkerDependencies:
     events: EventRecorder
     steps: StepFiles
     undo_files: UndoFiles
+    known_secrets: KnownSecretFiles
     load_mask_key: Callable[[], bytes]
     observe_write: Callable[[str, str, float], None] = lambda _trigger, _result, _seconds: None
     copy_mask_key: Callable[[], Awaitable[None]] | None = None
@@ -83,3 +87,7 @@ class ConfigWorkerDependencies:
             return await asyncio.to_thread(self.load_mask_key)
         except OSError as error:
             raise ConfigBlocked("VolumeUnusable", f"the worker cannot keep its key on its volume: {error}") from None
+
+    async def remember_secrets(self, device: str, values: Iterable[str]) -> list[str]:
+        """Note the values that a device takes from Secrets, and return them with its former ones; raises ConfigBlocked."""
+        return await asyncio.to_thread(self.known_secrets.update, device, values, key=await self.fetch_mask_key())

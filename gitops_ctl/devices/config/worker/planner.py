@@ -2,9 +2,9 @@
 
 import asyncio
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from concurrent.futures import Executor
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
 import msgspec
@@ -43,6 +43,7 @@ from gitops_ctl.devices.config.worker.undo import UndoRecord, UndoSteps
 from gitops_ctl.devices.config.worker.unverified import is_accepted
 from gitops_ctl.devices.drivers.base import ManagementPath
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
+from gitops_ctl.devices.yang.plan.changes import hide_referenced, hide_referenced_keys
 from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
 from gitops_ctl.devices.yang.plan.model import Change, Plan
 from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership, release_keys
@@ -110,6 +111,7 @@ class ConfigPlanner:
         mask_key: bytes,
         executor: Executor,
         memo: PlanMemo | None = None,
+        known_secrets: Iterable[str] = (),
     ) -> None:
         self._store = store
         self._secrets = secrets.values
@@ -127,8 +129,7 @@ class ConfigPlanner:
         self.secrets_state = (self.secrets_version, secrets.unread)
         spec = (store.uid, store.generation, store.inline, self.secrets_version, sorted(secrets.unread))
         self._spec_digest = digest_bytes(msgspec.json.encode(spec))
-        for value in secrets.values.values():
-            self.mask.remember(value)
+        self.mask.add_referenced((*secrets.values.values(), *known_secrets))
 
     async def render(self, profile: DeviceProfile) -> Payload:
         """Render the configuration for a release and platform, and return the filter that reads all that matters.
@@ -180,6 +181,20 @@ class ConfigPlanner:
         unverified = tuple(item for item in plan.unverified if not is_accepted(item, store.spec.accept_unverified))
         plan_digest = digest([store.uid, store.generation, plan.digest, blocks])
         return Comparison(observation, plan, changes, cli, plan_digest, unverified)
+
+    def hide_secrets(self, comparison: Comparison) -> Comparison:
+        """Return a comparison for status, without the values of Secrets that the device has in other keys."""
+
+        def hide(changes: Iterable[Change]) -> tuple[Change, ...]:
+            return tuple(hide_referenced(change, self.mask) for change in changes)
+
+        plan = msgspec.structs.replace(
+            comparison.plan,
+            retained=tuple(hide_referenced_keys(path, self.mask) for path in comparison.plan.retained),
+            rewritten=hide(comparison.plan.rewritten),
+            resends=[(cause, hide_referenced(change, self.mask)) for cause, change in comparison.plan.resends],
+        )
+        return replace(comparison, plan=plan, changes=hide(comparison.changes), unverified=hide(comparison.unverified))
 
     def may_risk_access(self, comparison: Comparison) -> bool:
         """Return True if the management path decides whether the change needs a consent."""

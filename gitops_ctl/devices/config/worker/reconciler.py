@@ -374,7 +374,7 @@ class _Reconcile:
 
     async def _record_check(self, planner: ConfigPlanner, check: _CheckResult) -> None:
         store, now = self._store, self._worker.clock.wall()
-        comparison, decision = check.comparison, check.decision
+        comparison, decision = planner.hide_secrets(check.comparison), check.decision
         retained = comparison.plan.retained[:MAX_RETAINED_ENTRIES]
         observed = {
             "plan": check.plan,
@@ -430,6 +430,7 @@ class _Reconcile:
             mask_key=await self._deps.fetch_mask_key(),
             executor=self._executor,
             memo=memo,
+            known_secrets=await self._deps.remember_secrets(self._device_key.name, secrets.values.values()),
         )
 
     async def _build_record(

@@ -6,7 +6,7 @@ write, which would otherwise erase a change by hand, and one after it. A failure
 """
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from contextlib import AsyncExitStack
 from dataclasses import dataclass, field
 from functools import partial
@@ -22,11 +22,11 @@ from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.history.model import HistoryEntry, StateOrigin, clean_text
+from gitops_ctl.devices.config.secret_origins import SecretOrigins
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies, HistoryDependencies
 from gitops_ctl.devices.config.worker.device_access import DeviceAccess, access_device
 from gitops_ctl.devices.config.worker.model import LOGIN_RETRY_S, ConfigBlocked, WriteRecord
 from gitops_ctl.devices.drivers.base import ChangeSession
-from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 log = structlog.get_logger(__name__)
 
@@ -70,8 +70,14 @@ class HistoryRecorder:
     """Follows the devices that it is told to. `on_change` is called after a change that the worker did not make."""
 
     def __init__(
-        self, deps: ConfigWorkerDependencies, history: HistoryDependencies, *, on_change: Callable[[str], None]
+        self,
+        deps: ConfigWorkerDependencies,
+        history: HistoryDependencies,
+        *,
+        on_change: Callable[[str], None],
+        fetch_origins: Callable[[str], Awaitable[SecretOrigins]],
     ) -> None:
+        self._fetch_origins = fetch_origins
         self._deps, self._history, self._on_change = deps, history, on_change
         self._worker = deps.worker
         self._devices: dict[str, _FollowedDevice] = {}
@@ -196,11 +202,15 @@ class HistoryRecorder:
     async def _store(
         self, device: DeviceAccess, get_users: Callable[[], set[str]], write: WriteRecord | None
     ) -> HistoryEntry | None:
-        """A notification that arrives during the read may be for this state or the next, so both name its user."""
+        """Read the device, and add its state without secrets.
+
+        A notification that arrives during the read may be for this state or the next, so both name its user.
+        """
         key = await self._deps.fetch_mask_key()
         running = await device.read(device.driver.select_all())
         if running.payload is None:
             return None
+        secrets = await self._fetch_origins(device.context.key.name)
         origin = StateOrigin(
             users=tuple(sorted(get_users())),
             trigger=write.trigger if write else "",
@@ -212,11 +222,13 @@ class HistoryRecorder:
         )
 
         def store() -> HistoryEntry | None:
-            mask, profile = SecretMask(key), build_profile(origin.driver, origin.release, origin.platform)
+            profile = build_profile(origin.driver, origin.release, origin.platform)
+            mask = secrets.build_mask(key, running.payload, origin.driver, profile)
             for secret in device.endpoint.login.secrets:
                 mask.remember(secret)
             content = device.driver.format_masked(running.payload, mask, profile)
-            return self._history.append(device.context.key, content, origin, self._worker.clock.wall())
+            mask_again = partial(secrets.mask_stored, key=key, origin=origin)
+            return self._history.append(device.context.key, content, origin, self._worker.clock.wall(), mask_again)
 
         return await asyncio.to_thread(store)
 
@@ -267,8 +279,12 @@ class HistoryRecorder:
 
     async def _push(self) -> float | None:
         """Push one device. One that fails goes to the end, so that it does not hold up the others."""
-        if self._history.push is None or (name := next(iter(self._unpushed), None)) is None:
+        if self._history.push is None:
             return None
+        if (name := next(iter(self._unpushed), None)) is None:
+            if self._history.purge is not None:
+                await asyncio.to_thread(self._history.purge)
+            return 0.0 if self._unpushed else None
         del self._unpushed[name]
         try:
             await self._history.push(NamespacedName(self._worker.namespace, name))

@@ -23,6 +23,7 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_
 from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.config.model import LARGE_CHANGE, GrantReason
 from gitops_ctl.devices.config.objects import fetch_config
+from gitops_ctl.devices.config.secret_origins import SecretOrigins, read_places
 from gitops_ctl.devices.config.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.devices.config.worker.reader import ConfigReader
 from gitops_ctl.devices.config.worker.reconciler import MAX_CONCURRENT_CHECKS, ConfigReconciler
@@ -81,7 +82,11 @@ class ConfigWorker:
             workers=MAX_CONCURRENT_RECONCILES, later_workers=MAX_CONCURRENT_CHECKS, random_fn=worker.client.draw
         )
         self.queue = AsyncQueue(queue, clock=worker.clock)
-        self._recorder = HistoryRecorder(deps, deps.history, on_change=self._check_device) if deps.history else None
+        self._recorder = (
+            HistoryRecorder(deps, deps.history, on_change=self._check_device, fetch_origins=self._fetch_origins)
+            if deps.history
+            else None
+        )
 
     def count_phases(self) -> Counter[str]:
         """Return the number of objects in each phase."""
@@ -127,15 +132,20 @@ class ConfigWorker:
             self._recorder.retry(device.name)
 
     async def fetch_secrets(self, device: str) -> list[str]:
-        """Return the values that the device's IOSXEConfigs take from Secrets; raises GitopsError."""
-        worker = self._deps.worker
+        """Return the values that the device's configurations take or took from Secrets; raises GitopsError."""
+        return list((await self._fetch_origins(device)).values)
+
+    async def _fetch_origins(self, device: str) -> SecretOrigins:
         values: list[str] = []
+        places = []
         await self._informer.wait_until_settled()
         for key in list(self._informer.cache.by_index(_DEVICE_INDEX, device)):
-            spec = get_object(await fetch_config(worker.client, key, kind=self._find_kind(key)) or {}, "spec")
-            refs = [parse(ConfigSecretRef, ref) for ref in get_objects(spec, "secretRefs")]
-            values += (await read_secret_values(worker.secrets, refs)).values.values()
-        return values
+            client, kind = self._deps.worker.client, self._find_kind(key)
+            obj = self._reader.find_watched(key) or await fetch_config(client, key, kind=kind) or {}
+            if refs := [parse(ConfigSecretRef, ref) for ref in get_objects(obj, "spec", "secretRefs")]:
+                values += (await read_secret_values(self._deps.worker.secrets, refs)).values.values()
+                places.append(read_places(obj))
+        return SecretOrigins(await self._deps.remember_secrets(device, values), places)
 
     def _check_device(self, name: str) -> None:
         for key in self._informer.cache.by_index(_DEVICE_INDEX, name):

@@ -48,6 +48,7 @@ from gitops_ctl.devices.config.worker.undo import UndoImpossible, UndoRecord, Un
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.worker.network.maintenance import LeaseUnavailable, hold_for_write, release_after_write
+from gitops_ctl.devices.yang.secret_mask import SecretMask
 
 LEASE_MARGIN_S: Final = 600
 """How much longer than the rollback timer the Lease lasts."""
@@ -132,7 +133,7 @@ class DeviceWriter:
         store, earlier = self._store, self._store.status
         self._is_permitted = lambda: permits_plan(store.status.grant, published, planned.mode)
         await self._device.verify_chassis()
-        check = await self._start_check(planned)
+        check = await self._start_check(planned, planner.mask)
         enforced = check if check is not None and check.settings.mode != "report" else None
         self._require_window(enforced.settle_s + enforced.grace_s if enforced else 0)
         await self._hold_lease()
@@ -197,7 +198,7 @@ class DeviceWriter:
         outcome = await self._run(run_transaction(self._build_context(), prepare))
         return await self._finish(FinishedWrite(record=self._record, outcome=outcome, undone=undone))
 
-    async def _start_check(self, planned: Comparison) -> NetworkCheck | None:
+    async def _start_check(self, planned: Comparison, mask: SecretMask) -> NetworkCheck | None:
         """Read the network before the write. A check that only reports must never keep the write from being sent."""
         store, impact = self._store, self._device.driver.assess_impact(planned.changes)
         settings = store.spec.checks or NetworkChecks()
@@ -205,6 +206,7 @@ class DeviceWriter:
             # The other end can break what this part of the change leaves alone.
             settings, impact = settings.model_copy(update={"mode": "undo"}), replace(impact, is_harmless=False)
         check = NetworkCheck(settings, impact, store.generation, self._worker.clock, store.status.network_check)
+        check.hide_secrets = mask.redact_referenced
         if not planned.changes or not check.is_needed:
             return None
         if settings.mode == "report":

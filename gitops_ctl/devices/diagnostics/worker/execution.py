@@ -17,7 +17,7 @@ from gitops_ctl.devices.diagnostics.worker.dependencies import DiagnosticsDepend
 from gitops_ctl.devices.drivers.diagnostics import DiagnosticCommand, Diagnostics
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.worker.device_context import DeviceContext, require_endpoint
-from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.secret_mask import SecretMask, compile_search
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,8 +51,9 @@ async def prepare_command(
     mask = SecretMask(await deps.fetch_mask_key())
     for value in (*endpoint.login.secrets, *await deps.fetch_secrets(device.name)):
         # A device repeats a wrong argument, so masking what the user typed would confirm a guess.
-        if value not in command.text:
-            mask.remember(value)
+        for line in value.splitlines():
+            if not compile_search([line]).search(command.text):
+                mask.remember(line)
     return PreparedCommand(command, driver, endpoint, command_line, mask)
 
 

@@ -1,7 +1,7 @@
 """Replaces the secrets in a whole configuration, also in the nodes that no table describes.
 
-The facts say which of their leaves hold a secret. About other nodes only their names tell something, so there a value
-too many is masked. Its fingerprint still shows when it changes.
+The facts say which of their leaves hold a secret, and the mask which values come from Secrets. About other nodes only
+their names tell something, so there a value too many is masked. Its fingerprint still shows when it changes.
 """
 
 import re
@@ -13,7 +13,7 @@ from lxml import etree
 
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.devices.yang.schema import YangNode
-from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.secret_mask import MIN_SUBSTRING_LENGTH, SecretMask, compile_search, is_masked
 
 SENSITIVE: Final = re.compile(
     r"secret|pass(?!ive)|pwd|key|communit|auth(?!oriz)|psk|pmk|cak|token|credential|md5|sha(?![pr])|hash|string|snmp"
@@ -28,19 +28,18 @@ _IN_COMMAND: Final = re.compile(
 """A secret in the free text of a known leaf, such as a command of an applet."""
 _LOGIN: Final = re.compile(r":[^\s:@]++@")
 """As in `user:password@host`."""
-_MIN_REPEATED_LENGTH: Final = 6
-"""A shorter secret is not looked for in other values, where it would match by chance."""
 
 
 def format_masked(root: etree._Element, schema: YangNode, mask: SecretMask) -> bytes:
     """Return indented XML. What the mask already knows as a secret is hidden wherever it appears."""
     root = deepcopy(root)
-    leaves = list(_list_values(root, schema, is_below_word=False))
+    leaves = [leaf for leaf in _list_values(root, schema, is_below_word=False) if not is_masked(leaf[0].text or "")]
     declared = (element.text.strip() for element, node, _ in leaves if element.text and node and node.secret)
-    repeated = [value for value in {*declared, *mask.values} if len(value) >= _MIN_REPEATED_LENGTH]
+    repeated = [value for value in {*declared, *mask.values} if len(value) >= MIN_SUBSTRING_LENGTH]
     for element, node, is_below_word in leaves:
         text = element.text or ""
-        if _is_secret(text, node, repeated, is_below_word=is_below_word) or _is_named_secret(element):
+        is_secret = mask.has_referenced(text) or _is_secret(text, node, repeated, is_below_word=is_below_word)
+        if is_secret or _is_named_secret(element):
             element.text = mask.format_masked(text.strip())
     etree.indent(root)
     return etree.tostring(root, encoding="utf-8", with_tail=False) + b"\n"
@@ -48,14 +47,7 @@ def format_masked(root: etree._Element, schema: YangNode, mask: SecretMask) -> b
 
 def mask_text(text: str, mask: SecretMask) -> str:
     """Return the output of a command without the secrets that the mask knows, and without what looks like one."""
-    known = [
-        re.escape(line) if len(line) >= _MIN_REPEATED_LENGTH else rf"(?<![\w./:-]){re.escape(line)}(?![\w/:-])"
-        for line in sorted(
-            {line for value in mask.values for line in value.splitlines() if line}, key=len, reverse=True
-        )
-    ]
-    if known:
-        text = re.sub("|".join(known), lambda found: mask.format_masked(found[0]), text)
+    text = compile_search(mask.values).sub(lambda found: mask.format_masked(found[0]), text)
     return redact_text("\n".join(_mask_line(line, mask) for line in text.split("\n")))
 
 

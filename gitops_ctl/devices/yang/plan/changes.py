@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Literal
 
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.plan.model import Change, EditNode
 from gitops_ctl.devices.yang.plan.ordering import is_order_significant
 from gitops_ctl.devices.yang.plan.ownership import Ownership, find_record
@@ -45,6 +46,26 @@ def format_owned_path(nodes: Iterable[ConfigNode], owned: Ownership, mask: Secre
         path += f"/{node.format_step(secret=is_hidden)}"
         owned = record or Ownership()
     return path
+
+
+def hide_referenced(change: Change, mask: SecretMask) -> Change:
+    """Return a change for display, without the values of Secrets that the device has in keys that are not secret.
+
+    Decisions need the real names, such as that of the login's user, so they must not use the result.
+    """
+    is_declared = change.pointer and change.operation != "remove"
+    return replace(
+        change,
+        steps=change.steps if is_declared else tuple(hide_referenced_keys(step, mask) for step in change.steps),
+        desired=REDACTED if change.restores and mask.has_referenced(change.desired) else change.desired,
+        observed=REDACTED if mask.has_referenced(change.observed) else change.observed,
+    )
+
+
+def hide_referenced_keys(path: str, mask: SecretMask) -> str:
+    """Return a path without the values of Secrets in the names of its entries."""
+    name, sign, keys = path.partition("=")
+    return name + sign + mask.redact_referenced(keys)
 
 
 def _describe(

@@ -237,8 +237,11 @@ def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) 
 
 
 def _holds_secret(saved: SavedNode, mask: SecretMask) -> bool:
-    is_secret = saved.secret or bool(saved.unmapped) or not mask.values.isdisjoint((saved.value, *saved.keys))
-    return is_secret or any(_holds_secret(child, mask) for child in saved.children)
+    texts = (saved.value, *saved.keys)
+    is_secret = saved.secret or bool(saved.unmapped) or not mask.values.isdisjoint(texts)
+    return (
+        is_secret or any(map(mask.has_referenced, texts)) or any(_holds_secret(child, mask) for child in saved.children)
+    )
 
 
 def collect_originals(

@@ -83,10 +83,10 @@ def render_configuration(
 
 
 def validate_and_render(
-    configuration: JsonObject, profile: DeviceProfile
+    configuration: JsonObject, profile: DeviceProfile, *, secret_pointers: Iterable[str] = ()
 ) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
-    """Do both in one pass, for data without secret references. After an error, the tree is incomplete."""
-    return _render(configuration, {}, SecretMask(_get_process_key()), profile)
+    """Validate and render in one pass, without the values of Secrets. After an error, the tree is incomplete."""
+    return _render(configuration, dict.fromkeys(secret_pointers), SecretMask(_get_process_key()), profile)
 
 
 @cache

@@ -23,3 +23,9 @@ def record_state(path, configuration, *, device="net/sw1", unknown="", **origin)
     content = CONFIG_DRIVER.format_masked(running, SecretMask(b"key"), Profile())
     hours = len(repository.list_entries(key)) if path.exists() else 0
     return repository.append(key, content, StateOrigin(**origin), START + timedelta(hours=hours)).id
+
+
+def build_applet(command, name="nightly"):
+    """Return a configuration with one command, in a key that the schema does not mark as a secret."""
+    event, actions = {"timer_cron": {"cron_entry": "0 3 * * *"}}, [{"sequence": "30", "cli_command": command}]
+    return {"eem": {"applets": [{"name": name, "event": event, "actions": actions}]}}

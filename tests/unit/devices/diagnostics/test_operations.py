@@ -111,6 +111,18 @@ def test_no_secret_reaches_the_status_an_event_or_the_log(tmp_path):
     run_with_worker(tmp_path, scenario)
 
 
+def test_a_short_secret_is_masked_although_a_word_of_the_command_contains_it(tmp_path):
+    async def scenario(rig):
+        await rig.store_secret(name_10="ogg")
+        reference = {"pointer": "/vlan/vlans/0/name", "name": "passwords", "key": "name_10"}
+        await rig.declare({"vlan": {"vlans": [{"id": 10, "name": SECRET_PLACEHOLDER}]}}, secretRefs=[reference])
+        rig.switch.operational["log"] = ["typed ogg"]
+        await rig.wait_for_reason("InSync")
+        assert "typed masked-" in (await run(rig, "show logging"))[1]
+
+    run_with_worker(tmp_path, scenario)
+
+
 def test_a_command_waits_for_a_write_and_no_write_waits_for_a_command(tmp_path):
     async def scenario(rig):
         rig.delays["edit-config"] = 15

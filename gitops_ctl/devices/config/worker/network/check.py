@@ -38,6 +38,7 @@ class NetworkCheck:
     Attributes:
         previous: the result that status has.
         neighbors: are asked too, unless it is None.
+        hide_secrets: is applied to the findings, because the address of a neighbor can come from a Secret.
         result: of the last `judge`.
     """
 
@@ -48,6 +49,7 @@ class NetworkCheck:
     previous: NetworkCheckResult | None = None
     on_wait: Callable[[int], None] = lambda _seconds: None
     neighbors: ManagedNeighbors | None = None
+    hide_secrets: Callable[[str], str] = str
     settle_s: int = 0
     grace_s: int = 0
     result: NetworkCheckResult | None = None
@@ -93,7 +95,7 @@ class NetworkCheck:
         losses += (text for name, text in unmet.items() if name not in self._tolerated)
         if not losses and self.neighbors is not None:
             losses = await self.neighbors.list_losses(reading.value, withdraws=self.impact.withdraws)
-        if losses:
+        if losses := list(map(self.hide_secrets, losses)):
             self._record("Degraded", losses)
             return TransactionReason.NETWORK_DEGRADED, format_list(losses)
         self._record("Passed", list(unmet.values()), proven=tuple(states))

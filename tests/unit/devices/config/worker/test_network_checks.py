@@ -1,10 +1,13 @@
 """The worker checks the network around a write, on virtual time."""
 
+import json
 from datetime import timedelta
 
 import pytest
 
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.network import BgpPeer
 from gitops_ctl.lab.simulators.iosxe.switch import (
     CANDIDATE_WITHOUT_TIMER,
@@ -269,3 +272,17 @@ def test_an_expected_ping_must_be_answered_in_its_vrf(tmp_path, release, vrf, re
         assert bool(rig.read_vlans()) is (reason == "InSync")
 
     run_with_worker(tmp_path, scenario, release=release)
+
+
+def test_a_finding_hides_an_address_that_comes_from_a_secret(tmp_path):
+    async def scenario(rig):
+        await connect_peer(rig)
+        await rig.store_secret(peer=PEER)
+        inline = json.loads(json.dumps(WRONG_AS).replace(PEER, SECRET_PLACEHOLDER))
+        refs = [{"pointer": "/routing/bgp/neighbors/0/ip", "name": "passwords", "key": "peer"}]
+        await rig.declare(inline, secretRefs=refs, checks={"mode": "undo"})
+        status = await wait_for_result(rig)
+        assert status["networkCheck"]["findings"] == [LOSS.replace(PEER, REDACTED)]
+        assert PEER not in status["outcome"]["message"]
+
+    run_with_worker(tmp_path, scenario)

@@ -1,0 +1,174 @@
+"""`gitops-ctl nac mask-history`."""
+
+import os
+import tempfile
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, TextIO
+
+import click
+
+from gitops_ctl.api.names import WORKER_KEY_SECRET
+from gitops_ctl.cli.checkout_options import checkout_option
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
+from gitops_ctl.cli.history import open_checkout
+from gitops_ctl.cli.nac.history_source import location_option, open_location, require_locations
+from gitops_ctl.cli.nac.secret_sources import fetch_origins, select_places
+from gitops_ctl.cli.output import confirm, echo
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.devices.config.explain.device_spec import read_device_specs
+from gitops_ctl.devices.config.history.repository import HistoryRepository, format_branch
+from gitops_ctl.devices.config.history.rewrite import plan_rewrite
+from gitops_ctl.devices.config.secret_origins import SecretOrigins, SecretPlaces
+from gitops_ctl.devices.config.worker.mask_key import KEY_FILE
+from gitops_ctl.devices.worker.secret_reader import SecretReader
+from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.documents.revision_cache import load_per_sync
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class _BranchRewrite:
+    """The new contents of one device's entries. `remote` is empty for the repository of a worker."""
+
+    repository: HistoryRepository
+    remote: str
+    device: NamespacedName
+    tip: str
+    contents: dict[str, bytes]
+
+
+@click.command("mask-history")
+@click.argument("device", required=False, default="")
+@location_option
+@checkout_option
+@cluster_options
+@click.option(
+    "--values",
+    "values_file",
+    type=click.File(encoding="utf-8-sig"),
+    help="More values to mask, one per line; - is stdin.",
+)
+@click.option("--dry-run", is_flag=True, help="List the entries that have a secret, and change nothing.")
+@click.option("--yes", is_flag=True, help="Do not ask.")
+def command(device: str, values_file: TextIO | None, dry_run: bool, yes: bool, **options: Any) -> None:
+    """Rewrite the configuration history of a device, or of all, without the values of Secrets.
+
+    It masks the values that the Secrets have now, and whatever stood at a place that the data fills from a Secret or
+    did in an applied commit. Entries keep their time and cause, and get new ids. A history on a Git server is
+    replaced by a forced push, with your Git credentials. No device is contacted.
+    """
+    target, directory = options["target"], options["directory"]
+    values = [line.strip() for line in values_file or ()]
+    wanted = NamespacedName(target.namespace or "*", build_object_name(device) if device else "")
+    with tempfile.TemporaryDirectory(prefix="gitops-ctl-history-") as scratch:
+        rewrites = []
+        for location in require_locations(options["location"], directory, target.kubeconfig):
+            repository, remote = _open_for_rewrite(location, wanted, Path(scratch))
+            rewrites += _plan_rewrites(repository, remote, wanted, values, target=target, directory=directory)
+        if not rewrites:
+            raise NotFound(
+                f"the history has no device {device}".strip(), hint="check the name, --namespace and --history"
+            )
+        due = [rewrite for rewrite in rewrites if rewrite.contents]
+        echo(*(f"{item.device}: a secret is in {', '.join(entry[:12] for entry in item.contents)}" for item in due))
+        if not due:
+            echo(f"No entry has the value of a Secret. Devices checked: {len(rewrites)}.")
+        if not dry_run:
+            _rewrite(due, yes=yes)
+            # Also without a rewrite, to finish one that was interrupted.
+            for repository in {rewrite.repository for rewrite in rewrites if not rewrite.remote}:
+                repository.purge_replaced()
+
+
+def _open_for_rewrite(location: str, wanted: NamespacedName, scratch: Path) -> tuple[HistoryRepository, str]:
+    """Return the repository of a worker itself. Of any other, return a copy and where to push it."""
+    if (repository := HistoryRepository(Path(location))).is_of_worker:
+        return repository, ""
+    if os.path.isdir(Path(location, ".git")):
+        hint = "give the URL that the worker pushes to, and clone it again afterwards"
+        raise Refused("this is a clone of the history", code=ErrorCode.USAGE, subject=location, hint=hint)
+    remote = Path(location).resolve().as_uri() if os.path.isdir(location) else location
+    return open_location(remote, wanted if wanted.name else NamespacedName("*", ""), scratch, run_git), remote
+
+
+def _plan_rewrites(
+    repository: HistoryRepository,
+    remote: str,
+    wanted: NamespacedName,
+    values: Sequence[str],
+    *,
+    target: ClusterTarget,
+    directory: Path,
+) -> list[_BranchRewrite]:
+    devices = [
+        device
+        for device in repository.list_devices()
+        if wanted.namespace in ("*", device.namespace) and wanted.name in ("", device.name)
+    ]
+    places, rewrites = _load_applied_places(repository, devices, directory), []
+    for namespace in sorted({device.namespace for device in devices}):
+        key, origins = run_async(_fetch_secrets(target, namespace, wanted.name))
+        for device in (device for device in devices if device.namespace == namespace):
+            known = origins.get(device.name, SecretOrigins()).extend(values, places[device])
+            tip, contents = repository.find_tip(device), plan_rewrite(repository, device, known, key=key)
+            rewrites.append(_BranchRewrite(repository, remote, device, tip, contents))
+    return rewrites
+
+
+async def _fetch_secrets(target: ClusterTarget, namespace: str, device: str) -> tuple[bytes, dict[str, SecretOrigins]]:
+    """Return the worker's key, so that the fingerprints equal those of later entries, and the origins by device."""
+    async with connect(target) as client:
+        origins, unread = await fetch_origins(client, namespace, device)
+        secret = await SecretReader(client, namespace=namespace).read(WORKER_KEY_SECRET)
+    echo(*(f"warning: {name} cannot be read, so its value is masked only at its place" for name in unread), err=True)
+    if secret is None or not secret.data.get(KEY_FILE):
+        message = f"Secret {namespace}/{WORKER_KEY_SECRET} does not have the key of the fingerprints"
+        raise NotFound(message, hint="use the cluster whose worker writes this history, or choose one with --namespace")
+    return secret.data[KEY_FILE], origins
+
+
+def _load_applied_places(
+    repository: HistoryRepository, devices: Sequence[NamespacedName], directory: Path
+) -> dict[NamespacedName, list[SecretPlaces]]:
+    """Return the places in the commits that were applied to each device. The data may no longer have them."""
+    applied: dict[str, set[NamespacedName]] = {}
+    for device in devices:
+        for commit in filter(None, (entry.origin.commit for entry in repository.list_entries(device))):
+            applied.setdefault(commit, set()).add(device)
+    places: dict[NamespacedName, list[SecretPlaces]] = {device: [] for device in devices}
+    try:
+        with open_checkout(directory) as checkout:
+            for commit in [commit for commit in applied if commit in checkout.repository]:
+                specs = read_device_specs(
+                    load_per_sync(checkout.store, tree=checkout.store.links(commit).tree, root="")
+                )
+                for device in applied.pop(commit):
+                    places[device] += select_places(specs, device.name)
+    except NotFound as error:
+        echo(f"warning: {error.message}", err=True)
+    if applied:
+        problem = f"applied commits such as {min(applied)[:12]} are not here, so keys that only they filled are missed"
+        echo(f"warning: {problem}; run this in an up-to-date checkout of the data", err=True)
+    return places
+
+
+def _rewrite(rewrites: Sequence[_BranchRewrite], *, yes: bool) -> None:
+    if not rewrites:
+        return
+    if not yes:
+        confirm("Replace these entries, and give all later ones new ids?", hint="add --yes")
+    for rewrite in rewrites:
+        rewrite.repository.replace_contents(rewrite.device, rewrite.contents)
+        if rewrite.remote:
+            ref = f"refs/heads/{format_branch(rewrite.device)}"
+            hint = "allow forced pushes to history/*, and run the command again"
+            lease = f"--force-with-lease={ref}:{rewrite.tip}"
+            run_git("push", "--quiet", lease, "--", rewrite.remote, ref, directory=rewrite.repository.path, hint=hint)
+        echo(f"Rewrote the history of {rewrite.device}.")
+    echo("Change these secrets, because readers of the history have seen them.")
+    if any(rewrite.remote for rewrite in rewrites):
+        echo("Restart the network worker, so that it drops its copy, and let the Git server collect its garbage.")

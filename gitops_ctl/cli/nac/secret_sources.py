@@ -1,0 +1,54 @@
+"""Finds out which values of a device come from Secrets, for the commands that must not show them."""
+
+from collections.abc import Iterable
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from gitops_ctl.api.base import parse
+from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
+from gitops_ctl.cli.nac.revisions import load_documents
+from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_specs
+from gitops_ctl.devices.config.objects import list_configs
+from gitops_ctl.devices.config.secret_origins import SecretOrigins, SecretPlaces, read_places
+from gitops_ctl.documents.files.worktree import find_repository_root, is_root
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+
+async def fetch_origins(
+    client: "KubeClient", namespace: str, device: str = ""
+) -> tuple[dict[str, SecretOrigins], list[str]]:
+    """Return the origins of one device, or of each in a namespace, and why some values could not be read."""
+    # The Kubernetes libraries take longer to import than a file takes to convert.
+    from gitops_ctl.devices.config.worker.secret_refs import read_secret_values  # noqa: PLC0415
+    from gitops_ctl.devices.worker.secret_reader import SecretReader  # noqa: PLC0415
+
+    def keep(config: JsonObject) -> JsonObject | None:
+        is_wanted = device in ("", get_str(config, "spec", "deviceRef", "name"))
+        return config if is_wanted and get_objects(config, "spec", "secretRefs") else None
+
+    origins: dict[str, SecretOrigins] = {}
+    problems, reader = [], SecretReader(client, namespace=namespace)
+    for config in filter(None, await list_configs(client, namespace, keep=keep)):
+        refs = [parse(ConfigSecretRef, ref) for ref in get_objects(config, "spec", "secretRefs")]
+        read, name = await read_secret_values(reader, refs), get_str(config, "spec", "deviceRef", "name")
+        origins[name] = origins.get(name, SecretOrigins()).extend(read.values.values(), [read_places(config)])
+        problems += [f"key {ref.key} of Secret {namespace}/{ref.name}" for ref in refs if ref.pointer in read.unread]
+    return origins, list(dict.fromkeys(problems))
+
+
+def select_places(specs: Iterable[DeviceSpec], device: str) -> list[SecretPlaces]:
+    """Return the places of one device."""
+    return [
+        SecretPlaces(spec.driver, spec.configuration, tuple(spec.secrets))
+        for spec in specs
+        if spec.device == device and spec.secrets
+    ]
+
+
+def load_checkout_places(directory: Path, device: str) -> list[SecretPlaces]:
+    """Return the places that the resolved files of a checkout have for a device; none outside a checkout."""
+    root = find_repository_root(directory)
+    return select_places(read_device_specs(load_documents(root)), device) if is_root(root) else []

@@ -1,0 +1,67 @@
+"""What is secret in a device's configuration because it comes from a Secret, whatever key it is in. No I/O."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.devices.config.driver import build_profile, get_driver_name, load_driver
+from gitops_ctl.devices.config.history.model import StateOrigin
+from gitops_ctl.devices.drivers.model import Payload
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.secret_mask import SecretMask
+from gitops_ctl.devices.yang.secret_places import list_placed_values, render_places
+from gitops_ctl.devices.yang.tree import ConfigNode
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class SecretPlaces:
+    """A configuration, and the pointers to its values that come from Secrets."""
+
+    driver: str
+    configuration: JsonObject
+    pointers: tuple[str, ...]
+    _trees: dict[DeviceProfile, ConfigNode] = field(default_factory=dict, compare=False)
+
+    def render(self, profile: DeviceProfile) -> ConfigNode:
+        if profile not in self._trees:
+            self._trees[profile] = render_places(self.configuration, self.pointers, profile)
+        return self._trees[profile]
+
+
+def read_places(config: JsonObject) -> SecretPlaces:
+    """Return the places of an IOSXEConfig, an IOSXRConfig or a DeviceConfig."""
+    pointers = tuple(get_str(ref, "pointer") for ref in get_objects(config, "spec", "secretRefs"))
+    return SecretPlaces(get_driver_name(config), get_object(config, "spec", "source", "inline"), pointers)
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class SecretOrigins:
+    """The values that one device takes or took from Secrets, and their places."""
+
+    values: Sequence[str] = ()
+    places: Sequence[SecretPlaces] = ()
+
+    def extend(self, values: Iterable[str], places: Iterable[SecretPlaces]) -> "SecretOrigins":
+        """Return these origins with more values and places."""
+        return SecretOrigins((*self.values, *values), (*self.places, *places))
+
+    def list_placed(self, running: Payload, driver: str, profile: DeviceProfile) -> list[str]:
+        """Return the values that a configuration has at the places."""
+        trees = [places.render(profile) for places in self.places if places.driver == driver]
+        if not trees:
+            return []
+        observed = load_driver(driver).parse(running, SecretMask(b""), profile)
+        return [value for tree in trees for value in list_placed_values(tree, observed)]
+
+    def build_mask(self, key: bytes, running: Payload, driver: str, profile: DeviceProfile) -> SecretMask:
+        """Return a mask that knows the values, and what this configuration has at the places."""
+        mask = SecretMask(key)
+        mask.add_referenced(self.values)
+        mask.add_placed(self.list_placed(running, driver, profile))
+        return mask
+
+    def mask_stored(self, content: bytes, *, key: bytes, origin: StateOrigin) -> bytes:
+        """Return a state of the history without these secrets. What is masked already stays as it is."""
+        driver, profile = load_driver(origin.driver), build_profile(origin.driver, origin.release, origin.platform)
+        running = driver.decode(content)
+        return driver.format_masked(running, self.build_mask(key, running, origin.driver, profile), profile)

@@ -1,0 +1,42 @@
+"""Finds what a device has at the places that the data fills from Secrets. No I/O.
+
+Whatever stands there is a secret, also if no Secret has it now: a former value, a value that was set by hand, or one
+that the device has respelt.
+"""
+
+from collections.abc import Collection, Iterator
+
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.yang.profile import DeviceProfile
+from gitops_ctl.devices.yang.tables.engine import validate_and_render
+from gitops_ctl.devices.yang.tree import ConfigNode
+from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+
+
+def render_places(configuration: JsonObject, pointers: Collection[str], profile: DeviceProfile) -> ConfigNode:
+    """Return the tree of the top-level keys that use Secrets, with a placeholder for each value. Errors are ignored."""
+    keys = {pointer.split("/")[1] for pointer in pointers if "/" in pointer}
+    used = {key: value for key, value in configuration.items() if key in keys}
+    return validate_and_render(used, profile, secret_pointers=pointers)[0]
+
+
+def list_placed_values(places: ConfigNode, observed: ConfigNode) -> Iterator[str]:
+    """Yield the values that `observed` has where the result of `render_places` has a placeholder."""
+    for node_id, place in places.children.items():
+        if any(SECRET_PLACEHOLDER in key for key in place.keys):
+            # The entry's name is not known, so it can be any entry that the data does not name.
+            found = [
+                entry
+                for entry_id, entry in observed.children.items()
+                if entry_id[0] == node_id[0] and entry_id not in places.children and _fits(entry.keys, place.keys)
+            ]
+        else:
+            found = [observed.children[node_id]] if node_id in observed.children else []
+        for node in found:
+            pairs = zip((place.value, *place.keys), (node.value, *node.keys), strict=False)
+            yield from (value for declared, value in pairs if SECRET_PLACEHOLDER in declared)
+            yield from list_placed_values(place, node)
+
+
+def _fits(keys: tuple[str, ...], declared: tuple[str, ...]) -> bool:
+    return all(SECRET_PLACEHOLDER in wanted or key == wanted for key, wanted in zip(keys, declared, strict=False))
