@@ -87,6 +87,10 @@ def command(device: str, values_file: TextIO | None, dry_run: bool, yes: bool, *
 def _open_for_rewrite(location: str, wanted: NamespacedName, scratch: Path) -> tuple[HistoryRepository, str]:
     """Return the repository of a worker itself. Of any other, return a copy and where to push it."""
     if (repository := HistoryRepository(Path(location))).is_of_worker:
+        if (owner := repository.path.stat().st_uid) != os.geteuid():
+            message = "the history belongs to another user, who could not write to it afterwards"
+            hint = f"run the command as that user, with `sudo -u '#{owner}'`"
+            raise Refused(message, code=ErrorCode.USAGE, subject=location, hint=hint)
         return repository, ""
     if os.path.isdir(Path(location, ".git")):
         hint = "give the URL that the worker pushes to, and clone it again afterwards"

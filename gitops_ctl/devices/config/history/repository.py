@@ -27,6 +27,7 @@ from gitops_ctl.devices.config.history.model import FIRST_READ, HistoryEntry, St
 DIRECTORY_NAME: Final = "history.git"
 FILE_NAME: Final = "running-config.xml"
 BRANCH_PREFIX: Final = "history/"
+_WRITE_LOCK_DIRECTORY: Final = "writing"
 _REPLACED_FILE: Final = "has-replaced-entries"
 MIN_FREE_BYTES: Final = 128 * 2**20
 """The history shares its volume with the claim journal, which must never run out of space."""
@@ -112,7 +113,7 @@ class HistoryRepository:
         """Delete replaced entries from the disk, by packing what the branches have and removing all other objects."""
         if not (self.path / _REPLACED_FILE).exists():
             return
-        with self._open_to_write() as repository:
+        with self._open_to_write() as repository, lock_repository(self.path):
             objects, packer = self.path / "objects", pygit2.PackBuilder(repository)
             for name in list(repository.references):
                 if not name.startswith("refs/heads/"):
@@ -177,8 +178,8 @@ class HistoryRepository:
             if not self._is_prepared:
                 self._prepare()
                 self._is_prepared = True
-            # A rewrite is another process.
-            with self._report_errors(), lock_repository(self.path), self._open() as repository:
+            # A rewrite is another process. The repository's own lock would make a write wait for a slow fetch.
+            with self._report_errors(), lock_repository(self.path / _WRITE_LOCK_DIRECTORY), self._open() as repository:
                 yield repository
 
     def _prepare(self) -> None:

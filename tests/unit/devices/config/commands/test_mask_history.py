@@ -1,6 +1,7 @@
 """`nac mask-history`, and the values of Secrets in `nac import`."""
 
 import base64
+import os
 import subprocess
 from types import SimpleNamespace
 
@@ -98,6 +99,14 @@ def test_the_history_of_a_worker_keeps_its_entries_and_loses_the_values(site):
     assert (site.run(*command).code, repository.find_tip(KEY)) == (0, tip)
     assert record_state(site.history, build_names("later"))
     subprocess.run(["git", "-C", site.history, "fsck", "--strict"], check=True)
+
+
+def test_the_history_of_another_user_is_left_alone(site, monkeypatch):
+    monkeypatch.setattr(os, "geteuid", lambda: site.history.stat().st_uid + 1)
+    assert (site.run(*site.command, f"--history={site.history}", "--yes").code, find_marks(site.history)) == (
+        1,
+        [*MARKS],
+    )
 
 
 def test_a_device_that_the_history_lacks_is_an_error(site):
