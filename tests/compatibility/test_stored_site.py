@@ -11,6 +11,7 @@ from gitops_ctl.app.backup.archive import decrypt_backup, read_identities
 from gitops_ctl.app.backup.model import OWN_RESOURCES, get_path
 from gitops_ctl.cli.connection import ClusterTarget, connect
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.progress import stderr_progress
 from gitops_ctl.devices.config.history.repository import DIRECTORY_NAME, HistoryRepository
@@ -75,13 +76,13 @@ async def assert_site_continues(client, backup, checkout):
     await client.patch_merge(SYNC.path(NAMESPACE, "main"), request)
 
     async def read_status(resource):
-        return (await client.get(resource.path(NAMESPACE, "main")))["status"]
+        return (await client.get(resource.path(NAMESPACE, "main"))).get("status", {})
 
     async def is_applied():
         statuses = await read_status(GIT_SOURCE), await read_status(SYNC)
-        handled = statuses[0]["observedGeneration"], statuses[1].get("lastHandledReconcileAt")
-        ready = [item["status"] for status in statuses for item in status["conditions"] if item["type"] == "Ready"]
-        return (handled, ready) == ((source["metadata"]["generation"], "moved"), ["True", "True"])
+        handled = statuses[0].get("observedGeneration"), statuses[1].get("lastHandledReconcileAt")
+        ready = [is_true(status, "Ready") for status in statuses]
+        return (handled, ready) == ((source["metadata"]["generation"], "moved"), [True, True])
 
     await until(is_applied, timeout_s=120)
     (saved,) = backup.list_kind("Sync")
