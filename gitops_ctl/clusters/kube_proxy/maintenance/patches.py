@@ -2,7 +2,8 @@
 
 The rules are those of pkg/machinery/config/merge in Talos. Talos patches a configuration once, but a rollout patches
 the active one each time. So an item that a list already has is not appended again, and deleting what is absent is no
-error. Talos also ignores an empty string or 0 for some types of fields; here, every value that is written counts.
+error. A selector counts with all of its fields, because its first one alone would take another item in each rollout.
+Where Talos would pick one of several items, or ignore a value, the patch is refused.
 """
 
 import re
@@ -18,11 +19,14 @@ from gitops_ctl.clusters.kube_proxy.maintenance.config_tree import (
     is_null,
     parse_trees,
 )
+from gitops_ctl.clusters.talos.limited_effects import LimitedEffect, find_limited_effect
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.documents.parsing.scalars import is_string_scalar
 
 _DIRECTIVE: Final = "$patch"
 _IDENTITY: Final = ("apiVersion", "kind", "name")
 _MAX_PASSES: Final = 4
+_ZEROS: Final = ("0", "0s")
 
 _REPLACED: Final = re.compile(
     r"cluster\.network\.(podSubnets|serviceSubnets)|cluster\.apiServer\.auditPolicy|.*\.extraArgs\..*"
@@ -32,6 +36,13 @@ _REPLACED: Final = re.compile(
 )
 """The paths whose value a patch replaces as a whole. `[]` stands for an item of a list."""
 
+_TEXT_MAPS: Final = re.compile(
+    r"machine\.(sysctls|sysfs|env|node(Labels|Annotations|Taints))|.*\.extraArgs|cluster\.\w+\.env"
+    r"|.*\.resources\.(requests|limits)|EnvironmentConfig\.variables|Sys(ctl|fs)Config\.params"
+    r"|KubeNodeConfig\.(labels|annotations|taints)|Kube\w+Config\.(env|headers)|.*\.(extraManifestHeaders|extraTags)"
+)
+"""The mappings whose values are text: 0 is a value like any other, and a key without a value has the empty one."""
+
 _ITEM_KEYS: Final = {
     "machine.network.interfaces": ("interface", "deviceSelector"),
     "machine.network.interfaces[].vlans": ("vlanId",),
@@ -40,6 +51,9 @@ _ITEM_KEYS: Final = {
     "ImageVerificationConfig.rules": ("image",),
 }
 """The lists whose items are matched by the first of these fields that the patch's item has."""
+
+_NAMING_FIELDS: Final = frozenset({"name", "path", "destination", "mountPath", "interface", "device", "ip", "address"})
+"""The fields whose value tells an item from the others, so that a selector that starts with one means that item."""
 
 _MODE_PATHS: Final = ("cluster.proxy.disabled", "KubeProxyConfig.enabled")
 _MODE_HINT: Final = "which only a migration may change; use spec.cni.kubeProxy"
@@ -68,13 +82,13 @@ def merge_patches(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMa
     """Return the documents after all documents of the patches, in a state that the same patches leave alone.
 
     Raises:
-        PatchRefused: a value has another shape than in the configuration, or the patches have no such state.
+        PatchRefused: a value or a selector does not fit the configuration, or the patches have no such state.
     """
     result = list(documents)
     for _ in range(_MAX_PASSES):  # deleting and adding an item moves it, which takes a second pass to settle
         patched = deepcopy(result)
-        for patch in deepcopy(patches):
-            _merge_document(patched, patch)
+        for index, patch in enumerate(deepcopy(patches)):
+            _merge_document(patched, patch, remaining=patches[index:])
         if is_same_tree(list(patched), list(result)):
             return result
         result = patched
@@ -84,6 +98,12 @@ def merge_patches(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMa
 def get_identity(document: ConfigMapping) -> tuple[str, ...]:
     """Return what tells a document from the others of a configuration."""
     return tuple(str(document.get(name, "")) for name in _IDENTITY)
+
+
+def list_limited_effects(patch: Sequence[ConfigMapping]) -> list[LimitedEffect]:
+    """Return the sections of a patch that a running cluster does not fully apply."""
+    paths = (path for document in patch for path, _ in _list_paths(str(document.get("kind", "")), document))
+    return list(dict.fromkeys(filter(None, map(find_limited_effect, paths))))
 
 
 def is_same_tree(left: ConfigTree, right: ConfigTree) -> bool:
@@ -128,33 +148,84 @@ def _list_paths(path: str, value: ConfigTree) -> Iterator[tuple[str, bool]]:
         yield from _list_paths(f"{path}[]", item)
 
 
-def _merge_document(documents: list[ConfigMapping], patch: ConfigMapping) -> None:
+def _merge_document(
+    documents: list[ConfigMapping], patch: ConfigMapping, *, remaining: Sequence[ConfigMapping]
+) -> None:
+    """Apply one document of a patch, its deletions first. `remaining` is this document and those after it."""
     index = next((i for i, document in enumerate(documents) if get_identity(document) == get_identity(patch)), None)
     if _is_deletion(patch):
         if index is not None:
             del documents[index]
         return
-    base = documents[index] if index is not None else {}
-    _merge_mapping(str(patch.get("kind", "")), base, patch)
+    path, base = str(patch.get("kind", "")), documents[index] if index is not None else {}
+    _delete(path, base, patch, remaining=[other for other in remaining if get_identity(other) == get_identity(patch)])
+    _merge_mapping(path, base, patch)
     if index is None and (base.keys() - _IDENTITY or not _has_deletion(patch)):
         documents.append(base)
 
 
+def _delete(path: str, base: ConfigTree, patch: ConfigTree, *, remaining: Sequence[ConfigTree]) -> None:
+    """Remove what the patch deletes at or below `path`. `remaining` is what this and later patches have there."""
+    if isinstance(base, dict) and isinstance(patch, dict):
+        for key in [key for key in patch if key in base]:
+            if _is_deletion(patch[key]):
+                del base[key]
+            else:
+                below = [other[key] for other in remaining if isinstance(other, dict) and key in other]
+                _delete(_join(path, key), base[key], patch[key], remaining=below)
+    elif isinstance(base, list) and isinstance(patch, list):
+        # What an earlier rollout of these patches added is added again, so it makes no selector ambiguous.
+        added = [item for other in remaining if isinstance(other, list) for item in other]
+        for selector in (item for item in patch if isinstance(item, dict) and _is_deletion(item)):
+            fields = {key: value for key, value in selector.items() if key != _DIRECTIVE}
+            _require_one_item(path, [item for item in base if item not in added], fields)
+            base[:] = [item for item in base if not _has_fields(item, fields)]
+
+
+def _require_one_item(path: str, items: Sequence[ConfigTree], fields: ConfigMapping) -> None:
+    """Refuse a selector that fits several items, or that names an item and then contradicts it."""
+    if (count := sum(_has_fields(item, fields) for item in items)) > 1:
+        raise PatchRefused(
+            f"{path} has {count} items with this {format_list(list(fields))}; start the selector with a field whose "
+            "value only one of them has"
+        )
+    first = next(iter(fields))
+    named = [item for item in items if first in _NAMING_FIELDS and _has_fields(item, {first: fields[first]})]
+    if any(not _has_fields(item, fields) for item in named):
+        raise PatchRefused(
+            f"{path} has an item with this {first} that differs in the selector's other fields; select by one field "
+            "whose value only the item has"
+        )
+
+
+def _has_fields(item: ConfigTree, fields: ConfigMapping) -> bool:
+    return isinstance(item, dict) and all(item.get(key) == value for key, value in fields.items())
+
+
 def _merge_mapping(path: str, base: ConfigMapping, patch: ConfigMapping) -> None:
-    for key, value in patch.items():
-        if _is_deletion(value):
-            base.pop(key, None)
-        elif key in base and not is_null(base[key]):
-            base[key] = base[key] if is_null(value) else _merge(_join(path, key), base[key], value)
-        elif not is_null(value):
-            added = _merge(_join(path, key), type(value)(), value)
-            if added or not _has_deletion(value):
-                base[key] = added
+    has_text = _TEXT_MAPS.fullmatch(path) is not None
+    for key, written in patch.items():
+        value = QuotedText() if has_text and is_null(written) else written
+        if _is_deletion(value) or is_null(value):
+            continue
+        if key in base and not is_null(base[key]):
+            is_zero = value == "" or (not has_text and type(value) is str and value in _ZEROS)
+            if is_zero and value != base[key]:
+                raise PatchRefused(
+                    f"{_join(path, key)} has a value, which Talos does not replace with an empty one or 0; delete it "
+                    "with $patch: delete, and set it in a later patch if it must exist"
+                )
+            base[key] = _merge(_join(path, key), base[key], value)
+        elif (added := _merge(_join(path, key), type(value)(), value)) or not _has_deletion(value):
+            base[key] = added
 
 
 def _merge(path: str, base: ConfigTree, patch: ConfigTree) -> ConfigTree:
-    if (_REPLACED.fullmatch(path) and not _has_deletion(patch)) or (isinstance(base, str) and isinstance(patch, str)):
+    if isinstance(base, str) and isinstance(patch, str):
         return patch
+    if _REPLACED.fullmatch(path):
+        kept = _drop_deletions(patch)
+        return kept if kept or not _has_deletion(patch) else base
     if isinstance(base, dict) and isinstance(patch, dict):
         _merge_mapping(path, base, patch)
         return base
@@ -164,9 +235,6 @@ def _merge(path: str, base: ConfigTree, patch: ConfigTree) -> ConfigTree:
 
 
 def _merge_list(path: str, base: list[ConfigTree], patch: list[ConfigTree]) -> list[ConfigTree]:
-    for selector in (item for item in patch if isinstance(item, dict) and _is_deletion(item)):
-        key = next(name for name in selector if name != _DIRECTIVE)
-        base = [item for item in base if not (isinstance(item, dict) and item.get(key) == selector[key])]
     known = list(base)  # the patch itself may repeat an item, as in the arguments of a command
     for item in (item for item in patch if not _is_deletion(item)):
         if (index := _find_item(path, base, item)) is not None:
@@ -177,10 +245,20 @@ def _merge_list(path: str, base: list[ConfigTree], patch: list[ConfigTree]) -> l
 
 
 def _find_item(path: str, items: list[ConfigTree], item: ConfigTree) -> int | None:
-    key = next((name for name in _ITEM_KEYS.get(path, ()) if isinstance(item, dict) and name in item), None)
+    key = next((name for name in _ITEM_KEYS.get(path, ()) if isinstance(item, dict) and item.get(name)), None)
     if key is None or not isinstance(item, dict):
         return None
     return next((i for i, other in enumerate(items) if isinstance(other, dict) and other.get(key) == item[key]), None)
+
+
+def _drop_deletions(value: ConfigTree) -> ConfigTree:
+    """Return a part of a patch without its deletions, and without the mappings and lists that held nothing else."""
+    if isinstance(value, list):
+        return [item for item in value if not _is_deletion(item)]
+    if not isinstance(value, dict):
+        return value
+    kept = {key: _drop_deletions(child) for key, child in value.items() if not _is_deletion(child)}
+    return {key: child for key, child in kept.items() if child or not _has_deletion(value[key])}
 
 
 def _is_deletion(value: ConfigTree) -> bool:

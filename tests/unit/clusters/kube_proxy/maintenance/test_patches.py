@@ -1,11 +1,7 @@
 """Patches are merged as Talos merges them, and are refused where a rollout must not go.
 
-With TALOSCTL=PATH, each merge is also compared with `talosctl machineconfig patch` on a configuration that talosctl
-generates, and the result must pass `talosctl validate`. That passed with talosctl 1.12.6.
+`tests/peers/clusters/talos/test_talos_patches.py` compares the merges with talosctl.
 """
-
-import os
-import subprocess
 
 import pytest
 import yaml
@@ -21,63 +17,7 @@ from gitops_ctl.clusters.talos.config_diff import needs_reboot
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.loader import load
 from tests.support.clusters.talos.configs import KEY, SECRET, machine_config
-
-TALOSCTL = os.environ.get("TALOSCTL", "")
-RULE = "{apiVersion: v1alpha1, kind: NetworkRuleConfig, name: kubelet, "
-SERVICE = "{apiVersion: v1alpha1, kind: ExtensionServiceConfig, name: nut, "
-FIRST = f"""
-machine:
-  certSANs: [a.example.net]
-  sysctls: {{vm.swappiness: "60", fs.file-max: "1000"}}
-  files: [{{path: /var/a, op: create, permissions: 0o644, content: "a\\n"}}]
-  kubelet: {{extraArgs: {{v: "2"}}, extraConfig: {{maxPods: 110, tlsCipherSuites: [A]}}}}
-  network:
-    interfaces:
-      - {{interface: eth0, mtu: 1500, vlans: [{{vlanId: 7, mtu: 1400}}]}}
-      - {{deviceSelector: {{driver: igb}}, dhcp: true}}
----
-{RULE} portSelector: {{ports: [10250], protocol: tcp}}, ingress: [{{subnet: 192.0.2.0/24}}]}}
----
-{SERVICE} configFiles: [{{mountPath: /a, content: a}}]}}
-"""
-FILE_B = {"path": "/var/a", "op": "create", "permissions": "0o600", "content": "b\n  c\n"}
-MERGES = [
-    ("machine: {sysctls: {vm.swappiness: 0}}", "machine/sysctls", {"vm.swappiness": "0", "fs.file-max": "1000"}),
-    ("machine: {sysctls: {fs.file-max: {$patch: delete}}}", "machine/sysctls", {"vm.swappiness": "60"}),
-    ("machine: {sysctls: null, nodeLabels: {rack: '1.10', a: on}}", "machine/nodeLabels", {"rack": "1.10", "a": "on"}),
-    ("machine: {certSANs: [b.example.net]}", "machine/certSANs", ["a.example.net", "b.example.net"]),
-    ("machine: {kubelet: {extraArgs: {v: '4'}}}", "machine/kubelet/extraArgs", {"v": "4"}),
-    (
-        "machine: {kubelet: {extraConfig: {tlsCipherSuites: [B]}}}",
-        "machine/kubelet/extraConfig/tlsCipherSuites",
-        ["A", "B"],
-    ),
-    ("cluster: {network: {podSubnets: [10.1.0.0/16]}}", "cluster/network/podSubnets", ["10.1.0.0/16"]),
-    (
-        'machine: {files: [{path: /var/a, $patch: delete}, {path: /var/a, op: create, permissions: 0o600, content: "b\\n  c\\n"}]}',
-        "machine/files",
-        [FILE_B],
-    ),
-    (
-        "machine: {network: {interfaces: [{interface: eth0, vlans: [{vlanId: 7, mtu: 1300}, {vlanId: 8}]}]}}",
-        "machine/network/interfaces/0/vlans",
-        [{"vlanId": "7", "mtu": "1300"}, {"vlanId": "8"}],
-    ),
-    (
-        "machine: {network: {interfaces: [{deviceSelector: {driver: igb}, dhcp: false}]}}",
-        "machine/network/interfaces/1",
-        {"deviceSelector": {"driver": "igb"}, "dhcp": "false"},
-    ),
-    (RULE + "ingress: [{subnet: 198.51.100.0/24}]}", "kubelet/ingress", [{"subnet": "198.51.100.0/24"}]),
-    (RULE + "portSelector: {ports: [80]}}", "kubelet/portSelector", {"ports": ["80"], "protocol": "tcp"}),
-    (RULE + "$patch: delete}", "kubelet", None),
-    (SERVICE + "configFiles: [{mountPath: /a, content: b}]}", "nut/configFiles", [{"mountPath": "/a", "content": "b"}]),
-    (
-        "{apiVersion: v1alpha1, kind: KmsgLogConfig, name: log, url: 'tcp://192.0.2.9:514'}",
-        "log/url",
-        "tcp://192.0.2.9:514",
-    ),
-]
+from tests.support.clusters.talos.patches import FIRST, MERGES
 
 
 def find(config, path):
@@ -89,32 +29,52 @@ def find(config, path):
     return value
 
 
-def talosctl(directory, *arguments):
-    done = subprocess.run([TALOSCTL, *arguments], cwd=directory, capture_output=True, check=False, timeout=60)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
-
-
-def compare_with_talosctl(directory, patch):
-    """Both results pass through talosctl's encoder, so they must be equal byte for byte."""
-    (directory / "first.yaml").write_text(FIRST)
-    (directory / "patch.yaml").write_text(patch)
-    (directory / "none.yaml").write_text("machine: {}")
-    talosctl(directory, "gen", "config", "north", "https://192.0.2.10:6443", "--config-patch=@first.yaml")
-    ours = merge_config((directory / "controlplane.yaml").read_bytes(), parse_patch(patch))
-    (directory / "ours.yaml").write_bytes(ours)
-    theirs = talosctl(directory, "machineconfig", "patch", "controlplane.yaml", "--patch=@patch.yaml")
-    assert talosctl(directory, "machineconfig", "patch", "ours.yaml", "--patch=@none.yaml") == theirs
-    talosctl(directory, "validate", "--mode=metal", "--config=ours.yaml")
-
-
 @pytest.mark.parametrize(("patch", "path", "expected"), MERGES)
-def test_a_patch_is_merged_as_talos_does_and_a_second_time_changes_nothing(patch, path, expected, tmp_path):
+def test_a_patch_is_merged_as_talos_does_and_a_second_time_changes_nothing(patch, path, expected):
     merged = merge_config(merge_config(machine_config(), parse_patch(FIRST)), parse_patch(patch))
     assert find(merged, path) == expected
     assert merge_config(merged, parse_patch(patch)) == merged
-    if TALOSCTL:
-        compare_with_talosctl(tmp_path, patch)
+
+
+MOUNTS = """
+machine:
+  kubelet:
+    extraMounts:
+      - {type: bind, destination: /var/data, source: /var/data}
+      - {type: bind, destination: /var/cache, source: /var/cache}
+"""
+
+
+def test_a_selector_deletes_only_the_item_that_has_all_of_its_fields_in_every_rollout():
+    patch = parse_patch("machine: {kubelet: {extraMounts: [{type: bind, destination: /var/cache, $patch: delete}]}}")
+    merged = merge_config(merge_config(machine_config(), parse_patch(MOUNTS)), patch)
+    assert [item["destination"] for item in find(merged, "machine/kubelet/extraMounts")] == ["/var/data"]
+    assert merge_config(merged, patch) == merged
+
+
+def test_patches_that_replace_an_item_one_after_the_other_are_repeatable():
+    replace = "machine: {{files: [{{path: /var/a, $patch: delete}}, {{path: /var/a, op: create, content: {}}}]}}"
+    patches = parse_patch("\n---\n".join([FIRST, replace.format("second"), replace.format("third")]))
+    merged = merge_config(machine_config(), patches)
+    assert find(merged, "machine/files") == [{"path": "/var/a", "op": "create", "content": "third"}]
+    assert merge_config(merged, patches) == merged
+
+
+@pytest.mark.parametrize(
+    "patch",
+    [
+        "machine: {kubelet: {extraMounts: [{type: bind, $patch: delete}]}}",
+        "machine: {files: [{path: /var/a, permissions: 420, $patch: delete}]}",
+        "machine: {kubelet: {extraArgs: {v: ''}}}",
+        "machine: {sysctls: {vm.swappiness: ''}}",
+        "machine: {sysctls: {vm.swappiness: null}}",
+        "machine: {network: {interfaces: [{interface: eth0, mtu: 0}]}}",
+    ],
+)
+def test_a_patch_is_refused_where_talos_would_pick_one_of_several_items_or_ignore_the_value(patch):
+    active = merge_config(machine_config(), parse_patch(f"{FIRST}---{MOUNTS}"))
+    with pytest.raises(PatchRefused):
+        merge_config(active, parse_patch(patch))
 
 
 def test_scalars_keep_their_type_and_other_documents_their_bytes():
