@@ -50,6 +50,9 @@ ANNOTATION_CONFIRM_SWITCH: Final = f"{ICHOR_GROUP}/confirm-kube-proxy-switch"
 ANNOTATION_HOLD: Final = f"{ICHOR_GROUP}/hold"
 """On a TalosMachine: `"true"` excludes the machine from operations."""
 
+ANNOTATION_CORDONED_BY: Final = f"{ICHOR_GROUP}/cordoned-by"
+"""On a Node of a Talos cluster: the TalosOperation that cordoned it for a reboot."""
+
 LABEL_OWNER: Final = f"{GROUP}/owner"
 """Short hash of the owner ID, which informers select on."""
 
@@ -80,6 +83,9 @@ ANNOTATION_DECRYPTED: Final = f"{GROUP}/decrypted"
 
 ANNOTATION_HOOK: Final = f"{GROUP}/hook"
 """Set by a render on a hook that its Sync runs: `Run`, or `Random` if the chart renders it differently each time."""
+
+ANNOTATION_HOOK_INSTALL: Final = f"{GROUP}/hook-install"
+"""Set by a render on a hook that has other content at an install: the JSON merge patch that gives it. Never applied."""
 
 ANNOTATION_HOOK_STEP: Final = f"{GROUP}/hook-step"
 """On the live object of a hook: identifies the step that applied it."""

@@ -56,6 +56,7 @@ class ErrorCode(enum.Enum):
     CHECK_ENDED = ErrorSpec(1028, "check-ended", "CheckEnded", "make the pull request smaller")
     PHYSICAL_IDENTITY_INVALID = ErrorSpec(1029, "physical-identity-invalid", "PhysicalIdentityInvalid", "use the chassis serial number: letters and digits, with . _ : / - allowed inside")
     FLEET_POLICY_INVALID = ErrorSpec(1030, "fleet-policy-invalid", "FleetPolicyInvalid", "correct policy.json in the policy ConfigMap at this position")
+    WITHOUT_EFFECT = ErrorSpec(1031, "without-effect", "DocumentInvalid", "change the document as the message describes, or remove that part")
 
     # 104x: Network as Code
     NAC_DATA_INVALID = ErrorSpec(1040, "nac-data-invalid", "DocumentInvalid", "correct the data file at this position")

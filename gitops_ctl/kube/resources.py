@@ -86,6 +86,7 @@ NETWORK_CONTROLLER_CONFIG: Final = _namespaced(
 # Talos
 TALOS_CLUSTER: Final = _namespaced(ICHOR_GROUP, VERSION, "TalosCluster", "talosclusters")
 TALOS_MACHINE: Final = _namespaced(ICHOR_GROUP, VERSION, "TalosMachine", "talosmachines")
+TALOS_CONFIG_PATCH: Final = _namespaced(ICHOR_GROUP, VERSION, "TalosConfigPatch", "talosconfigpatches")
 TALOS_OPERATION: Final = _namespaced(ICHOR_GROUP, VERSION, "TalosOperation", "talosoperations")
 
 # Topology-aware scheduling

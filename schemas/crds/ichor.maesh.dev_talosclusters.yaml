@@ -375,8 +375,8 @@ spec:
                 description: Patches to roll out to the machines. Setting or changing it needs the verb `install`.
                 properties:
                   patches:
-                    description: The patches, applied in order to the active configuration. Removing a patch does not undo
-                      it.
+                    description: The patches, applied in order to the active configuration, before the TalosConfigPatches.
+                      Removing a patch does not undo it.
                     items:
                       description: A strategic merge patch for the configuration of some machines.
                       properties:
@@ -417,7 +417,6 @@ spec:
                       - patch
                       type: object
                     maxItems: 256
-                    minItems: 1
                     type: array
                     x-kubernetes-list-map-keys:
                     - name
@@ -431,6 +430,10 @@ spec:
                     - always
                     - never
                     type: string
+                  drain:
+                    default: true
+                    description: Cordon a Node and evict its Pods before its machine reboots.
+                    type: boolean
                   minReadySeconds:
                     default: 30
                     description: How long a changed machine must stay healthy before the next one starts.
@@ -443,8 +446,6 @@ spec:
                     maximum: 2147483647
                     minimum: 0
                     type: integer
-                required:
-                - patches
                 type: object
               kubernetes:
                 description: Version to upgrade Kubernetes to. Setting or changing it needs the verb `install`.
@@ -646,6 +647,15 @@ spec:
                       minLength: 40
                       pattern: ^([0-9a-f]{40}|[0-9a-f]{64})$
                       type: string
+                    otherCommits:
+                      description: Commits that introduced the other parts of a rollout with TalosConfigPatches.
+                      items:
+                        maxLength: 64
+                        minLength: 40
+                        pattern: ^([0-9a-f]{40}|[0-9a-f]{64})$
+                        type: string
+                      maxItems: 256
+                      type: array
                     digest:
                       description: Hash of the request.
                       maxLength: 71

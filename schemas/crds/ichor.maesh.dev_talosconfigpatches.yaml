@@ -28,8 +28,8 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: A machine configuration patch that another tool applies. It is read only to report where a setting is
-          set.
+        description: A machine configuration patch in a document of its own. With `spec.rollOut`, its TalosCluster rolls it
+          out.
         properties:
           apiVersion:
             type: string
@@ -48,7 +48,7 @@ spec:
                 minLength: 1
                 type: string
               targets:
-                description: The machines to which the patch's owner applies it.
+                description: The machines that get the patch.
                 properties:
                   clusterRef:
                     description: Reference to a TalosCluster in the same namespace.
@@ -85,6 +85,12 @@ spec:
                 required:
                 - clusterRef
                 type: object
+              rollOut:
+                type: boolean
+                description: 'True rolls the patch out with `spec.machineConfig` of its TalosCluster, and each change of the
+                  spec then needs
+
+                  the verb `install`. False says that another tool applies it. Without the field, it is not applied either.'
             required:
             - patch
             - targets

@@ -116,8 +116,8 @@ spec:
                 description: The patches of an operation of kind `config`.
                 properties:
                   patches:
-                    description: The patches, applied in order to the active configuration. Removing a patch does not undo
-                      it.
+                    description: The patches, applied in order to the active configuration, before the TalosConfigPatches.
+                      Removing a patch does not undo it.
                     items:
                       description: A strategic merge patch for the configuration of some machines.
                       properties:
@@ -158,7 +158,6 @@ spec:
                       - patch
                       type: object
                     maxItems: 256
-                    minItems: 1
                     type: array
                     x-kubernetes-list-map-keys:
                     - name
@@ -171,6 +170,9 @@ spec:
                     - always
                     - never
                     type: string
+                  drain:
+                    description: Cordon a Node and evict its Pods before its machine reboots.
+                    type: boolean
                   minReadySeconds:
                     description: How long a changed machine must stay healthy before the next one starts.
                     maximum: 1200
@@ -181,8 +183,6 @@ spec:
                     maximum: 2147483647
                     minimum: 0
                     type: integer
-                required:
-                - patches
                 type: object
                 x-kubernetes-validations:
                 - message: must not change
@@ -321,6 +321,8 @@ spec:
                       - stage-config
                       - reboot
                       - sync-kube-proxy
+                      - drain-node
+                      - uncordon-node
                       type: string
                     machine:
                       maxLength: 253
@@ -412,6 +414,12 @@ spec:
                       maxLength: 35
                       pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
+                    reason:
+                      maxLength: 64
+                      minLength: 1
+                      pattern: ^[A-Z][A-Za-z0-9]*$
+                      type: string
+                      description: Why the request was not done.
                     message:
                       description: Human-readable explanation of the result.
                       maxLength: 2000
@@ -914,6 +922,9 @@ spec:
                           type: array
                           description: Flags, feature gates and admission plugins of its configuration that the requested
                             Kubernetes no longer has.
+                        cordoned:
+                          type: boolean
+                          description: True if an operation has cordoned the machine's Node for a reboot.
                         kubePrism:
                           description: Observed state of KubePrism, the machine's local load balancer for the API server.
                           properties:
@@ -1087,6 +1098,8 @@ spec:
                       - Failed
                       - Staged
                       - Rebooting
+                      - Draining
+                      - Drained
                       type: string
                     hashBefore:
                       maxLength: 71

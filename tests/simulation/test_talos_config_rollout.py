@@ -39,6 +39,7 @@ def _scripted_target(monkeypatch):
 def test_guarantee_07_a_kill_after_every_step_of_a_rollout_repeats_no_apply_and_no_reboot():
     async def play(harness):
         kill_after_every_write(harness)
+        harness.live.add_pod("shop", node="cp-2")
         more = patches(LIVE, roles=("worker",))
         more["machineConfig"]["patches"].append({"name": "one", "patch": AT_BOOT, "machines": ["cp-2"]})
         harness.commit(more=more)
@@ -46,6 +47,8 @@ def test_guarantee_07_a_kill_after_every_step_of_a_rollout_repeats_no_apply_and_
         assert counts(harness) == [(0, 0), (1, 1), (0, 0), (1, 0)]
         assert len(harness.live.effects) == 6, "each of the three effects lost its first claim to a kill"
         assert harness.deaths > 30
+        assert harness.live.machines["cp-2"].at_reboot == (["cp-2"], [])
+        assert harness.live.list_cordoned() == []
 
     end_of(scenario_of(play))
 
@@ -199,6 +202,81 @@ def test_patches_that_were_not_signed_with_the_verb_install_start_nothing():
     async def play(harness):
         harness.commit(more=patches(LIVE), helm_verb="edit")
         await harness.until(lambda: cluster_ready(harness) == ("False", "MaintenanceNotAuthorized"), quiet_s=20.0)
+        assert not harness.get("talosoperations")
+
+    end_of(scenario_of(play))
+
+
+def test_a_reboot_waits_for_the_disruption_budget_and_only_pods_with_a_successor_are_evicted():
+    async def play(harness):
+        live, worker = harness.live, harness.live.machines["node-1"]
+        for name, owner in (("database", "StatefulSet"), ("shop", "ReplicaSet"), ("agent", "DaemonSet"), ("bare", "")):
+            live.add_pod(name, node="node-1", owner=owner)
+        live.add_pod("elsewhere", node="cp-1")
+        live.protected = {"database"}
+        harness.commit(more=patches(AT_BOOT, roles=("worker",)))
+        assert await paused(harness) == "DrainFailed"
+        assert (worker.reboots, live.list_cordoned()) == (0, [])
+        assert harness.operation["status"]["receipts"][-1]["reason"] == "DrainFailed"
+        live.protected = set()
+        harness.commit(steering={"resume": 1})
+        await ended(harness, "Succeeded")
+        assert worker.at_reboot == (["node-1"], ["agent", "bare", "elsewhere"])
+        assert (worker.reboots, live.list_cordoned()) == (1, [])
+
+    end_of(scenario_of(play))
+
+
+def test_a_cordon_that_a_person_set_stays_and_drain_false_evicts_nothing():
+    async def play(harness):
+        live, worker = harness.live, harness.live.machines["node-1"]
+        live.add_pod("shop", node="node-1")
+        harness.commit(more=patches(AT_BOOT, roles=("worker",), drain=False))
+        await ended(harness, "Succeeded")
+        assert worker.at_reboot == ([], ["shop"])
+        live.cordon("node-1")
+        harness.commit(more=patches(AT_BOOT.replace("3128", "8080"), roles=("worker",)))
+        await ended(harness, "Succeeded", "Succeeded")
+        assert (worker.reboots, live.list_pods(), live.list_cordoned()) == (2, [], ["node-1"])
+
+    end_of(scenario_of(play))
+
+
+def config_patch(text, **spec):
+    return {"targets": {"clusterRef": {"name": "north"}, "roles": ["worker"]}, "patch": text, **spec}
+
+
+def test_config_patches_are_rolled_out_together_once_the_sync_has_applied_all_of_them():
+    async def play(harness):
+        worker = harness.live.machines["node-1"]
+        first, second = config_patch(LIVE, rollOut=True), config_patch(LIVE.replace("10", "20"), rollOut=True)
+        harness.commit(patches={"a": first})
+        await ended(harness, "Succeeded")
+        assert counts(harness) == [(0, 0), (0, 0), (0, 0), (1, 0)]
+
+        harness.commit_that_is_held(patches={"b": second, "a": first, "c": config_patch("debug: true", rollOut=True)})
+        harness.ask("POST", f"{API}/talosconfigpatches", harness.git.patch_documents()[0])
+        await harness.until(lambda: cluster_ready(harness) == ("False", "MaintenanceNotAuthorized"), quiet_s=20.0)
+        assert worker.applies == 1
+        harness.apply_patches()
+        await ended(harness, "Succeeded", "Succeeded")
+        assert (worker.applies, b'vm.swappiness: "20"' in worker.active) == (2, True)
+
+        harness.commit(patches={"a": first})  # needs no verb install, so it must not bring the 10 back
+        await harness.until(lambda: len(harness.get("talosconfigpatches")) == 1, quiet_s=60.0)
+        assert (worker.applies, cluster_ready(harness)) == (2, ("True", "Observed"))
+
+    end_of(scenario_of(play))
+
+
+@pytest.mark.parametrize(
+    ("spec", "verb", "ready"),
+    [({}, "install", ("True", "Observed")), ({"rollOut": True}, "edit", ("False", "MaintenanceNotAuthorized"))],
+)
+def test_a_config_patch_needs_roll_out_and_the_verb_install(spec, verb, ready):
+    async def play(harness):
+        harness.commit(patches={"a": config_patch(LIVE, **spec)}, helm_verb=verb)
+        await harness.until(lambda: cluster_ready(harness) == ready, quiet_s=60.0)
         assert not harness.get("talosoperations")
 
     end_of(scenario_of(play))

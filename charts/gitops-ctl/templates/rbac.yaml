@@ -38,7 +38,7 @@ rules:
     verbs: [list, watch]
   - apiGroups: [ichor.maesh.dev]
     resources: [talosconfigpatches]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [ichor.maesh.dev]
     resources: [talosoperations]
     verbs: [get, list, watch, create]

@@ -118,11 +118,14 @@ class TalosConfigPatchSpec(Model):
     patch: Annotated[str, Field(min_length=1, max_length=256 * 1024)]
     """The patch, in the legacy or the multi-document format."""
     targets: PatchTargets
-    """The machines to which the patch's owner applies it."""
+    """The machines that get the patch."""
+    roll_out: bool | None = None
+    """True rolls the patch out with `spec.machineConfig` of its TalosCluster, and each change of the spec then needs
+    the verb `install`. False says that another tool applies it. Without the field, it is not applied either."""
 
 
 class TalosConfigPatch(Model):
-    """A machine configuration patch that another tool applies. It is read only to report where a setting is set."""
+    """A machine configuration patch in a document of its own. With `spec.rollOut`, its TalosCluster rolls it out."""
 
     api_version: Literal["ichor.maesh.dev/v1alpha1"]
     kind: Literal["TalosConfigPatch"]

@@ -10,6 +10,8 @@ from gitops_ctl.api.fields import UNIQUE, Count, Digest, DnsLabel, DnsName, Keye
 from gitops_ctl.api.talos.fields import ObjectIdText, Role
 
 DEFAULT_MIN_READY_SECONDS = 30
+MAX_PATCHES = 256
+MAX_PATCH_MACHINES = 500
 
 
 class MachineConfigPatch(Model):
@@ -21,17 +23,19 @@ class MachineConfigPatch(Model):
     """One or more YAML documents, as for `talosctl patch machineconfig`. It must not contain secrets."""
     roles: Annotated[tuple[Role, ...], Field(max_length=2), UNIQUE] = ()
     """Machine roles that the patch applies to. Empty means all roles."""
-    machines: Annotated[tuple[DnsName, ...], Field(max_length=500), UNIQUE] = ()
+    machines: Annotated[tuple[DnsName, ...], Field(max_length=MAX_PATCH_MACHINES), UNIQUE] = ()
     """Names of the TalosMachines that the patch applies to. Empty means all machines."""
 
 
 class MachineConfigRollout(Model):
     """Patches that are rolled out one machine at a time. Each signed change of this field starts one rollout."""
 
-    patches: Annotated[tuple[MachineConfigPatch, ...], Field(min_length=1, max_length=256), KeyedList("name")]
-    """The patches, applied in order to the active configuration. Removing a patch does not undo it."""
+    patches: Annotated[tuple[MachineConfigPatch, ...], Field(max_length=MAX_PATCHES), KeyedList("name")] = ()
+    """The patches, applied in order to the active configuration, before the TalosConfigPatches. Removing a patch does not undo it."""
     reboot: Literal["ifNeeded", "always", "never"] = "ifNeeded"
     """When a machine whose configuration changes is rebooted. `never` refuses a change that needs a reboot."""
+    drain: bool = True
+    """Cordon a Node and evict its Pods before its machine reboots."""
     min_ready_seconds: Annotated[int, Field(ge=0, le=1200)] = DEFAULT_MIN_READY_SECONDS
     """How long a changed machine must stay healthy before the next one starts."""
     rerun: Count = 0
@@ -54,6 +58,8 @@ class MaintenanceRecord(Model):
     """Kind of the operation."""
     commit: ObjectIdText
     """Commit that introduced the request."""
+    other_commits: Annotated[tuple[ObjectIdText, ...], Field(max_length=MAX_PATCHES)] = ()
+    """Commits that introduced the other parts of a rollout with TalosConfigPatches."""
     digest: Digest
     """Hash of the request."""
     operation_uid: Annotated[Uid, Field(alias="operationUID")]

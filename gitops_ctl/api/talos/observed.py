@@ -167,6 +167,8 @@ class OperationMachine(Model):
     """The voting members of etcd, as this control plane reports them during maintenance."""
     removed_settings: Names | None = None
     """Flags, feature gates and admission plugins of its configuration that the requested Kubernetes no longer has."""
+    cordoned: bool | None = None
+    """True if an operation has cordoned the machine's Node for a reboot."""
     kube_prism: KubePrismObservation | None = None
     gates: Annotated[tuple[Gate, ...], Field(max_length=8), KeyedList("name")] = ()
     """Results of the health checks after the machine was changed."""

@@ -29,6 +29,7 @@ from gitops_ctl.api.talos.fields import (
     Mode,
     ObjectIdText,
     ProxyObject,
+    Reason,
     RequestId,
     Role,
     ShortText,
@@ -62,9 +63,21 @@ Action = Literal[
     "stage-config",
     "reboot",
     "sync-kube-proxy",
+    "drain-node",
+    "uncordon-node",
 ]
 MachineStateName = Literal[
-    "Pending", "Preparing", "Applying", "Verifying", "Done", "OnHold", "Failed", "Staged", "Rebooting"
+    "Pending",
+    "Preparing",
+    "Applying",
+    "Verifying",
+    "Done",
+    "OnHold",
+    "Failed",
+    "Staged",
+    "Rebooting",
+    "Draining",
+    "Drained",
 ]
 
 WORKER_FIELDS: Final = ("claims", "receipts", "observed", "removed", "restored")
@@ -155,6 +168,8 @@ class OperationReceipt(Model):
     """`Unknown` means that the worker cannot tell whether the action took effect."""
     at: Timestamp
     """Time of the result."""
+    reason: Reason | None = None
+    """Why the request was not done."""
     message: Message = ""
     """Human-readable explanation of the result."""
     hash_applied: Digest | None = None

@@ -1,12 +1,20 @@
 """Read what the accepted revision declares for a TalosCluster, and who authorized it."""
 
-from collections.abc import Mapping
+import asyncio
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.clusters.kube_proxy.decode import parse_cluster
 from gitops_ctl.clusters.kube_proxy.helm.spec import parse_helm_spec
+from gitops_ctl.clusters.kube_proxy.maintenance.config_patches import (
+    add_config_patches,
+    describe_misfit,
+    get_target_cluster,
+    parse_config_patch,
+)
+from gitops_ctl.clusters.kube_proxy.maintenance.spec import ConfigRollout, MaintenanceRequest
 from gitops_ctl.clusters.kube_proxy.model import (
     Cluster,
     ClusterAuthorization,
@@ -15,18 +23,21 @@ from gitops_ctl.clusters.kube_proxy.model import (
     SignedMaintenance,
 )
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import TALOS_CONFIG_PATCH
 from gitops_ctl.trust.attribution.declared import DeclarationReader, ReadDocuments, get_hold_message, parse_owner
 from gitops_ctl.trust.changes.kind_verbs import CILIUM_HELM
-from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
+from gitops_ctl.trust.changes.model import SPEC
+from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, FieldOrigin
 
 __all__ = ["CONSENT", "AuthorizationReader", "ReadDocuments", "build_authorization", "parse_owner"]
 
 CONSENT: Final = format_pointer(("metadata", "annotations", ANNOTATION_CONFIRM_SWITCH))
 _CONTROLS_POINTER: Final = "/spec/cni/operation"
+_NOT_INTRODUCED: Final = "no signer with the verb install has introduced its current value since the pinned root"
 
 
 class AuthorizationReader:
@@ -35,6 +46,8 @@ class AuthorizationReader:
     def __init__(self, client: KubeClient, *, revisions: AcceptedRevisions, read: ReadDocuments) -> None:
         self._declared = DeclarationReader(client, revisions=revisions, read=read)
         self._clock = client.clock
+        self._read_documents = read
+        self._patches: dict[tuple[str, str], tuple[str, Sequence[Document]]] = {}
 
     async def read(self, obj: JsonObject) -> ClusterAuthorization:
         """Return the authorization in Git for a live TalosCluster.
@@ -47,18 +60,35 @@ class AuthorizationReader:
             return ClusterAuthorization(unavailable_reason=declared.message)
         if hold := SyncHolds.from_sync(declared.sync).find(NamespacedName.from_object(obj), self._clock.wall()):
             return ClusterAuthorization(unavailable_reason=hold.message)
-        held = get_hold_message(declared.sync, obj)
-        return build_authorization(declared.document, revision=declared.revision, live=parse_cluster(obj), held=held)
+        live, held = parse_cluster(obj), get_hold_message(declared.sync, obj)
+        default_namespace = get_str(declared.sync, "spec", "targetNamespace")
+        patches = [
+            patch
+            for patch in await self._read_patches(declared.revision, path=get_str(declared.sync, "spec", "path"))
+            if (patch.id.namespace or default_namespace, get_target_cluster(patch.tree))
+            == (live.key.namespace, live.key.name)
+        ]
+        return build_authorization(declared.document, revision=declared.revision, live=live, held=held, patches=patches)
+
+    async def _read_patches(self, revision: AcceptedRevision, *, path: str) -> Sequence[Document]:
+        """Return the TalosConfigPatches below a Sync's path. They are read once for each commit."""
+        key = (revision.uid, path)
+        commit, patches = self._patches.get(key, ("", ()))
+        if commit != revision.commit:
+            documents = (await asyncio.to_thread(self._read_documents, revision, path)).documents
+            patches = [item for item in documents if item.id.group_kind == TALOS_CONFIG_PATCH.gvk.group_kind]
+            self._patches[key] = revision.commit, patches
+        return patches
 
 
 def build_authorization(
-    document: Document, *, revision: AcceptedRevision, live: Cluster, held: str
+    document: Document, *, revision: AcceptedRevision, live: Cluster, held: str, patches: Sequence[Document]
 ) -> ClusterAuthorization:
-    """Build the authorization from a document of an accepted revision and the live cluster."""
+    """Build the authorization from the live cluster, and its document and patches in an accepted revision."""
     declared_cluster = parse_cluster(document.tree)
     introduced = revision.provenance.get(document.place, CONSENT)
     is_valid = introduced is not None and introduced.verb == "consent"
-    signed, void_reasons = _split_maintenance(document, declared_cluster, revision=revision)
+    signed, void_reasons = _split_maintenance(document, declared_cluster, patches=patches, revision=revision)
     return ClusterAuthorization(
         revision=revision.commit,
         mode=declared_cluster.mode,
@@ -77,21 +107,46 @@ def build_authorization(
 
 
 def _split_maintenance(
-    document: Document, declared: Cluster, *, revision: AcceptedRevision
+    document: Document, declared: Cluster, *, patches: Sequence[Document], revision: AcceptedRevision
 ) -> tuple[Mapping[str, SignedMaintenance], Mapping[str, str]]:
-    """Return the requests that were introduced with the verb `install`, and why each other one does not count."""
+    """Return the requests whose parts were all introduced with the verb `install`, and why each other one is void."""
     signed, void_reasons = {}, {}
-    for kind, request in declared.maintenance.items():
-        pointer = f"/spec/{request.field}"
-        origin = revision.provenance.get(document.place, pointer)
-        if origin is not None and origin.verb == "install":
-            signed[kind] = SignedMaintenance(request, ConsentCommit(origin.commit, origin.person))
-        else:
-            void_reasons[kind] = revision.provenance.get_void_reason(document.place, pointer) or (
-                "no signer with the verb install has introduced its current value since the pinned root; increase "
-                f"spec.{request.field}.rerun in a signed commit"
-            )
+    for kind, request in add_config_patches(declared.maintenance, (patch.tree for patch in patches)).items():
+        results = [_find_origin(document, request, revision=revision)] if kind in declared.maintenance else []
+        if kind == ConfigRollout.kind:
+            results += [_find_patch_origin(patch, request, revision=revision) for patch in patches]
+        if reason := next((result for result in results if isinstance(result, str)), ""):
+            void_reasons[kind] = reason
+            continue
+        origins = [result for result in results if isinstance(result, FieldOrigin)]
+        origins.sort(key=lambda origin: (origin.at, origin.commit), reverse=True)
+        signed[kind] = SignedMaintenance(request, tuple(ConsentCommit(item.commit, item.person) for item in origins))
     return signed, void_reasons
+
+
+def _find_origin(cluster: Document, request: MaintenanceRequest, *, revision: AcceptedRevision) -> FieldOrigin | str:
+    """Return who introduced a request of the TalosCluster with the verb `install`, or why it does not count."""
+    pointer = f"/spec/{request.field}"
+    origin = revision.provenance.get(cluster.place, pointer)
+    if origin is not None and origin.verb == "install":
+        return origin
+    return revision.provenance.get_void_reason(cluster.place, pointer) or (
+        f"{_NOT_INTRODUCED}; increase spec.{request.field}.rerun in a signed commit"
+    )
+
+
+def _find_patch_origin(
+    patch: Document, rollout: MaintenanceRequest, *, revision: AcceptedRevision
+) -> FieldOrigin | str:
+    """Return who introduced the spec of a TalosConfigPatch with the verb `install`, or why it does not count."""
+    subject = f"the TalosConfigPatch {patch.id.name}"
+    if misfit := describe_misfit(parse_config_patch(patch.tree), rollout):
+        return f"{subject} {misfit}"
+    origin = revision.provenance.get(patch.place, SPEC)
+    if origin is not None and origin.verb == "install":
+        return origin
+    cause = revision.provenance.get_void_reason(patch.place, SPEC) or _NOT_INTRODUCED
+    return f"{subject}: {cause}; change its spec in a signed commit, such as with a comment in the patch"
 
 
 def _hash_authorized_helm(document: Document, *, revision: AcceptedRevision) -> str:

@@ -1,25 +1,36 @@
 """Controller for kube-proxy migrations: informers, work queue and workers.
 
-A TalosCluster is enqueued when it or one of its machines, operations or proposals changes, when a source accepts a
+A TalosCluster is enqueued when it or one of its machines, patches, operations or proposals changes, when a source accepts a
 revision, and when a timer expires.
 """
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from typing import Final
 
 from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.clusters.kube_proxy.authorization import AuthorizationReader, ReadDocuments
+from gitops_ctl.clusters.kube_proxy.maintenance.config_patches import get_target_cluster
 from gitops_ctl.clusters.kube_proxy.reconciler import CniCaches, CniDependencies, ProposalSource, TalosClusterReconciler
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import PROPOSAL, TALOS_CLUSTER, TALOS_MACHINE, TALOS_OPERATION, Resource
+from gitops_ctl.kube.resources import (
+    PROPOSAL,
+    TALOS_CLUSTER,
+    TALOS_CONFIG_PATCH,
+    TALOS_MACHINE,
+    TALOS_OPERATION,
+    Resource,
+)
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.controller import RetryIntervals
 from gitops_ctl.kube.runtime.events import Emit, discard_event
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
 from gitops_ctl.trust.provenance import AcceptedRevisions
+
+_MEMBERS: Final = (TALOS_MACHINE, TALOS_CONFIG_PATCH, TALOS_OPERATION)
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,16 +70,16 @@ class CniController(ManagedController):
         )
         self.queue = builder.queue
         self._informers = {
-            resource: self._informer(client, resource)
-            for resource in (TALOS_CLUSTER, TALOS_MACHINE, TALOS_OPERATION, PROPOSAL)
+            resource: self._informer(client, resource) for resource in (TALOS_CLUSTER, *_MEMBERS, PROPOSAL)
         }
         deps = CniDependencies(
             client=client,
             caches=CniCaches(
-                usable=lambda: all(self._informers[resource].usable for resource in (TALOS_MACHINE, TALOS_OPERATION)),
+                usable=lambda: all(self._informers[resource].usable for resource in _MEMBERS),
                 machines=lambda key: self._list_for_cluster(TALOS_MACHINE, key),
                 operations=lambda key: self._list_for_cluster(TALOS_OPERATION, key),
                 proposal=self._informers[PROPOSAL].cache.get,
+                patches=lambda key: self._list_for_cluster(TALOS_CONFIG_PATCH, key),
             ),
             authorization=AuthorizationReader(client, revisions=revisions, read=read),
             proposals=proposals,
@@ -92,7 +103,7 @@ class CniController(ManagedController):
         return tuple(
             entry.value
             for key, entry in sorted(self._informers[resource].cache.entries().items())
-            if key.namespace == cluster.namespace and get_str(entry.value, "spec", "clusterRef", "name") == cluster.name
+            if _cluster_key(resource, key, entry.value) == cluster
         )
 
     def _handler(self, resource: Resource) -> Callable[[CacheChange[JsonObject]], None]:
@@ -117,6 +128,8 @@ def _cluster_key(resource: Resource, key: NamespacedName, obj: JsonObject) -> Na
     """Return the key of the cluster that an object belongs to. Reconciling an unknown key does nothing."""
     if resource is TALOS_CLUSTER:
         return key
+    if resource is TALOS_CONFIG_PATCH:
+        return NamespacedName(key.namespace, get_target_cluster(obj) or "-")
     if resource is PROPOSAL:
         owned = {"TalosCluster", "TalosOperation"}
         named = any(get_str(owner, "kind") in owned for owner in get_objects(obj, "metadata", "ownerReferences"))

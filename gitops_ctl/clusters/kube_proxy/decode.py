@@ -4,7 +4,8 @@ The API server has already validated the objects, so nothing is rejected here. A
 type counts as absent.
 """
 
-from typing import TypeVar
+import re
+from typing import Final, TypeVar
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ANNOTATION_HOLD, ANNOTATION_INTRODUCED_COMMIT
 from gitops_ctl.clusters.kube_proxy.helm.spec import parse_helm_spec
@@ -50,6 +51,9 @@ from gitops_ctl.core.json_fields import (
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
 
 W = TypeVar("W", Mode, Phase, Action, RequestResult, MachinePhase)
+
+_REASON_PREFIX: Final = re.compile(r"([A-Z][A-Za-z0-9]{1,62}): ")
+"""Where release 0db24f16 and earlier ones stored the reason of a refusal: at the start of its message."""
 
 
 def parse_cluster(obj: JsonObject) -> Cluster:
@@ -183,7 +187,10 @@ def _parse_receipt(obj: JsonObject) -> Receipt | None:
     result = _parse_enum(RequestResult, get_str(obj, "result"))
     if result is None:
         return None
-    return Receipt(get_str(obj, "id"), result, get_str(obj, "at"), get_str(obj, "message"), get_str(obj, "hashApplied"))
+    message, reason = get_str(obj, "message"), get_str(obj, "reason")
+    if not reason and result is RequestResult.REFUSED and (prefix := _REASON_PREFIX.match(message)):
+        reason = prefix[1]
+    return Receipt(get_str(obj, "id"), result, get_str(obj, "at"), message, get_str(obj, "hashApplied"), reason)
 
 
 def _parse_timer(obj: JsonObject) -> Timer | None:

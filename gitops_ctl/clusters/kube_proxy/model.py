@@ -82,15 +82,18 @@ class Action(enum.StrEnum):
     STAGE = "stage-config"
     REBOOT = "reboot"
     SYNC = "sync-kube-proxy"
+    DRAIN = "drain-node"
+    UNCORDON = "uncordon-node"
 
     @property
     def is_maintenance(self) -> bool:
         """True if the action is an effect of a maintenance operation, and of no migration."""
-        return self in (Action.PREPARE, Action.CONFIGURE, Action.STAGE, Action.REBOOT, Action.SYNC)
+        on_nodes = (Action.DRAIN, Action.UNCORDON)
+        return self in (Action.PREPARE, Action.CONFIGURE, Action.STAGE, Action.REBOOT, Action.SYNC, *on_nodes)
 
     @property
     def is_effect(self) -> bool:
-        """True if the worker executes the action once and writes a receipt. Any change needs a claim first."""
+        """True if the worker executes the action and writes a receipt. What must not be repeated needs a claim first."""
         return self not in (Action.OBSERVE, Action.PROBE)
 
 
@@ -109,6 +112,8 @@ class MachinePhase(enum.StrEnum):
     APPLYING = "Applying"
     PREPARING = "Preparing"
     STAGED = "Staged"
+    DRAINING = "Draining"
+    DRAINED = "Drained"
     REBOOTING = "Rebooting"
     VERIFYING = "Verifying"
     DONE = "Done"
@@ -149,6 +154,12 @@ class Receipt:
     at: str
     message: str = ""
     hash_applied: str = ""
+    reason: str = ""
+
+    @property
+    def refusal_reason(self) -> str:
+        """The reason with which a refusal pauses the operation."""
+        return self.reason or "ApplyRefused"
 
 
 @dataclass(frozen=True, slots=True)
@@ -373,10 +384,17 @@ class ConsentCommit:
 
 @dataclass(frozen=True, slots=True)
 class SignedMaintenance:
-    """A request for maintenance, and who introduced it with the verb `install`."""
+    """A request for maintenance, and who introduced its parts with the verb `install`, the newest first.
+
+    A rollout has several parts if it includes TalosConfigPatches.
+    """
 
     request: MaintenanceRequest
-    introduced: ConsentCommit
+    introduced: tuple[ConsentCommit, ...]
+
+    @property
+    def commits(self) -> frozenset[str]:
+        return frozenset(origin.commit for origin in self.introduced)
 
 
 @dataclass(frozen=True, slots=True)

@@ -156,6 +156,7 @@ class ObservedMachine(Record, frozen=True):
     prism_healthy: Annotated[bool, lambda obj, _: get_bool(obj, "kubePrism", "healthy")] = False
     prism_port: Annotated[int, lambda obj, _: get_int(obj, "kubePrism", "port")] = 0
     gates: tuple[Gate, ...] = ()
+    cordoned: bool = False
 
 
 class ObservedService(Record, frozen=True):

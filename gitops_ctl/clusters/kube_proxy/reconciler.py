@@ -15,6 +15,7 @@ import structlog
 
 from gitops_ctl.api.names import FIELD_MANAGER_CNI
 from gitops_ctl.clusters.kube_proxy.decode import parse_cluster, parse_machine, parse_operation
+from gitops_ctl.clusters.kube_proxy.maintenance.config_patches import add_config_patches
 from gitops_ctl.clusters.kube_proxy.maintenance.spec import MaintenanceRequest
 from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus
 from gitops_ctl.clusters.kube_proxy.model import (
@@ -86,12 +87,13 @@ class ProposalSource(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class CniCaches:
-    """Views of the informer caches. Only while `usable` is true does a missing machine or operation not exist."""
+    """Views of the informer caches. Only while `usable` is true does a missing object not exist."""
 
     usable: Callable[[], bool]
     machines: Callable[[NamespacedName], tuple[JsonObject, ...]]
     operations: Callable[[NamespacedName], tuple[JsonObject, ...]]
     proposal: Callable[[NamespacedName], JsonObject | None]
+    patches: Callable[[NamespacedName], tuple[JsonObject, ...]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,6 +157,7 @@ class TalosClusterReconciler:
         operations = await self._read_operations(key, obj)
         parsed = tuple(operation for item in operations.values() if (operation := parse_operation(item)) is not None)
         cluster = parse_cluster(obj)
+        cluster = replace(cluster, maintenance=add_config_patches(cluster.maintenance, self._deps.caches.patches(key)))
         inputs = MigrationInputs(
             cluster=cluster,
             machines=tuple(

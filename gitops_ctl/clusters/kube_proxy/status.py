@@ -12,7 +12,7 @@ from msgspec import to_builtins
 from gitops_ctl.api.names import ANNOTATION_INTRODUCED_BY, ANNOTATION_INTRODUCED_COMMIT, ICHOR_API_VERSION
 from gitops_ctl.api.talos.kinds import WORKER_FIELDS
 from gitops_ctl.clusters.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
-from gitops_ctl.clusters.kube_proxy.maintenance.spec import MaintenanceRequest
+from gitops_ctl.clusters.kube_proxy.maintenance.spec import MaintenanceRecord, MaintenanceRequest
 from gitops_ctl.clusters.kube_proxy.maintenance.start import check_completed
 from gitops_ctl.clusters.kube_proxy.model import (
     KIND,
@@ -118,7 +118,7 @@ def build_cluster_status(record: ClusterRecord) -> dict[str, JsonValue]:
         cni["drift"] = {"reason": drift.reason, "message": message, "since": drift.since}
     status: dict[str, JsonValue] = {"cni": cni} if cni else {}
     if record.maintenance:
-        status["maintenance"] = [to_builtins(entry) for entry in record.maintenance]
+        status["maintenance"] = [_encode_maintenance(entry) for entry in record.maintenance]
     lock = record.lock
     if lock is not None and lock.kind in KINDS:
         status["lock"] = to_builtins(lock)
@@ -207,6 +207,11 @@ def operation_reference(operation: Operation) -> JsonObject:
         "name": operation.key.name,
         "uid": operation.uid,
     }
+
+
+def _encode_maintenance(entry: MaintenanceRecord) -> JsonObject:
+    encoded: dict[str, JsonValue] = {**to_builtins(entry), "otherCommits": list(entry.other_commits)}
+    return {name: value for name, value in encoded.items() if value != []}
 
 
 def _encode_request(request: WorkerRequest) -> JsonObject:

@@ -261,7 +261,7 @@ def test_the_rights_of_the_manager_are_these():
         ("gitops-ctl.dev", "inventories"): ["get", *look, "create", "update", "delete"],
         ("ichor.maesh.dev", "talosclusters"): ["get", *look],
         ("ichor.maesh.dev", "talosmachines"): look,
-        ("ichor.maesh.dev", "talosconfigpatches"): ["list"],
+        ("ichor.maesh.dev", "talosconfigpatches"): ["list", "watch"],
         ("ichor.maesh.dev", "talosoperations"): ["get", *look, "create"],
         ("ichor.maesh.dev", "talosclusters/status"): ["patch"],
         ("ichor.maesh.dev", "talosmachines/status"): ["patch"],

@@ -8,11 +8,14 @@ import msgspec
 from gitops_ctl.api.talos.maintenance import DEFAULT_MIN_READY_SECONDS
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_fields import Record, decode_list
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
 
 
-class MaintenanceRequest(msgspec.Struct, frozen=True, rename="camel"):
-    """Base class of the requests. `kind` is that of the operation, and `field` the name in a spec."""
+class MaintenanceRequest(msgspec.Struct, frozen=True, rename="camel", omit_defaults=True):
+    """Base class of the requests. `kind` is that of the operation, and `field` the name in a spec.
+
+    A field with a default is left out of the JSON, so that adding one keeps the digests that earlier releases recorded.
+    """
 
     kind: ClassVar[str]
     field: ClassVar[str]
@@ -54,6 +57,7 @@ class ConfigRollout(MaintenanceRequest, frozen=True):
     reboot: str
     min_ready_seconds: int
     rerun: int
+    drain: bool = True
 
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
@@ -62,6 +66,7 @@ class ConfigRollout(MaintenanceRequest, frozen=True):
             get_str(obj, "reboot", default="ifNeeded"),
             get_int(obj, "minReadySeconds", default=DEFAULT_MIN_READY_SECONDS),
             get_int(obj, "rerun"),
+            get_bool(obj, "drain", default=True),
         )
 
 
@@ -91,6 +96,7 @@ class MaintenanceRecord(Record, frozen=True):
     digest: str
     uid: str = msgspec.field(name="operationUID")
     succeeded: bool = False
+    other_commits: tuple[str, ...] = ()
 
 
 def parse_requests(obj: JsonObject) -> Mapping[str, MaintenanceRequest]:

@@ -2,44 +2,55 @@
 
 A request counts only as the accepted revision declares it, and each commit that introduces one starts one operation.
 Unlike a migration's consent, a request that predates its TalosCluster counts too: it leaves machines that match alone.
+Removing a TalosConfigPatch introduces nothing and needs no verb `install`, so it starts no rollout of the others.
 """
 
 from collections.abc import Sequence
 from dataclasses import replace
 
-from gitops_ctl.clusters.kube_proxy.maintenance.spec import MaintenanceRecord, MaintenanceRequest
+from msgspec import structs
+
+from gitops_ctl.clusters.kube_proxy.maintenance.spec import (
+    ConfigPatch,
+    ConfigRollout,
+    MaintenanceRecord,
+    MaintenanceRequest,
+)
 from gitops_ctl.clusters.kube_proxy.model import (
     Cluster,
     ClusterAuthorization,
     ClusterRecord,
+    ConsentCommit,
     Operation,
     Phase,
-    SignedMaintenance,
 )
 from gitops_ctl.clusters.kube_proxy.observed import Problem
 from gitops_ctl.clusters.kube_proxy.plan.start import NOT_FROM_GIT
+from gitops_ctl.core.conditions import format_list
 
 
 def find_new_request(
     cluster: Cluster, operations: Sequence[Operation], authorization: ClusterAuthorization
-) -> SignedMaintenance | None:
-    """Return a signed request that the Sync has applied and that has no operation yet."""
+) -> tuple[MaintenanceRequest, ConsentCommit] | None:
+    """Return a signed request that the Sync has applied and that has no operation yet, and the commit to start it."""
     for kind, signed in authorization.maintenance.items():
-        is_started = _is_recorded(cluster.record, kind, signed.introduced.commit) or any(
-            operation.kind == kind and operation.consent == signed.introduced.commit for operation in operations
-        )
-        if cluster.maintenance.get(kind) == signed.request and not is_started and not authorization.held:
-            return signed
+        if cluster.maintenance.get(kind) != signed.request or authorization.held:
+            continue
+        of_kind = [operation for operation in operations if operation.kind == kind]
+        unused = [origin for origin in signed.introduced if not _is_recorded(cluster.record, kind, origin.commit)]
+        commits = {origin.commit for origin in unused}
+        if any(operation.consent in commits and operation.maintenance == signed.request for operation in of_kind):
+            continue
+        for origin in unused:
+            if all(operation.consent != origin.commit for operation in of_kind):
+                return signed.request, origin
     return None
 
 
 def is_still_requested(operation: Operation, authorization: ClusterAuthorization) -> bool:
     """Return True if the accepted revision has the request that the operation was created from."""
     signed = authorization.maintenance.get(operation.kind)
-    return signed is not None and (signed.request, signed.introduced.commit) == (
-        operation.maintenance,
-        operation.consent,
-    )
+    return signed is not None and signed.request == operation.maintenance and operation.consent in signed.commits
 
 
 def check_unused(record: ClusterRecord, operation: Operation) -> Problem | None:
@@ -49,10 +60,16 @@ def check_unused(record: ClusterRecord, operation: Operation) -> Problem | None:
     return None
 
 
-def record_start(record: ClusterRecord, operation: Operation, request: MaintenanceRequest) -> ClusterRecord:
-    """Return the record with the operation's request marked as used."""
+def record_start(record: ClusterRecord, operation: Operation, authorization: ClusterAuthorization) -> ClusterRecord:
+    """Return the record with the commits of a maintenance operation's request marked as used."""
+    request = operation.maintenance
+    assert request is not None
+    is_current = is_still_requested(operation, authorization)
+    commits = authorization.maintenance[request.kind].commits - {operation.consent} if is_current else ()
     others = (entry for entry in record.maintenance if entry.kind != request.kind)
-    started = MaintenanceRecord(request.kind, operation.consent, request.digest, operation.uid)
+    started = MaintenanceRecord(
+        request.kind, operation.consent, request.digest, operation.uid, other_commits=tuple(sorted(commits))
+    )
     return replace(record, maintenance=(*others, started))
 
 
@@ -60,8 +77,7 @@ def record_results(record: ClusterRecord, operations: Sequence[Operation]) -> Cl
     """Return the record with the operations that succeeded marked, so that they may be deleted."""
     succeeded = {operation.uid for operation in operations if operation.state.phase is Phase.SUCCEEDED}
     entries = (
-        MaintenanceRecord(entry.kind, entry.commit, entry.digest, entry.uid, entry.succeeded or entry.uid in succeeded)
-        for entry in record.maintenance
+        structs.replace(entry, succeeded=entry.succeeded or entry.uid in succeeded) for entry in record.maintenance
     )
     return replace(record, maintenance=tuple(entries))
 
@@ -71,27 +87,38 @@ def check_completed(cluster: Cluster, authorization: ClusterAuthorization) -> Pr
     for kind, request in cluster.maintenance.items():
         entry = next((entry for entry in cluster.record.maintenance if entry.kind == kind), None)
         signed, name = authorization.maintenance.get(kind), f"spec.{request.field}"
-        is_current = entry is not None and entry.digest == request.digest
+        is_signed = signed is not None and signed.request == request
+        is_used = signed is not None and all(_is_recorded(cluster.record, kind, commit) for commit in signed.commits)
+        is_current = entry is not None and (entry.digest == request.digest or (is_signed and is_used))
         if entry is not None and is_current and entry.succeeded:
             continue
         if is_current:
             message = f"the operation for {name} ended before it finished; to run it again, increase {name}.rerun"
             return Problem("MaintenanceIncomplete", message)
-        if signed is not None and signed.request == request:
+        if is_signed:
             return Problem(
                 "MaintenanceIncomplete", f"the operation for {name} has not run; `gitops-ctl status` shows why"
             )
-        return Problem("MaintenanceNotAuthorized", f"{name} starts nothing: {_describe_cause(kind, authorization)}")
+        return Problem("MaintenanceNotAuthorized", f"{name} starts nothing: {_describe_cause(request, authorization)}")
     return None
 
 
-def _describe_cause(kind: str, authorization: ClusterAuthorization) -> str:
+def _describe_cause(live: MaintenanceRequest, authorization: ClusterAuthorization) -> str:
     if not authorization.revision:
         return authorization.unavailable_reason or "no revision is accepted yet"
-    return authorization.maintenance_void_reasons.get(kind) or (
-        f"it differs from the accepted revision {authorization.revision[:12]}"
-    )
+    if void := authorization.maintenance_void_reasons.get(live.kind):
+        return void
+    cause = f"it differs from the accepted revision {authorization.revision[:12]}"
+    signed = authorization.maintenance.get(live.kind)
+    if differing := _get_patches(live) ^ _get_patches(signed.request if signed is not None else None):
+        names = format_list(sorted({patch.name for patch in differing}))
+        return f"{cause} in the patches {names}; a TalosConfigPatch counts only if the cluster's own Sync applies it"
+    return cause
+
+
+def _get_patches(request: MaintenanceRequest | None) -> frozenset[ConfigPatch]:
+    return frozenset(request.patches if isinstance(request, ConfigRollout) else ())
 
 
 def _is_recorded(record: ClusterRecord, kind: str, commit: str) -> bool:
-    return any((entry.kind, entry.commit) == (kind, commit) for entry in record.maintenance)
+    return any(entry.kind == kind and commit in (entry.commit, *entry.other_commits) for entry in record.maintenance)

@@ -1,7 +1,8 @@
 """The steps of a maintenance operation.
 
 One machine at a time is between its first request and passing its gates, and none starts while another is unhealthy.
-A change that needs a reboot takes two requests, each with one effect: one stages it, and one reboots the machine.
+A change that needs a reboot takes four requests, each with one effect: stage it, drain the Node, reboot the machine,
+and uncordon the Node once the machine is healthy.
 """
 
 from collections.abc import Iterable
@@ -19,7 +20,8 @@ from gitops_ctl.clusters.kube_proxy.maintenance.checks import (
     needs_reboot,
     run_checks,
 )
-from gitops_ctl.clusters.kube_proxy.maintenance.spec import ConfigRollout
+from gitops_ctl.clusters.kube_proxy.maintenance.patches import list_limited_effects, parse_patch
+from gitops_ctl.clusters.kube_proxy.maintenance.spec import ConfigPatch, ConfigRollout
 from gitops_ctl.clusters.kube_proxy.model import Action, Machine, MachinePhase, RequestResult, StatusMessage
 from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedMachine, Problem
 from gitops_ctl.clusters.kube_proxy.plan.preflight import unobserved_problem
@@ -39,9 +41,9 @@ from gitops_ctl.clusters.kube_proxy.plan.steps_cni import REACHABLE_S, TRANSIENT
 from gitops_ctl.clusters.kube_proxy.plan.steps_machines import (
     MachinesContext,
     fail_machine,
-    parse_refusal_reason,
     read_receipts,
 )
+from gitops_ctl.clusters.talos.limited_effects import LimitedEffect
 from gitops_ctl.core.conditions import format_list, pluralize
 
 HEALTHY_S: Final = 5 * MINUTE_S
@@ -87,7 +89,7 @@ def request_for_cluster(inputs: StepInputs, action: Action, message: str) -> Ste
         return replace(wait_step(message, worker_timeout(f"{request.id} has no receipt")), requests=(request,))
     if receipt.result is RequestResult.DONE:
         return pass_step()
-    return pause_step(parse_refusal_reason(receipt), receipt.message)
+    return pause_step(receipt.refusal_reason, receipt.message)
 
 
 def change_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
@@ -121,9 +123,20 @@ def verify_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOut
 
 
 def _describe_success(inputs: StepInputs, count: int) -> str:
+    rollout = inputs.operation.maintenance
+    patches = rollout.patches if isinstance(rollout, ConfigRollout) else ()
     text = f"the change is in effect on {pluralize(count, 'machine')}"
+    if limits := [limit for patch in patches for limit in _list_limits(patch, inputs)]:
+        causes = "; ".join(dict.fromkeys(f"for {limit.path}, {limit.cause}" for limit in limits))
+        text = f"{pluralize(count, 'machine')} stored the change, but {causes}; `gitops-ctl check` names the next step"
     held = [machine.name for machine in inputs.machines if machine.held]
     return f"{text}; left out because they are on hold: {format_list(held)}" if held else text
+
+
+def _list_limits(patch: ConfigPatch, inputs: StepInputs) -> list[LimitedEffect]:
+    """Return the limited effects of a patch that some machine got, and that is therefore known to parse."""
+    is_used = any(patch.selects(machine.name, machine.role) for machine in inputs.machines if not machine.held)
+    return list_limited_effects(parse_patch(patch.patch)) if is_used else []
 
 
 def _rank(context: MachinesContext, machine: Machine, observed: ClusterObservation) -> int:
@@ -155,6 +168,13 @@ def _request_change(inputs: StepInputs, context: MachinesContext, actual: Observ
     action = Action.STAGE if needs_reboot(inputs, actual) else Action.CONFIGURE
     if is_staged(actual):
         action, state = Action.REBOOT, MachinePhase.REBOOTING
+        rollout = inputs.operation.maintenance
+        is_drained = entry.state in (
+            MachinePhase.DRAINED,
+            MachinePhase.PREPARING,
+        )  # the latter: a second reboot request
+        if isinstance(rollout, ConfigRollout) and rollout.drain and not is_drained:
+            action, state = Action.DRAIN, MachinePhase.DRAINING
     context.progress[entry.name] = replace(
         entry,
         state=MachinePhase.PREPARING if entry.state is MachinePhase.PREPARING else state,
@@ -184,6 +204,8 @@ def _verify(inputs: StepInputs, context: MachinesContext, machine: Machine, obse
         fail_machine(context, entry, "GateFailed", failing)  # so that a resume looks at the machine as it is
     elif failing:
         _wait(context, Problem("GateFailed", failing), timer=_RETURN_TIMER, seconds=RETURN_S)
+    elif actual is not None and actual.cordoned:  # also by an operation that ended before the machine was healthy
+        context.add_request(new_request(inputs, Action.UNCORDON, machine=entry.name))
     elif ready_s and not _has_expired(inputs, _READY_TIMER):
         _wait(context, Problem("GateFailed", f"{entry.name} must stay healthy"), timer=_READY_TIMER, seconds=ready_s)
     else:

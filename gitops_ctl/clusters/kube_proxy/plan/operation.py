@@ -71,6 +71,7 @@ from gitops_ctl.clusters.kube_proxy.plan.step import (
     find_expired,
     fresh_observation,
     new_request,
+    pass_step,
     start_timer,
     sync_timers,
     with_observe_request,
@@ -125,8 +126,9 @@ def plan(inputs: MigrationInputs) -> MigrationDecision:
     consent = find_usable_consent(cluster, operations, inputs.authorization)
     if isinstance(consent, ConsentCommit):
         return MigrationDecision(create=consent)
-    if (signed := find_new_request(cluster, operations, inputs.authorization)) is not None:
-        return MigrationDecision(create=signed.introduced, maintenance=signed.request)
+    if (new := find_new_request(cluster, operations, inputs.authorization)) is not None:
+        request, introduced = new
+        return MigrationDecision(create=introduced, maintenance=request)
     current = lock.next_operation(cluster, operations)
     others = tuple(
         _plan_queued(operation, cluster)
@@ -179,7 +181,7 @@ def _plan_current(inputs: MigrationInputs, operation: Operation) -> MigrationDec
         return _plan_running(inputs, operation)
     if record.lock is None:
         if operation.maintenance is not None:  # the cluster's status was lost
-            record = record_start(record, operation, operation.maintenance)
+            record = record_start(record, operation, authorization)
         return MigrationDecision(record=lock.acquire(record, operation, now=inputs.now))
     status = StatusMessage("LockLost", messages.describe_lock_wait(record.lock))
     return _decide(inputs, operation, _pause(inputs, operation, status))
@@ -209,7 +211,7 @@ def _plan_pending(inputs: MigrationInputs, operation: Operation) -> MigrationDec
         return MigrationDecision(record=replace(record, consumed=consent))
     if (blocked := find_queue_reason(record, controls, live=inputs.cluster.controls)) is not None:
         return _decide(inputs, operation, replace(state, status=blocked))
-    record = replace(record, drift=None) if request is None else record_start(record, operation, request)
+    record = replace(record, drift=None) if request is None else record_start(record, operation, inputs.authorization)
     return MigrationDecision(record=lock.acquire(record, operation, now=inputs.now))
 
 
@@ -285,7 +287,7 @@ def _run_step(inputs: MigrationInputs, operation: Operation) -> MigrationDecisio
         # Also in later steps: if the cluster's status was lost, the worker would reject every request.
         return MigrationDecision(record=replace(inputs.cluster.record, mode=operation.target))
     if step.evaluate is None:
-        return _decide(inputs, operation, _advance(inputs, operation, note=""))
+        return _decide(inputs, operation, _advance(inputs, operation, pass_step()))
     observed, now = fresh_observation(step_inputs), inputs.now
     if observed is None:
         return _decide(inputs, operation, _wait_for_worker(inputs, operation))
@@ -316,7 +318,7 @@ def _apply_outcome(inputs: MigrationInputs, operation: Operation, outcome: StepO
     before, operation = operation, replace(operation, state=_merge_outcome(operation, outcome))
     match outcome.verdict:
         case StepVerdict.PASS:
-            return _advance(inputs, operation, note=outcome.note)
+            return _advance(inputs, operation, outcome)
         case StepVerdict.BACK:
             return _enter_step(inputs, operation, previous_step(operation))
         case StepVerdict.FINISH:
@@ -348,12 +350,12 @@ def _wait(inputs: MigrationInputs, operation: Operation, outcome: StepOutcome, *
     return _request_observation(inputs, before, waiting) if outcome.observe or is_silent or dropped else waiting
 
 
-def _advance(inputs: MigrationInputs, operation: Operation, *, note: str) -> OperationState:
+def _advance(inputs: MigrationInputs, operation: Operation, passed: StepOutcome) -> OperationState:
     following = next_step(operation)
     if following is not None:
         return _enter_step(inputs, operation, following)
-    reason = "ProbeNotPossible" if note.startswith("ProbeNotPossible") else "Succeeded"
-    status = StatusMessage(reason, messages.describe_success(operation.target, note=note))
+    message = messages.describe_success(operation.target, note=passed.note)
+    status = StatusMessage(passed.status.reason or "Succeeded", message)
     return finish(operation.state, Phase.SUCCEEDED, status)
 
 

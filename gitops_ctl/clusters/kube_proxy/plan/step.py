@@ -119,9 +119,9 @@ class StepInputs:
 StepFunction = Callable[[StepInputs, ClusterObservation], StepOutcome]
 
 
-def pass_step(note: str = "") -> StepOutcome:
-    """Return the outcome of a completed step."""
-    return StepOutcome(StepVerdict.PASS, note=note)
+def pass_step(note: str = "", *, reason: str = "") -> StepOutcome:
+    """Return the outcome of a completed step. After the last step, `reason` replaces `Succeeded`."""
+    return StepOutcome(StepVerdict.PASS, StatusMessage(reason, ""), note=note)
 
 
 def wait_step(message: str, *timeouts: Timeout, reason: str = "") -> StepOutcome:

@@ -6,7 +6,6 @@ timer per gate is valid for every machine. A request carries exactly the hashes 
 rejects it if it finds others.
 """
 
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
@@ -16,7 +15,6 @@ from gitops_ctl.clusters.kube_proxy.model import (
     MachinePhase,
     MachineProgress,
     Mode,
-    Receipt,
     RequestResult,
     WorkerRequest,
 )
@@ -40,16 +38,20 @@ GATES = {"api": 2, "services": 5, "node": 5}
 """Timeout in minutes of each gate that applies to every machine."""
 
 CONTROL_PLANE_GATES = {"proxy": 2, "manifest": 2, "static-pods": 5}
-_REASON = re.compile(r"[A-Z][A-Za-z0-9]{1,62}")
-_WAITING = frozenset({MachinePhase.PENDING, MachinePhase.PREPARING, MachinePhase.STAGED})
+_WAITING = frozenset({MachinePhase.PENDING, MachinePhase.PREPARING, MachinePhase.STAGED, MachinePhase.DRAINED})
 IN_FLIGHT = frozenset(MachinePhase) - {
     MachinePhase.PENDING,
     MachinePhase.DONE,
     MachinePhase.ON_HOLD,
     MachinePhase.FAILED,
 }
-_FIRST_ATTEMPT = frozenset({MachinePhase.APPLYING, MachinePhase.REBOOTING})
-_ACTIVITIES = {Action.APPLY: "migrating", Action.REBOOT: "rebooting"}
+_FIRST_ATTEMPT = frozenset({MachinePhase.APPLYING, MachinePhase.DRAINING, MachinePhase.REBOOTING})
+_ACTIVITIES = {
+    Action.APPLY: "migrating",
+    Action.DRAIN: "draining",
+    Action.REBOOT: "rebooting",
+    Action.UNCORDON: "uncordoning",
+}
 
 
 @dataclass
@@ -104,12 +106,6 @@ def read_receipts(inputs: StepInputs) -> MachinesContext:
         if request.machine in context.progress:
             _handle_request(inputs, context, request)
     return context
-
-
-def parse_refusal_reason(receipt: Receipt) -> str:
-    """Return the reason that a receipt's message starts with."""
-    word, colon, _ = receipt.message.partition(": ")
-    return word if colon and _REASON.fullmatch(word) else "ApplyRefused"
 
 
 def check_missing_machines(inputs: StepInputs) -> StepOutcome | None:
@@ -179,6 +175,11 @@ def _handle_request(inputs: StepInputs, context: MachinesContext, request: Worke
         case RequestResult.DONE if request.action is Action.STAGE:
             context.progress[entry.name] = replace(entry, state=MachinePhase.STAGED, message="")
             context.message = f"{entry.name} has the change staged for its reboot"
+        case RequestResult.DONE if request.action is Action.DRAIN:
+            context.progress[entry.name] = replace(entry, state=MachinePhase.DRAINED, message="")
+            context.message = f"{entry.name} is drained for its reboot"
+        case RequestResult.DONE if request.action is Action.UNCORDON:
+            context.message = f"{entry.name} takes Pods again"
         case RequestResult.DONE:
             applied = receipt.hash_applied or request.hash_desired
             context.progress[entry.name] = replace(
@@ -192,9 +193,7 @@ def _handle_request(inputs: StepInputs, context: MachinesContext, request: Worke
             message = receipt.message or "the reply was lost and reading the configuration back was inconclusive"
             fail_machine(context, entry, "ApplyUnknown", message)
         case _:
-            fail_machine(
-                context, entry, parse_refusal_reason(receipt), receipt.message or "the worker rejected the request"
-            )
+            fail_machine(context, entry, receipt.refusal_reason, receipt.message or "the worker rejected the request")
 
 
 def _verify(inputs: StepInputs, context: MachinesContext, machine: Machine, observed: ObservedMachine | None) -> None:

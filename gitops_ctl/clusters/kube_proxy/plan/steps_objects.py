@@ -106,7 +106,7 @@ def probe_service(inputs: StepInputs, observed: ClusterObservation) -> StepOutco
     if service.result == "Answered":
         return pass_step("the cluster worker reached the Service kubernetes, which verifies only the worker's own node")
     if service.result == "NotPossible":
-        return pass_step(f"ProbeNotPossible: {service.message or service.reason}")
+        return pass_step(f"ProbeNotPossible: {service.message or service.reason}", reason="ProbeNotPossible")
     return replace(wait_step(message, timeout), requests=(request,))
 
 

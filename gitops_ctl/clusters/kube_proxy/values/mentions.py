@@ -144,10 +144,9 @@ def _find_in_text(repository: RepositoryFiles, file: str) -> Iterator[ValuesMent
         yield ValuesMention(file, f"{description} sets the values", "Pipeline")
     elif suffix in YAML_SUFFIXES and not repository.documents(file) and file in repository.unreadable:
         error = repository.unreadable[file]
-        reason = "is a template" if error.reason == "Templated" else "cannot be read"
-        yield ValuesMention(
-            file, f"{file} {reason} ({error.message})", "Generated" if reason == "is a template" else error.reason
-        )
+        is_template = error.reason == "Templated"
+        message = f"{file} {'is a template' if is_template else 'cannot be read'} ({error.message})"
+        yield ValuesMention(file, message, "Generated" if is_template else error.reason)
 
 
 def _has_key(obj: JsonObject) -> bool:

@@ -174,7 +174,7 @@ async def read_back(
             return RequestOutcome(RequestResult.DONE, message, request.hash_desired, attempt.warnings)
         if state is ReadBackState.UNCHANGED and attempt.errors:
             return RequestOutcome(
-                RequestResult.REFUSED, f"ApplyRefused: {'; '.join(attempt.errors)}", warnings=attempt.warnings
+                RequestResult.REFUSED, "; ".join(attempt.errors), warnings=attempt.warnings, reason="ApplyRefused"
             )
         if clock.boot_s() >= end_s:
             return _timeout_outcome(state, attempt)
@@ -185,7 +185,8 @@ def _timeout_outcome(state: ReadBackState, attempt: ApplyAttempt) -> RequestOutc
     if state is ReadBackState.UNCHANGED and not attempt.accepted:
         return RequestOutcome(
             RequestResult.REFUSED,
-            "NotApplied: no reply arrived, and the machine is unchanged",
+            "no reply arrived, and the machine is unchanged",
+            reason="NotApplied",
             warnings=attempt.warnings,
         )
     message = "was accepted" if attempt.accepted else "has no known result"

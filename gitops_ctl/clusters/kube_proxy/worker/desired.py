@@ -14,6 +14,7 @@ from gitops_ctl.api.talos.fields import PendingConfigPath
 from gitops_ctl.api.talos.machine import MachineObservation
 from gitops_ctl.api.talos.observed import Gate, KubePrismObservation, OperationMachine
 from gitops_ctl.clusters.kube_proxy.plan.versions import parse_version
+from gitops_ctl.clusters.kube_proxy.worker.drain import is_cordoned_by_us
 from gitops_ctl.clusters.kube_proxy.worker.edits import MaintenanceEdit
 from gitops_ctl.clusters.kube_proxy.worker.observe.machine import (
     MachineConfigs,
@@ -148,6 +149,7 @@ def build_operation_machine(
 ) -> OperationMachine:
     """Return one entry of `TalosOperation.status.observed.machines`."""
     configuration, identity, problem = snapshot.configuration, snapshot.identity, snapshot.problem
+    node = nodes.get(snapshot.spec.node, EMPTY)
     hash_desired: str | None = None
     pending: tuple[PendingConfigPath, ...] = ()
     if configuration is not None and identity is not None:
@@ -175,10 +177,11 @@ def build_operation_machine(
         pending=pending,
         removed_settings=_list_removed(configuration, desired_mode.edit) or None,
         etcd_voters=tuple(name[:MAX_NAME_LENGTH] for name in snapshot.etcd_voters[:_MAX_LISTED]) or None,
+        cordoned=is_cordoned_by_us(node) or None,
         kube_prism=KubePrismObservation(healthy=snapshot.prism.healthy, port=snapshot.prism.port or None)
         if snapshot.prism
         else None,
-        gates=_evaluate_gates(snapshot, desired_mode, node=nodes.get(snapshot.spec.node, EMPTY), mirrors=mirrors),
+        gates=_evaluate_gates(snapshot, desired_mode, node=node, mirrors=mirrors),
     )
 
 

@@ -6,7 +6,7 @@ observing, never by acting again.
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Protocol
 
 from gitops_ctl.clusters.kube_proxy.decode import parse_observation
@@ -15,6 +15,7 @@ from gitops_ctl.clusters.kube_proxy.plan.mode import check_cilium
 from gitops_ctl.clusters.kube_proxy.plan.step import VERIFY_S
 from gitops_ctl.clusters.kube_proxy.worker.apply_config import ApplyAttempt, MachineUnavailable, apply_mode, read_back
 from gitops_ctl.clusters.kube_proxy.worker.desired import DesiredMode
+from gitops_ctl.clusters.kube_proxy.worker.drain import drain_node, uncordon_node
 from gitops_ctl.clusters.kube_proxy.worker.edits import MaintenanceEdit, find_edit
 from gitops_ctl.clusters.kube_proxy.worker.helm_plan import uses_helm
 from gitops_ctl.clusters.kube_proxy.worker.helm_release import HelmRelease
@@ -60,6 +61,7 @@ class ExecutorTimeouts:
         settle_s: how long an apply without a reply may still be running, which is its own deadline.
         foreign_s: how much later another worker's apply may start, given a fresh claim and an identity check.
         shutdown_s: how long a machine may still answer after it accepted a reboot.
+        eviction_s: how long the Pods of a Node may take to leave it before a reboot, as with talosctl.
         removal_s: how long pods may take to terminate after the removal.
         unreachable_s: how long to retry a machine that is unreachable when it is due to be migrated.
         render_s: how long a restore waits for a control plane to render kube-proxy and for the target to respond.
@@ -70,6 +72,7 @@ class ExecutorTimeouts:
     settle_s: float = 60.0
     foreign_s: float = CLAIM_S + 30.0
     shutdown_s: float = 300.0
+    eviction_s: float = 300.0
     removal_s: float = 120.0
     unreachable_s: float = 120.0
     render_s: float = VERIFY_S
@@ -149,8 +152,8 @@ class RequestExecutor:
         except PreconditionFailed as error:
             return refused_outcome(error)
         match request.action:
-            case Action.APPLY | Action.CONFIGURE | Action.STAGE | Action.REBOOT:
-                return await self._change_machine(request, edit)
+            case Action.APPLY | Action.CONFIGURE | Action.STAGE | Action.REBOOT | Action.DRAIN | Action.UNCORDON:
+                return await self._change_machine(request, operation)
             case Action.PREPARE | Action.SYNC if edit is not None:
                 return await self._maintain_cluster(request, edit)
             case Action.REMOVE:
@@ -202,12 +205,28 @@ class RequestExecutor:
             claim=lambda: self._store.claim(request.id, checked_s=checked_s),
         )
 
-    async def _change_machine(self, request: WorkerRequest, edit: MaintenanceEdit | None) -> RequestOutcome:
+    async def _change_node(self, request: WorkerRequest, operation: Operation, *, node: str) -> RequestOutcome:
+        async def require_pending() -> None:
+            if self._access.is_stopping:  # such as when the drain has evicted this worker
+                raise RequestWithdrawn("the worker is stopping; the next one will continue")
+            await self._store.get_pending(request.id)
+
+        client = await self._access.target.client()
+        if request.action is Action.UNCORDON:
+            return await uncordon_node(client, node)
+        timeout_s = self._timeouts.eviction_s
+        return await drain_node(
+            client, node, operation=operation.key.name, timeout_s=timeout_s, require_pending=require_pending
+        )
+
+    async def _change_machine(self, request: WorkerRequest, operation: Operation) -> RequestOutcome:
         watch = self._access.machine(request.machine)
         if watch is None:
             return refused_outcome(
                 PreconditionFailed("MachineUnknown", f"there is no TalosMachine {request.machine} in this cluster")
             )
+        if request.action in (Action.DRAIN, Action.UNCORDON):
+            return await self._change_node(request, operation, node=watch.spec.node)
         async with watch.lock:
             checked_s = self._own.clock.boot_s()
             if request.action is Action.REBOOT:
@@ -221,7 +240,7 @@ class RequestExecutor:
             return await apply_mode(
                 request,
                 watch,
-                desired_mode=self._access.desired_mode(request.mode, edit),
+                desired_mode=self._access.desired_mode(request.mode, find_edit(operation)),
                 snapshots=self._access.snapshots(),
                 claim=lambda: self._store.claim(request.id, checked_s=checked_s),
                 settle=lambda attempt: self._read_back(request, watch, attempt=attempt),
@@ -249,8 +268,9 @@ class RequestExecutor:
             _, remaining = await self._read_remaining()
             if remaining is None:
                 remaining = tuple(item for item in objects if item not in changed.objects)
-            message = f"RemovalStopped: {changed.stopped_at}"
-            return RequestOutcome(result, message, removed=changed.objects, remaining=remaining)
+            return RequestOutcome(
+                result, changed.stopped_at, removed=changed.objects, remaining=remaining, reason="RemovalStopped"
+            )
         return await self._wait_until_gone(RequestOutcome(RequestResult.UNKNOWN, "", removed=changed.objects))
 
     async def _require_cilium_ready(self, client: KubeClient, operation: Operation) -> None:
@@ -278,8 +298,9 @@ class RequestExecutor:
                 note = "the kube-proxy objects and pods are deleted; the old rules stay on each node until it reboots"
                 return RequestOutcome(RequestResult.DONE, note, removed=partial.removed)
             if clock.boot_s() >= end_s:
-                message = f"RemovalNotFinished: remaining: {summary}"
-                return RequestOutcome(RequestResult.UNKNOWN, message, removed=partial.removed, remaining=remaining)
+                return replace(
+                    partial, message=f"remaining: {summary}", remaining=remaining, reason="RemovalNotFinished"
+                )
             await clock.sleep(self._timeouts.poll_s)
 
     async def _read_remaining(self) -> tuple[str, tuple[ProxyObject, ...] | None]:
@@ -325,7 +346,7 @@ class RequestExecutor:
         changed = await restore_objects(client, missing, rendered=rendered, require_allowed=claim.require_fresh)
         if changed.stopped_at:
             result = RequestResult.UNKNOWN if changed.objects else RequestResult.REFUSED
-            return RequestOutcome(result, f"RestoreStopped: {changed.stopped_at}", restored=changed.objects)
+            return RequestOutcome(result, changed.stopped_at, restored=changed.objects, reason="RestoreStopped")
         return RequestOutcome(
             RequestResult.DONE, "all missing kube-proxy objects were restored", restored=changed.objects
         )
@@ -340,7 +361,7 @@ class RequestExecutor:
         if rendered and not missing:
             return RequestOutcome(RequestResult.DONE, "all kube-proxy objects exist")
         names = ", ".join(f"{id.kind} {id.name}" for id in missing) or "the manifests cannot be read"
-        return RequestOutcome(RequestResult.UNKNOWN, f"RestoreNotFinished: {names}")
+        return RequestOutcome(RequestResult.UNKNOWN, names, reason="RestoreNotFinished")
 
     async def _read_rendered(self) -> Mapping[ObjectId, JsonObject]:
         """Return the manifests of the first control plane that renders kube-proxy; empty if none does.

@@ -95,10 +95,10 @@ async def read_back_kube_proxy(client: KubeClient, *, version: str, detail: str 
     try:
         live = (await read_kube_proxy(client)).daemonset
     except GitopsError as error:
-        return RequestOutcome(RequestResult.UNKNOWN, f"ApplyUnknown: {error.message}")
+        return RequestOutcome(RequestResult.UNKNOWN, error.message, reason="ApplyUnknown")
     if _get_version(live or EMPTY) == version:
         return RequestOutcome(RequestResult.DONE, f"the DaemonSet kube-proxy has {version}")
-    return RequestOutcome(RequestResult.REFUSED, f"NotApplied: {detail or 'the DaemonSet kube-proxy is unchanged'}")
+    return RequestOutcome(RequestResult.REFUSED, detail or "the DaemonSet kube-proxy is unchanged", reason="NotApplied")
 
 
 def _get_version(daemonset: JsonObject) -> str:

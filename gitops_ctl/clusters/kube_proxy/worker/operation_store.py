@@ -88,6 +88,7 @@ class RequestOutcome:
     Attributes:
         removed, restored: the objects that the attempt deleted or created.
         remaining: the kube-proxy objects left after a removal, which are not listed as removed; None if unknown.
+        reason: why the request was not done. The receipt's message starts with it too.
     """
 
     result: RequestResult
@@ -97,12 +98,13 @@ class RequestOutcome:
     removed: tuple[ProxyObject, ...] = ()
     restored: tuple[ProxyObject, ...] = ()
     remaining: tuple[ProxyObject, ...] | None = None
+    reason: str = ""
 
 
 def refused_outcome(error: GitopsError) -> RequestOutcome:
     """Return the outcome of a request that changed nothing because of `error`."""
     reason = error.cause if isinstance(error, PreconditionFailed) else error.reason
-    return RequestOutcome(RequestResult.REFUSED, f"{reason}: {error.message}")
+    return RequestOutcome(RequestResult.REFUSED, error.message, reason=reason)
 
 
 class OperationStore:
@@ -199,12 +201,15 @@ class OperationStore:
         return any(get_str(item, "id") == request_id and get_str(item, "worker") == self._worker for item in claims)
 
     def _encode_receipt(self, request_id: str, outcome: RequestOutcome) -> JsonObject:
+        message = f"{outcome.reason}: {outcome.message}" if outcome.reason else outcome.message
         obj: dict[str, JsonValue] = {
             "id": request_id,
             "result": outcome.result.value,
             "at": self._now(),
-            "message": truncate(redact_text(outcome.message), limit=MESSAGE_LIMIT),
+            "message": truncate(redact_text(message), limit=MESSAGE_LIMIT),
         }
+        if outcome.reason:
+            obj["reason"] = outcome.reason
         if outcome.hash_applied:
             obj["hashApplied"] = outcome.hash_applied
         if outcome.warnings:

@@ -58,6 +58,7 @@ class Bench:
         self.told: list[tuple[str, str, str]] = []
         self.about: list[str] = []
         caches = CniCaches(
+            patches=lambda _key: (),
             usable=lambda: self.usable,
             machines=lambda _key: tuple(self.all("talosmachines")),
             operations=lambda _key: tuple(self.all("talosoperations")),

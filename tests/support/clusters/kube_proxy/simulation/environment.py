@@ -72,6 +72,8 @@ class Git:
     more: dict[str, Any] = field(default_factory=dict)
     helm: dict[str, Any] | None = None
     helm_verb: str = "install"
+    patches: dict[str, dict[str, Any]] = field(default_factory=dict)
+    """The spec of each TalosConfigPatch, by name."""
 
     def commit_next(self, **changes: Any) -> None:
         """Another commit with these values."""
@@ -93,12 +95,22 @@ class Git:
             "spec": {"talosconfigSecretRef": {"name": "talos"}, **self.more, "cni": cni},
         }
 
+    def patch_documents(self) -> list[Tree]:
+        kind = {"apiVersion": ICHOR_API_VERSION, "kind": "TalosConfigPatch"}
+        return [
+            {**kind, "metadata": {"name": name, "namespace": self.namespace}, "spec": spec}
+            for name, spec in self.patches.items()
+        ]
+
     def documents(self) -> DocumentSet:
-        data = json.dumps(self.document()).encode()
-        return DocumentSet("", "", load(data, file="clusters/north.json", limits=LoadLimits()).documents, ())
+        loaded = (
+            load(json.dumps(tree).encode(), file=f"clusters/{tree['metadata']['name']}.json", limits=LoadLimits())
+            for tree in (self.document(), *self.patch_documents())
+        )
+        return DocumentSet("", "", tuple(document for file in loaded for document in file.documents), ())
 
     def revision(self) -> AcceptedRevision:
-        [document] = self.documents().documents
+        document, *patches = self.documents().documents
         timestamp = BEGIN
 
         def by(commit: str, verb: str) -> FieldOrigin:
@@ -111,6 +123,8 @@ class Git:
             fields[document.place, "/spec/cni/helm"] = by("e" * 40, self.helm_verb)
         for name in self.more.keys() & {"machineConfig", "kubernetes"}:
             fields[document.place, f"/spec/{name}"] = by(digest(self.more[name])[-40:], self.helm_verb)
+        for patch in patches:
+            fields[patch.place, "/spec"] = by(digest(patch.tree)[-40:], self.helm_verb)
         return AcceptedRevision(
             source=NamespacedName(NAMESPACE, SOURCE),
             uid="source",
@@ -185,6 +199,7 @@ class CniSimulation:
         """A signed commit: the revision is accepted, and the Sync applies what it declares."""
         self.git.commit_next(**changes)
         self._apply_cluster()
+        self.apply_patches()
         self._publish()
 
     def commit_that_is_held(self, **changes: Any) -> None:
@@ -203,6 +218,14 @@ class CniSimulation:
         obj["metadata"]["labels"] = {LABEL_OWNER: "0" * 32}
         path = f"{API}/talosclusters/{CLUSTER}"
         self.ask("PATCH", path, obj, media="application/apply-patch+yaml", fieldManager="gitops-ctl", force="true")
+
+    def apply_patches(self) -> None:
+        """Apply and prune the TalosConfigPatches, as the Sync does."""
+        for name in self.get("talosconfigpatches").keys() - self.git.patches.keys():
+            self.ask("DELETE", f"{API}/talosconfigpatches/{name}")
+        for obj in self.git.patch_documents():
+            path = f"{API}/talosconfigpatches/{obj['metadata']['name']}"
+            self.ask("PATCH", path, obj, media="application/apply-patch+yaml", fieldManager="gitops-ctl", force="true")
 
     def get(self, plural: str) -> dict[str, Tree]:
         """Objects of a kind by name."""

@@ -11,7 +11,7 @@ MACHINES = ("ichor.maesh.dev", "talosmachines")
 OPERATIONS = ("ichor.maesh.dev", "talosoperations")
 PROPOSALS = ("gitops-ctl.dev", "proposals")
 MAY_WRITE = (CLUSTERS, MACHINES, OPERATIONS, PROPOSALS)
-_FLYING = ("Applying", "Preparing", "Verifying", "Staged", "Rebooting")
+_FLYING = ("Applying", "Preparing", "Verifying", "Staged", "Draining", "Drained", "Rebooting")
 WORKERS_OWN = ("claims", "receipts", "observed", "removed", "restored")
 
 

@@ -10,7 +10,9 @@ from gitops_ctl.clusters.talos.errors import AnswerUnusable, ApplyRefused, Machi
 from gitops_ctl.clusters.talos.model import ApplyResult, ServiceState
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.lab.simulators.talos.config import SimulatedConfig
+from tests.doubles.apiserver.answers import ApiError
 from tests.doubles.apiserver.api import ApiServer
+from tests.doubles.apiserver.request import Answer, Request
 from tests.support.clusters.kube_proxy.simulation.environment import API, CLUSTER, DEADLINE_S, NAMESPACE, CniSimulation
 from tests.support.clusters.kube_proxy.simulation.real_worker import Scripted, ScriptedMachine
 from tests.support.clusters.kube_proxy.simulation.scenarios import Play, Scenario
@@ -20,6 +22,7 @@ from tests.support.clusters.talos.kubelet import build_mirror_pod, read_images
 from tests.support.simulation.faults import Kind, Side
 
 VOTERS = ("cp-1", "cp-2", "cp-3")
+PODS = "/api/v1/namespaces/default/pods"
 ALL = (*VOTERS, "node-1")
 SHUTDOWN_S, DOWN_S, KUBELET_S = 12, 15, 20
 """After a reboot request: how long the machine still answers, is down, and then runs without reporting to its Node."""
@@ -34,6 +37,8 @@ class RebootingMachine(ScriptedMachine):
 
     reboots: int = 0
     rebooting_s: int | None = None
+    at_reboot: tuple[list[str], list[str]] = ([], [])
+    """The cordoned Nodes and the Pods at the last reboot request."""
     boots: int = 0
     stays_down: bool = False
     voters: tuple[str, ...] = VOTERS
@@ -55,6 +60,7 @@ class RebootingMachine(ScriptedMachine):
             self.lose = ""
             raise MachineUnreachable("no reply")
         self.reboots += 1
+        self.at_reboot = self.harness.live.list_cordoned(), self.harness.live.list_pods()
         self.rebooting_s = self.rebooting_s or 0
         self.harness.worker.pass_by(f"machine {self.name} reboot", Side.AFTER)
 
@@ -104,7 +110,39 @@ class MaintainedCluster(Scripted):
         self.upgraded: list[str] = []
         """`<machine> <component>` for each restart with another image, in order."""
         self._images: dict[str, str] = {}
+        self.protected: set[str] = set()
+        """The Pods whose PodDisruptionBudget denies an eviction."""
+        self._dispatch = self.target._dispatch
+        self.target._dispatch = self._serve_evictions  # type: ignore[method-assign]
         self.tick()
+
+    def add_pod(self, name: str, *, node: str, owner: str = "ReplicaSet") -> None:
+        """Run a Pod in the namespace `default`. An empty `owner` leaves it without a controller."""
+        owners = [{"apiVersion": "apps/v1", "kind": owner, "name": name, "uid": name, "controller": True}]
+        metadata = {"name": name, "ownerReferences": owners if owner else []}
+        spec = {"nodeName": node, "containers": [{"name": "app", "image": "registry.example.net/app:1"}]}
+        self._fakes.put(f"{PODS}/{name}", {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec})
+
+    def list_pods(self) -> list[str]:
+        return sorted(name for (namespace, name), _ in self.target.store.all(("", "pods")) if namespace == "default")
+
+    def list_cordoned(self) -> list[str]:
+        nodes = self.target.store.all(("", "nodes"))
+        return sorted(name for (_, name), node in nodes if node.get("spec", {}).get("unschedulable"))
+
+    def cordon(self, node: str) -> None:
+        self._fakes.send(self.target, "PATCH", f"/api/v1/nodes/{node}", {"spec": {"unschedulable": True}})
+
+    def _serve_evictions(self, request: Request) -> Answer:
+        if not request.path.endswith("/eviction"):
+            return self._dispatch(request)
+        name = request.path.split("/")[-2]
+        if name in self.protected:
+            raise ApiError(429, "Cannot evict pod as it would violate the pod's disruption budget.", "TooManyRequests")
+        if self._fakes.send(self.target, "GET", f"{PODS}/{name}")["spec"]["nodeName"] not in self.list_cordoned():
+            self.broken.append(f"{name} could return to its Node")
+        self.target.store.remove(("", "pods"), ("default", name))
+        return Answer(201, {"kind": "Status", "status": "Success"})
 
     @property
     def proxy_image(self) -> str:

@@ -64,7 +64,7 @@ async def switch(harness: WorkerHarness, mode: str, **cluster_status: Any) -> tu
     operation = parse_operation(harness.send(harness.own_api, "GET", OPERATION_PATH))
     assert operation is not None
     outcome = await harness.effects().execute(operation.state.requests[0])
-    return outcome.result.value, outcome.message.partition(":")[0]
+    return outcome.result.value, outcome.reason or outcome.message
 
 
 @pytest.mark.parametrize(("live", "status", "replaces"), [("false", "replaced", False), ("strict", "enabled", True)])
