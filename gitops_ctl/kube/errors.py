@@ -117,6 +117,10 @@ class NamespaceMissing(NotFound):
     """The namespace does not exist or is terminating."""
 
 
+class QuotaExceeded(BlockedError):
+    """A ResourceQuota has no room for the object."""
+
+
 class Unauthenticated(BlockedError):
     """The server rejected the credential, even after it was reloaded."""
 
@@ -279,7 +283,7 @@ def _classify_forbidden(response: _ErrorResponse) -> GitopsError:
     if any(get_str(cause, "reason") == "NamespaceTerminating" for cause in response.causes):
         return NamespaceMissing(response.message, subject=response.subject)
     if "exceeded quota" in response.message:
-        return BlockedError(response.message, subject=response.subject)
+        return QuotaExceeded(response.message, subject=response.subject)
     if any(text in response.message for text in _ADMISSION):
         return response.to_rejection()
     return Forbidden(response.message, subject=response.subject)

@@ -8,6 +8,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
+import structlog
+
 from gitops_ctl.clusters.scheduling.deployments.admission import AdmissionPlan, plan_admission
 from gitops_ctl.clusters.scheduling.deployments.caches import DeploymentCaches
 from gitops_ctl.clusters.scheduling.deployments.model import Deployment, Replica, Role
@@ -22,16 +24,18 @@ from gitops_ctl.clusters.scheduling.deployments.status import (
     build_status,
 )
 from gitops_ctl.clusters.scheduling.deployments.writer import ReplicaWriter
-from gitops_ctl.core.errors import BlockedError, Forbidden, GitopsError
+from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
-from gitops_ctl.kube.errors import AlreadyExists, ServerRefused, WebhookFailed
+from gitops_ctl.kube.errors import AlreadyExists, QuotaExceeded, ServerRefused, WebhookFailed
 from gitops_ctl.kube.resources import CLUSTER_QUEUE, LOCAL_QUEUE, MODEL_DEPLOYMENT
 from gitops_ctl.kube.runtime.events import Emit
 
 RETRY_S: Final = 15.0
 """Delay after an obstacle whose end causes no event, such as a missing queue."""
-_REFUSALS: Final = (ServerRefused, Forbidden, WebhookFailed, AlreadyExists)
+_REFUSALS: Final = (ServerRefused, Forbidden, WebhookFailed, AlreadyExists, QuotaExceeded)
+
+log = structlog.get_logger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,18 +136,15 @@ class DeploymentReconciler:
             for replica in plan.update:
                 await self._writer.remove_replica(deployment.namespace, replica)
             await self._writer.create_pods(deployment, plan.create)
-        except GitopsError as error:
-            if not isinstance(error, _REFUSALS) and not _is_over_quota(error):
-                raise
+        except _REFUSALS as error:
             return Obstacle("PodRefused", f"a Pod cannot be created: {error.message}")
         return None
 
     async def _try_successor(self, deployment: Deployment, role: Role, replica: Replica) -> None:
         try:
             await self._writer.try_pod(deployment, role, replica.index)
-        except BlockedError as error:
-            if not _is_over_quota(error):  # the outdated replica still counts against a ResourceQuota
-                raise
+        except QuotaExceeded as error:  # the outdated replica still counts against it
+            log.debug("the successor exceeds a quota until its predecessor is gone", error=error.message)
 
     async def _write_result(self, plan: _Plan, obstacle: Obstacle | None) -> None:
         obj, now = plan.obj, self._clock.wall()
@@ -159,10 +160,6 @@ class DeploymentReconciler:
 
     async def _report(self, obj: JsonObject, status: JsonObject, obstacle: Obstacle | None) -> None:
         await self._writer.report(obj, status, obstacle, emit=self._emit)
-
-
-def _is_over_quota(error: GitopsError) -> bool:
-    return "exceeded quota" in error.message
 
 
 def _parse(obj: JsonObject | None) -> Deployment | None:

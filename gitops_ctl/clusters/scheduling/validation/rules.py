@@ -11,13 +11,16 @@ from functools import partial
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP, ANNOTATION_DRAIN_WINDOW
+from gitops_ctl.clusters.scheduling.names import ACCELERATABLE, ACCELERATOR, GENERAL, RESOURCE_TYPE
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.profiles.plan import check_hierarchy
 from gitops_ctl.clusters.scheduling.queues.drain import parse_window
+from gitops_ctl.clusters.scheduling.queues.model import MARK
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
 from gitops_ctl.clusters.scheduling.sources.node_features import find_overlap
 from gitops_ctl.clusters.scheduling.sources.spec_rules import SpecProblem, source_problems, source_warnings
+from gitops_ctl.clusters.scheduling.topologies.plan import has_resource_type
 from gitops_ctl.clusters.scheduling.validation.queues import check_queue, is_managed_queue
 from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOURCE, snapshot_problems
 from gitops_ctl.core.codes import ErrorCode
@@ -114,8 +117,15 @@ def _live_problems(
 
 
 def check_queue_document(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Validate a ClusterQueue document."""
+    """Validate a ClusterQueue document, and warn if it asks to be managed without naming a pool."""
     yield from check_queue(document.tree, None)
+    if has_resource_type(document.tree, MARK) and not is_managed_queue(document.tree):
+        message = f"the ClusterQueue {document.id.name} gets no flavors or quotas, because no label selects its pool"
+        hint = (
+            f'add the label {ACCELERATABLE}, or a label {GENERAL}NAME or {ACCELERATOR}NAME with the value "true"; '
+            f"remove {RESOURCE_TYPE} if you write the quotas yourself"
+        )
+        yield ObjectDiagnostic(ErrorCode.WITHOUT_EFFECT, message, "/metadata/labels", hint=hint, severity="warning")
 
 
 def check_config_map(document: Document) -> Iterator[ObjectDiagnostic]:

@@ -107,10 +107,6 @@ def _validate(
     if text is None:
         return
     block = _Block.locate(document, format_pointer(("data", usage.key)))
-    if block is None:
-        message = "a snapshot must be a literal block scalar (|), so that its lines match the lines of the file"
-        yield _problem(document, message, document.where(format_pointer(("data", usage.key))), "data", usage.key)
-        return
     for problem in _check_text(text, usage.source, options, nodes):
         message = f"invalid snapshot for TopologySource {usage.source.name}: {block.describe(problem)}"
         yield _problem(document, message, block.file_position(problem.position), "data", usage.key, hint=problem.hint)
@@ -145,7 +141,7 @@ class _Block:
     """The position of an embedded text in its file.
 
     Attributes:
-        line: the one-based line where the text starts; in a JSON file, the line of the whole string.
+        line: the one-based line where the text starts; unless it is mapped, the line of its key.
         indentation: the number of columns before each line.
         is_mapped: whether each line of the text is a line of the file.
     """
@@ -155,14 +151,12 @@ class _Block:
     is_mapped: bool = True
 
     @classmethod
-    def locate(cls, document: Document, pointer: str) -> "_Block | None":
-        """Locate the text at `pointer`. Return None for a YAML scalar that is not a literal block."""
-        if document.file.endswith(".json"):
+    def locate(cls, document: Document, pointer: str) -> "_Block":
+        """Locate the text at `pointer`. Only a literal block of YAML keeps the lines of the text."""
+        node = None if document.file.endswith(".json") else _node(document, document.base + pointer)
+        if not isinstance(node, yaml.ScalarNode) or node.style != _LITERAL:
             line, column = document.where(pointer)
             return cls(line, column - 1, is_mapped=False)
-        node = _node(document, document.base + pointer)
-        if not isinstance(node, yaml.ScalarNode) or node.style != _LITERAL:
-            return None
         # The content starts on the line after the `|`, whatever follows it on its own line.
         first = node.start_mark.line + 1
         lines = document.text.decode(errors="replace").split("\n")[first:]
@@ -177,7 +171,7 @@ class _Block:
         return self.line + inside.line - 1, inside.column + self.indentation
 
     def describe(self, problem: SnapshotProblem) -> str:
-        """Return the problem's message, adding the line within the text for a JSON file."""
+        """Return the problem's message, adding the line within the text if the file has other lines."""
         return (
             problem.message if self.is_mapped else f"{problem.message} (line {problem.position.line} of the snapshot)"
         )

@@ -265,3 +265,19 @@ def test_consents_are_known_on_the_kind_that_they_are_for():
 )
 def test_a_consent_that_can_mean_nothing_is_an_error(annotations, told):
     assert told in noted("ClusterQueue", **annotations)[0]
+
+
+@pytest.mark.parametrize(
+    ("labels", "expected"),
+    [
+        ({"kubernetes.io/os": "linux"}, [(ErrorCode.WITHOUT_EFFECT, "warning")]),
+        ({"general.feature.gpustack.ai/amd": "yes"}, [(ErrorCode.WITHOUT_EFFECT, "warning")]),
+        ({"general.feature.gpustack.ai/amd": "true"}, []),
+        ({"resource.gpustack.ai/type": "other"}, []),
+    ],
+)
+def test_a_queue_that_asks_to_be_managed_without_a_pool_label_gets_a_warning(labels, expected):
+    metadata = {"name": "gpus", "labels": {"resource.gpustack.ai/type": "instancetypes", **labels}}
+    queue = {"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "ClusterQueue", "metadata": metadata}
+    [document] = load(json.dumps(queue).encode(), file="queue.json").documents
+    assert [(problem.code, problem.severity) for problem in rules.check_queue_document(document)] == expected

@@ -1,8 +1,10 @@
 """Snapshots in Git are validated with errors at their lines in the file."""
 
 import json
+import textwrap
 
 import pytest
+import yaml
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.validation.snapshots import snapshot_problems
@@ -74,10 +76,21 @@ def test_all_problems_of_a_snapshot_are_listed():
 
 
 @pytest.mark.parametrize("value", [">\n    a\n", '"a: b"\n', "'a: b'\n", "a b\n"])
-def test_another_style_than_a_literal_block_is_refused(value):
-    result = problems(f"{HEAD}  snapshot.yaml: {value}")
-    assert [(problem.line, problem.column) for problem in result] == [(5, 3)]
-    assert "literal block scalar" in result[0].message
+def test_an_error_in_another_style_than_a_literal_block_stands_at_the_key(value):
+    assert set(places(f"{HEAD}  snapshot.yaml: {value}")) == {(5, 3)}
+
+
+@pytest.mark.parametrize("style", ["'", '"', ">", "|"])
+@pytest.mark.parametrize("as_json", [False, True])
+def test_a_snapshot_is_accepted_in_any_quoting(style, as_json):
+    text = yaml.safe_load(GOOD)["snapshot.yaml"]
+    data = yaml.safe_dump({"snapshot.yaml": json.dumps(yaml.safe_load(text)) if as_json else text}, default_style=style)
+    assert problems(HEAD + textwrap.indent(data, "  ")) == ()
+
+
+def test_a_snapshot_may_be_an_alias_or_a_merged_key():
+    assert problems(HEAD + GOOD.replace("snapshot.yaml: |", "other: &text |") + "  snapshot.yaml: *text\n") == ()
+    assert problems(f"{HEAD}  <<:\n{textwrap.indent(GOOD, '  ')}") == ()
 
 
 def test_binary_data_is_no_snapshot():
