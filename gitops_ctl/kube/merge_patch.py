@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Mapping
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 
 
 def build_merge_patch(old: JsonObject, new: JsonObject, *, keep: Collection[str] = ()) -> dict[str, JsonValue]:
@@ -34,3 +34,14 @@ def covers(live: JsonValue, desired: JsonValue) -> bool:
             and all(covers(live_item, desired_item) for live_item, desired_item in zip(live, desired, strict=True))
         )
     return live == desired
+
+
+def apply_merge_patch(old: JsonObject, patch: JsonObject) -> dict[str, JsonValue]:
+    """Return `old` after a merge patch: null removes a field, and lists are replaced."""
+    result = {name: value for name, value in old.items() if name not in patch}
+    for name, value in patch.items():
+        if isinstance(value, Mapping):
+            result[name] = apply_merge_patch(get_object(old, name), value)
+        elif value is not None:
+            result[name] = value
+    return result

@@ -101,6 +101,7 @@ _CHECKS: Final[dict[str, ValueCheck]] = {
     names.ANNOTATION_APPLY: one_of(*names.APPLY_MODES),
     names.ANNOTATION_DEPENDS_ON: _check_depends_on,
     names.ANNOTATION_HOOK: one_of("Run", "Random"),
+    names.ANNOTATION_HOOK_INSTALL: _accept_any,
     names.ANNOTATION_PRUNE: one_of(names.PRUNE_DISABLED),
     names.ANNOTATION_PROPAGATION: one_of(*names.PROPAGATION_POLICIES),
     names.ANNOTATION_RECREATE: _check_uid,

@@ -16,7 +16,8 @@ ARGO_HOOK: Final = "argocd.argoproj.io/hook"
 
 ARGO_EVENTS: Final = frozenset({"PreSync", "Sync", "PostSync"})
 INSTALL_EVENTS: Final = frozenset({"pre-install", "post-install"})
-RUN_EVENTS: Final = ARGO_EVENTS | INSTALL_EVENTS | {"pre-upgrade", "post-upgrade"}
+UPGRADE_EVENTS: Final = frozenset({"pre-upgrade", "post-upgrade"})
+RUN_EVENTS: Final = ARGO_EVENTS | INSTALL_EVENTS | UPGRADE_EVENTS
 UNSUPPORTED_EVENTS: Final = frozenset({"pre-delete", "post-delete", "PreDelete", "PostDelete", "SyncFail"})
 """Events that happen to a Sync, but for which it runs no hook."""
 IDLE_EVENTS: Final = frozenset({"test", "test-success", "test-failure", "pre-rollback", "post-rollback", "Skip"})

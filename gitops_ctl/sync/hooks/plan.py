@@ -4,18 +4,20 @@ A run has the phases Pre, During and Post. A phase is a list of steps, and the h
 has a token, which its objects carry, so that a new process can tell them from those of an earlier run.
 """
 
+import json
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from itertools import groupby
 from typing import Final
 
 from gitops_ctl.api.gitops.hook_run import HookOperation, HookPhase, HookRun
-from gitops_ctl.api.names import ANNOTATION_HOOK_STEP
+from gitops_ctl.api.names import ANNOTATION_HOOK_INSTALL, ANNOTATION_HOOK_STEP
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.core.json_value import get_object
+from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.documents.check.sync_paths import SYNC
-from gitops_ctl.documents.rules.hooks import parse_hook
+from gitops_ctl.documents.rules.hooks import INSTALL_EVENTS, HookSettings, parse_hook
+from gitops_ctl.kube.merge_patch import apply_merge_patch
 from gitops_ctl.sync.desired.order import CLAIM, CONTAINER_KINDS, VOLUME
 from gitops_ctl.sync.desired.waves import list_implicit_dependencies
 from gitops_ctl.sync.model import (
@@ -67,7 +69,7 @@ class HookStep:
 def split_hooks(state: DesiredState) -> DesiredState:
     """Move the hooks out of `objects`, so that they are neither planned nor checked for drift or health."""
     hooks = {
-        item: Hook(desired, settings, get_object(desired.manifest, "spec").get(TTL) if is_task(item) else None)
+        item: _build_hook(desired, settings)
         for item, desired in state.objects.items()
         if (settings := parse_hook(desired.manifest)) is not None
     }
@@ -84,6 +86,10 @@ def split_hooks(state: DesiredState) -> DesiredState:
         hooks={item: replace(hook, desired=detach(hook.desired)) for item, hook in hooks.items()},
         content=_compute_content(state, hooks),
     )
+
+
+def _build_hook(desired: DesiredManifest, settings: HookSettings) -> Hook:
+    return Hook(desired, settings, get_object(desired.manifest, "spec").get(TTL) if is_task(desired.id) else None)
 
 
 def _compute_content(state: DesiredState, hooks: Mapping[ObjectId, Hook]) -> str:
@@ -172,7 +178,22 @@ def _list_events(run: HookRun) -> tuple[str, ...]:
 
 
 def _list_due(state: DesiredState, run: HookRun) -> list[Hook]:
-    return [hook for hook in state.hooks.values() if not hook.settings.events.isdisjoint(_list_events(run))]
+    return [hook for hook in _list_hooks(state, run) if not hook.settings.events.isdisjoint(_list_events(run))]
+
+
+def _list_hooks(state: DesiredState, run: HookRun) -> list[Hook]:
+    """Return all hooks, each with the content that the chart has for the event of the current phase."""
+    is_install = not INSTALL_EVENTS.isdisjoint(_list_events(run))
+    return [_select_form(hook, is_install=is_install) for hook in state.hooks.values()]
+
+
+def _select_form(hook: Hook, *, is_install: bool) -> Hook:
+    manifest = hook.desired.manifest
+    if not (patch := get_str(manifest, "metadata", "annotations", ANNOTATION_HOOK_INSTALL)):
+        return hook
+    manifest = apply_merge_patch(manifest, json.loads(patch)) if is_install else manifest
+    manifest = apply_merge_patch(manifest, {"metadata": {"annotations": {ANNOTATION_HOOK_INSTALL: None}}})
+    return _build_hook(replace(hook.desired, manifest=manifest), parse_hook(manifest) or hook.settings)
 
 
 def list_steps(state: DesiredState, run: HookRun, entries: Collection[InventoryEntry] = ()) -> list[HookStep]:
@@ -223,7 +244,7 @@ def _mark(hook: Hook, token: str) -> Hook:
 
 def list_finished(state: DesiredState, run: HookRun) -> list[Hook]:
     """Return the hooks to clean up when the current phase ends: Helm's after their phase, and all after the last."""
-    hooks = state.hooks.values() if run.phase == "Post" else _list_due(state, run)
+    hooks = _list_hooks(state, run) if run.phase == "Post" else _list_due(state, run)
     finished = (hook for hook in hooks if run.phase == "Post" or not hook.settings.is_argo)
     return sorted(finished, key=lambda hook: (_rank(hook), hook.desired.stage, hook.id), reverse=True)
 

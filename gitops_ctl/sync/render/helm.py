@@ -157,11 +157,18 @@ def require_version(archive: Path, chart: PinnedChart) -> None:
 
 def may_be_random(root: Path) -> bool:
     """Return True if a file in the workspace names a template function whose result differs between runs."""
+    return any(_RANDOM_FUNCTION.search(text) for text in _read_templates(root))
+
+
+def list_release_aware(root: Path) -> list[bytes]:
+    """Return the templates in the workspace that ask whether the release is an install or an upgrade."""
+    return [text for text in _read_templates(root) if b"IsInstall" in text or b"IsUpgrade" in text]
+
+
+def _read_templates(root: Path) -> Iterator[bytes]:
     for file in (path for path in root.rglob("*") if path.is_file()):
         texts = (data for _, data in _read_archive(file)) if file.suffix == ".tgz" else (file.read_bytes(),)
-        if any(b"{{" in text and _RANDOM_FUNCTION.search(text) for text in texts):
-            return True
-    return False
+        yield from (text for text in texts if b"{{" in text)
 
 
 def _read_archive(archive: Path) -> Iterator[tuple[str, bytes]]:

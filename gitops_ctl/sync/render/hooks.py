@@ -2,15 +2,17 @@
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.gitops.render import Render
-from gitops_ctl.api.names import ANNOTATION_DEPENDS_ON, ANNOTATION_HOOK
+from gitops_ctl.api.names import ANNOTATION_DEPENDS_ON, ANNOTATION_HOOK, ANNOTATION_HOOK_INSTALL
 from gitops_ctl.core.canonical import canonical_json, digest
-from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.loader import Document, split_texts
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 from gitops_ctl.documents.rules.hooks import RUN_EVENTS, list_hook_events
+from gitops_ctl.kube.merge_patch import build_merge_patch
 
 _MAX_PREFIX: Final = 58
 """As in Kubernetes, so that the name of a Job fits into a label."""
@@ -55,3 +57,20 @@ def build_hook_annotations(document: Document, *, copies: Sequence[Document], is
         own = get_str(document.tree, "metadata", "annotations", ANNOTATION_DEPENDS_ON)
         annotations[ANNOTATION_DEPENDS_ON] = ",".join(filter(None, (own, *needed)))
     return annotations
+
+
+def attach_install_form(document: Document, install: Document | None = None) -> Document:
+    """Record in a hook how it differs at an install. A record from the input is dropped, since no check has seen it."""
+    metadata = get_object(document.tree, "metadata")
+    annotations = dict(get_object(metadata, "annotations"))
+    if annotations.pop(ANNOTATION_HOOK_INSTALL, None) is None and install is None:
+        return document
+    if install is not None:
+        patch = build_merge_patch(_with_labels(document.tree), _with_labels(install.tree))
+        annotations[ANNOTATION_HOOK_INSTALL] = canonical_json(patch).decode()
+    return replace(document, tree={**document.tree, "metadata": {**metadata, "annotations": annotations}})
+
+
+def _with_labels(obj: JsonObject) -> JsonObject:
+    """Add empty labels, so that a patch removes single ones and leaves those that the Sync adds."""
+    return {**obj, "metadata": {"labels": {}, **get_object(obj, "metadata")}}

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Final
 
 from gitops_ctl.api.gitops.render import ExcludedObjects, Render
@@ -21,11 +22,13 @@ from gitops_ctl.documents.rules.hooks import (
 )
 from gitops_ctl.documents.sops.encrypted_file import EncryptedFile
 from gitops_ctl.documents.sops.marking import mark_document
-from gitops_ctl.sync.render.hooks import build_hook_annotations, find_copies
+from gitops_ctl.kube.resources import TALOS_CONFIG_PATCH
+from gitops_ctl.sync.render.hooks import attach_install_form, build_hook_annotations, find_copies
+from gitops_ctl.sync.render.upgrade_hooks import RenderOutput
 from gitops_ctl.trust.changes.kind_verbs import CLUSTER_QUEUE, CONFIG_MAP
 from gitops_ctl.trust.changes.verbs import find_verbs, list_registered_kinds
 
-_ORDINARY_KINDS: Final = frozenset({CONFIG_MAP, CLUSTER_QUEUE})
+_ORDINARY_KINDS: Final = frozenset({CONFIG_MAP, CLUSTER_QUEUE, TALOS_CONFIG_PATCH.gvk.group_kind})
 """Kinds that have special verbs only if an object carries a marker."""
 _HOOK_HINT: Final = "set spec.render.hooks: Run to run hooks, or Skip to leave them out"
 _EVENT_HINT: Final = f"the event is unknown: write it like pre-upgrade or PreSync, or patch {ANNOTATION_APPLY}: Override onto it to apply it"
@@ -33,7 +36,7 @@ _RANDOM_HINT: Final = "give the chart a fixed value or an existing Secret, or se
 
 
 def build_document_set(
-    output: Loaded,
+    result: RenderOutput,
     *,
     settings: Render,
     path: str,
@@ -44,13 +47,14 @@ def build_document_set(
     """Return the set that a Sync applies.
 
     Args:
-        output: the parsed output of the programs.
+        result: the parsed output of the programs.
         settings: the Sync's `spec.render`.
         path: the Sync's `spec.path`.
         plain: the documents that kustomizations list. One under `path` stands for an equal object in the output.
         unstable: the objects that differ between two renders.
         locate: adds to a value of a hook annotation where it is written.
     """
+    output = result.loaded
     unchanged = {(item.id, item.digest): item for item in plain if not path or item.file.startswith(f"{path}/")}
     documents: dict[ObjectId, Document] = {}
     hidden = {
@@ -62,26 +66,26 @@ def build_document_set(
     ]
     copies = find_copies(kept) if settings.hooks == "Run" else []
     for rendered in (item for item in kept if item not in copies):
-        document = _add_metadata(rendered, settings, is_unstable=rendered.id in unstable, copies=copies)
+        forms = (rendered, *filter(None, [result.install_forms.get(rendered.id)]))
+        marked = [_add_metadata(form, settings, is_unstable=form.id in unstable, copies=copies) for form in forms]
+        document = attach_install_form(*marked)
         original = None if document.encrypted else unchanged.get((document.id, document.digest))
         first = documents.setdefault(document.id, original or document)
-        found = _check_object(
-            document, settings, is_plain=original is not None, is_unstable=document.id in unstable, locate=locate
-        )
+        check = partial(_check_object, is_plain=original is not None, is_unstable=first.id in unstable, locate=locate)
+        found = [problem for form in marked for problem in check(form, settings)]
         if first.digest != document.digest:
-            found = iter(
-                [(ErrorCode.DUPLICATE_IDENTITY, f"{document.id} is rendered twice with different content", "")]
-            )
+            found = [(ErrorCode.DUPLICATE_IDENTITY, f"{document.id} is rendered twice with different content", "")]
         problems += (
             Diagnostic(code, message, first.file, first.line, hint=hint, object=first.id)
             for code, message, hint in found
         )
+    warnings = (*_warn_of_hooks(output.documents, settings, locate), *_warn_of_install_forms(result, kept, unstable))
     return DocumentSet(
         tree="",
         path=path,
         documents=tuple(documents.values()),
         problems=sort_diagnostics(problems),
-        warnings=sort_diagnostics(_warn_of_hooks(output.documents, settings, locate)),
+        warnings=sort_diagnostics(warnings),
         hidden_ids=frozenset(hidden.union(item.id for item in output.documents) - documents.keys()),
     )
 
@@ -134,6 +138,18 @@ def _warn_of_hooks(
             yield Diagnostic(
                 ErrorCode.NOT_RESOLVED, message, item.file, item.line, hint=hint, severity="warning", object=item.id
             )
+
+
+def _warn_of_install_forms(
+    result: RenderOutput, kept: Sequence[Document], unstable: Collection[ObjectId]
+) -> Iterator[Diagnostic]:
+    """Name the hooks that run at an upgrade as they were rendered for an install. A random one differs anyway."""
+    for item in (item for item in kept if item.id in result.unchanged and item.id not in unstable):
+        message = f"the hook runs at an upgrade as it is rendered for an install: {result.unchanged[item.id]}"
+        hint = "make sure that it does the same in both; spec.render.exclude leaves the hook out"
+        yield Diagnostic(
+            ErrorCode.NOT_RESOLVED, message, item.file, item.line, hint=hint, severity="warning", object=item.id
+        )
 
 
 def _is_excluded(name: ObjectId, settings: Render) -> bool:

@@ -13,7 +13,7 @@ from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote, Render
 from gitops_ctl.api.patterns import COMMIT
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.sync.render.download import format_url
-from gitops_ctl.sync.render.errors import build_render_error
+from gitops_ctl.sync.render.errors import PinMissing, build_render_error
 from gitops_ctl.sync.render.remotes import PIN_HINT, RemoteStore
 from gitops_ctl.sync.render.trees import GitTree
 from gitops_ctl.sync.render.workspace import Mount, Workspace
@@ -94,7 +94,7 @@ class PinResolver:
         message = f"{source} needs the chart {name} {version} from {format_url(repository)}"
         if not (self.completes and is_exact):
             hint = PIN_HINT if is_exact else "add it to spec.render.charts with an exact version"
-            raise build_render_error(f"{message}, which spec.render.charts does not pin", hint=hint)
+            raise PinMissing(f"{message}, which spec.render.charts does not pin", hint=hint)
         try:
             return PinnedChart(repository=repository, name=name, version=version)
         except ValidationError:
@@ -123,7 +123,7 @@ class PinResolver:
     def _complete(self, pin: PinnedRemote, source: str) -> PinnedRemote:
         if not self.completes:
             message = f"{source} lists {format_url(pin.url)}, which spec.render.remotes does not pin"
-            raise build_render_error(message, hint=PIN_HINT)
+            raise PinMissing(message, hint=PIN_HINT)
         url, _, ref = split_git_url(pin.url)
         if not ref and pin.url.partition("?")[0].endswith(_FILE_SUFFIXES):
             update = {"digest": digest_bytes(self.remotes.download(pin))}

@@ -18,7 +18,7 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.url import parse_url
 from gitops_ctl.core.url_policy import AddressRules
 from gitops_ctl.sync.render.download import DEADLINE_S, Get, HttpsGet, format_url, resolve_allowed
-from gitops_ctl.sync.render.errors import build_fetch_error, build_render_error
+from gitops_ctl.sync.render.errors import PinMissing, build_fetch_error, build_render_error
 from gitops_ctl.sync.render.repositories import Login, RemoteClient, get_host, require_digest
 from gitops_ctl.sync.render.trees import ArchiveTree, FileTree, GitTree
 
@@ -93,7 +93,7 @@ class RemoteStore:
         if pin.commit is not None:
             return self.open_commit(pin.url, commit=pin.commit, secret=pin.secret_ref, stores=stores)
         if pin.digest is None:
-            raise build_render_error(f"spec.render.remote does not pin {pin.url}", hint=PIN_HINT)
+            raise PinMissing(f"spec.render.remote does not pin {pin.url}", hint=PIN_HINT)
 
         def fetch(target: Path) -> None:
             target.write_bytes(self._connect(pin.url, pin.secret_ref).download_artifact(pin)[1])

@@ -5,7 +5,7 @@ import re
 import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, ExitStack, nullcontext
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from pathlib import Path
 from threading import Lock
@@ -22,11 +22,12 @@ from gitops_ctl.documents.document_set import DocumentSet, get_rendered_file
 from gitops_ctl.documents.files.selection import TreeFile, is_document_name
 from gitops_ctl.documents.loader import Loaded, LoadLimits, load
 from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.documents.rules.hooks import HELM_HOOK
 from gitops_ctl.documents.shape import is_encrypted
 from gitops_ctl.documents.sops.encrypted_file import EncryptedFile, parse_encrypted_file
 from gitops_ctl.sync.render import kustomize
 from gitops_ctl.sync.render.errors import build_render_error
-from gitops_ctl.sync.render.helm import ChartCollector, HelmRun, may_be_random, require_version
+from gitops_ctl.sync.render.helm import ChartCollector, HelmRun, list_release_aware, may_be_random, require_version
 from gitops_ctl.sync.render.hooks import name_hooks
 from gitops_ctl.sync.render.jsonnet import JsonnetRun
 from gitops_ctl.sync.render.objects import build_document_set, mark_encrypted
@@ -36,6 +37,7 @@ from gitops_ctl.sync.render.programs import KUSTOMIZE, Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
 from gitops_ctl.sync.render.substitute import Substituter
 from gitops_ctl.sync.render.trees import FileTree
+from gitops_ctl.sync.render.upgrade_hooks import RenderOutput, combine_renders, keep_install
 from gitops_ctl.sync.render.workspace import REPOSITORY, Mount, Workspace, write_file
 
 FAILURE_TTL_S: Final = 600.0
@@ -75,6 +77,13 @@ class _Job:
     def inputs(self) -> RenderInputs:
         mount = self.workspace.repository
         return RenderInputs(*map(frozenset, (mount.files, mount.directories, mount.scanned, mount.lists)))
+
+    def as_upgrade(self) -> "_Job":
+        """Return the same job, in which Helm renders an upgrade."""
+        runs = [
+            replace(run, flags=(*run.flags, "--is-upgrade")) if isinstance(run, HelmRun) else run for run in self.runs
+        ]
+        return replace(self, runs=runs)
 
     def compute_key(self, sync: Sync) -> str:
         settings = sync.spec.render.to_dict() if sync.spec.render is not None else None
@@ -226,20 +235,22 @@ class Renderer:
             job.workspace.write(root)
             for place, chart in job.archives.items():
                 require_version(root / place, chart)
-            run = partial(self._run_programs, job, root, settings, plugin)
+            run = partial(self._render_output, job, root, settings, plugin, path=path)
             first = run()
             second = run() if plugin or (job.runs and may_be_random(root)) else first
-        output = self._parse_output(first, job, settings, path=path)
+        output = first.loaded
         # A shell pipeline succeeds even if its first program failed, and what is missing would be pruned.
         if plugin and not output.documents and not output.problems:
             raise build_render_error(f"the plugin {plugin.name} printed no object", hint=LIMITS_HINT)
         unstable: set[ObjectId] = set()
-        if second != first:
-            again = {item.id: item.digest for item in self._parse_output(second, job, settings, path=path).documents}
+        if second is not first:
+            again = {item.id: item.digest for item in second.loaded.documents}
             if plugin and again.keys() != {item.id for item in output.documents}:
                 hint = "make it fail if one of its programs does, and give its objects fixed names"
                 raise build_render_error(f"two runs of the plugin {plugin.name} printed different objects", hint=hint)
             unstable = {item.id for item in output.documents if again.get(item.id) != item.digest}
+            forms = first.install_forms.items()
+            unstable |= {name for name, form in forms if second.install_forms.get(name, form).digest != form.digest}
         mount = job.workspace.repository
         files = [mount.files[name] for name in sorted(mount.resources) if is_document_name(name)]
         plain = [
@@ -247,7 +258,28 @@ class Renderer:
         ]
         output = mark_encrypted(output, list(_list_encrypted_files(mount)) if decrypts else None)
         locate = cache(partial(_locate_hook_value, mount))
-        return build_document_set(output, settings=settings, path=path, plain=plain, unstable=unstable, locate=locate)
+        return build_document_set(
+            replace(first, loaded=output), settings=settings, path=path, plain=plain, unstable=unstable, locate=locate
+        )
+
+    def _render_output(
+        self, job: _Job, root: Path, settings: Render, plugin: Plugin | None, *, path: str
+    ) -> RenderOutput:
+        """Render an install, and also an upgrade if hooks run and a chart tells the two apart."""
+        install = self._parse_output(self._run_programs(job, root, settings, plugin), job, settings, path=path)
+        templates = list_release_aware(root) if settings.hooks == "Run" and job.runs else ()
+        if not templates:
+            return RenderOutput(install)
+        try:
+            data = self._run_programs(job.as_upgrade(), root, settings, plugin)
+            return combine_renders(install, self._parse_output(data, job, settings, path=path))
+        except Refused as error:
+            # Many charts fail an upgrade for want of a password that `lookup` would find, and have no hook that asks.
+            cause = f"the chart cannot be rendered as an upgrade: {error.message}"
+            if any(HELM_HOOK.encode() in text for text in templates):
+                hint = "give the chart the values that an upgrade needs, or set spec.render.hooks: Skip"
+                raise build_render_error(f"a hook asks whether this is an upgrade, but {cause}", hint=hint) from error
+            return keep_install(install, cause=cause)
 
     def _run_programs(self, job: _Job, root: Path, settings: Render, plugin: Plugin | None) -> bytes:
         if job.plugin and plugin:

@@ -16,6 +16,7 @@ from gitops_ctl.sync.desired.loader import DocumentValidator
 from gitops_ctl.sync.desired.rendered import RenderedSet
 from gitops_ctl.sync.model import RenderGuard
 from gitops_ctl.sync.render.objects import build_document_set
+from gitops_ctl.sync.render.upgrade_hooks import RenderOutput
 from gitops_ctl.trust.provenance import AcceptedRevision
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync.harness import SyncHarness, fake_bench, until
@@ -45,7 +46,9 @@ def build_output(text: str, sync: Sync) -> DocumentSet:
     assert sync.spec.render is not None
     output = load(text.encode(), file=get_rendered_file(""))
     unstable = [item.id for item in output.documents if "random" in item.id.name]
-    documents = build_document_set(output, settings=sync.spec.render, path="", plain=(), unstable=unstable)
+    documents = build_document_set(
+        RenderOutput(output), settings=sync.spec.render, path="", plain=(), unstable=unstable
+    )
     return DocumentValidator().validate(documents)
 
 
