@@ -58,6 +58,13 @@ class ClusterContext:
     def list_known(self, kind: GroupKind) -> list[SourceObject]:
         return [obj for item, obj in self.known.items() if item.group_kind == kind]
 
+    def add_namespace(self, source: SourceObject, path: str, name: str, *, is_local: bool) -> None:
+        """Carry over the setting at `path` that creates a namespace, which is possible only in this cluster."""
+        if is_local:
+            self.namespaces.add(name)
+        else:
+            source.report(Severity.TODO, path, f"the Sync does not create the namespace {name} in the other cluster")
+
     def add_draft(self, source: SourceObject, *, name: str, spec: JsonObject) -> SyncDraft:
         """Start the Sync that replaces an object, under a name that is valid and not taken."""
         base = re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-") or "sync"

@@ -35,6 +35,7 @@ from gitops_ctl.sync.migrate.model import (
 )
 from gitops_ctl.sync.migrate.pins import ChartPinner, list_needed_charts
 from gitops_ctl.sync.migrate.source_object import SourceObject
+from gitops_ctl.sync.render.errors import PinMissing
 from gitops_ctl.sync.render.plugins import PluginMissing
 
 PinFinder = Callable[[Sync], tuple[list[PinnedChart], list[PinnedRemote]]]
@@ -155,7 +156,7 @@ class Previewer:
             severity = (
                 Severity.TODO if is_only_uncached and "helm" in get_object(draft.spec, "render") else Severity.BLOCKED
             )
-            hint = "run migrate again without --offline" if is_only_uncached or "does not pin" in error.message else ""
+            hint = "run migrate again without --offline" if is_only_uncached or isinstance(error, PinMissing) else ""
             source.report(severity, "", f"it cannot be rendered: {error.message}{f'; {hint}' if hint else ''}")
             return None
 

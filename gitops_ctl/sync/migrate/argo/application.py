@@ -4,7 +4,8 @@ import re
 from fnmatch import fnmatchcase
 from typing import Final
 
-from gitops_ctl.core.json_value import JsonValue, get_str
+from gitops_ctl.core.json_fields import get_strings
+from gitops_ctl.core.json_value import JsonValue, get_object, get_str
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.sync.migrate.argo.sources import convert_source
 from gitops_ctl.sync.migrate.context import ClusterContext
@@ -13,15 +14,22 @@ from gitops_ctl.sync.migrate.source_object import SourceObject
 
 _LOCAL: Final = ("", "in-cluster", "https://kubernetes.default.svc", "https://kubernetes.default.svc:443")
 _USUAL_OPTIONS: Final = (
-    "ServerSideApply=",
+    "ServerSideApply=true",
     "ApplyOutOfSyncOnly=",
-    "RespectIgnoreDifferences=",
-    "PruneLast=",
+    "RespectIgnoreDifferences=true",
+    "PruneLast=true",
     "SkipDryRunOnMissingResource=",
     "FailOnSharedResource=true",
     "CreateNamespace=",
 )
 """Sync options that ask for what a Sync does anyway, or that are carried over."""
+
+_COMPANIONS: Final = {
+    "argocd-image-updater.argoproj.io/": "images change only with a commit",
+    "notifications.argoproj.io/": "set up the notifications of gitops-ctl instead",
+}
+_CASCADE: Final = "resources-finalizer.argocd.argoproj.io"
+_SKIP_RECONCILE: Final = "argocd.argoproj.io/skip-reconcile"
 
 _JQ_STEP: Final = re.compile(
     r"""\s*(?:\|\s*)?(?:\.(?P<name>\w+)|\.?(?:\["(?P<key>[^"]+)"\]|\[(?P<index>\d*)\])|\."(?P<quoted>[^"]+)"
@@ -39,10 +47,24 @@ def convert_application(context: ClusterContext, source: SourceObject) -> list[S
     }
     paths = source.list_items("sources") or ["source"]
     drafts = [draft for path in paths if (draft := convert_source(context, source, path, spec=spec)) is not None]
-    for unneeded in ("project", "revisionHistoryLimit", "info", "syncPolicy.retry"):
+    for unneeded in ("project", "revisionHistoryLimit", "info"):
         source.take(unneeded)
+    if source.take("syncPolicy.retry"):
+        source.report(Severity.DROPPED, "syncPolicy.retry", "a Sync retries without a limit, with its own backoff")
+    _report_metadata(source)
     source.report_unread()
     return drafts
+
+
+def _report_metadata(source: SourceObject) -> None:
+    """Name the settings outside the spec, with which an Application instructs Argo CD and its companions."""
+    annotations = get_object(source.tree, "metadata", "annotations")
+    for prefix, text in _COMPANIONS.items():
+        if any(name.startswith(prefix) for name in annotations):
+            source.report(Severity.DROPPED, "", f"the annotations {prefix}* have no effect: {text}")
+    if any(name.startswith(_CASCADE) for name in get_strings(get_object(source.tree, "metadata"), "finalizers")):
+        text = f"{_CASCADE} has no effect: deleting a Sync keeps its objects, unless it has deletionPolicy: Delete"
+        source.report(Severity.DROPPED, "", text)
 
 
 def _convert_policy(context: ClusterContext, source: SourceObject) -> dict[str, JsonValue]:
@@ -51,13 +73,16 @@ def _convert_policy(context: ClusterContext, source: SourceObject) -> dict[str, 
     if not is_automated:
         text = "the Application is synced manually, so its Sync is suspended: remove spec.suspend to apply every commit"
         source.report(Severity.TODO, "syncPolicy", text)
+    elif get_str(source.tree, "metadata", "annotations", _SKIP_RECONCILE) == "true":
+        is_automated = False
+        source.report(Severity.TODO, "", f"the Application has {_SKIP_RECONCILE}, so its Sync is suspended")
     options = source.take_texts("syncPolicy.syncOptions")
     for index, option in enumerate(options):
         if not option.startswith(_USUAL_OPTIONS):
             source.report(Severity.DROPPED, f"syncPolicy.syncOptions.{index}", f"the option {option} has no equivalent")
     namespace = source.take_text("destination.namespace")
-    if "CreateNamespace=true" in options and namespace and _get_cluster(source) in _LOCAL:
-        context.namespaces.add(namespace)
+    if "CreateNamespace=true" in options and namespace:
+        context.add_namespace(source, "syncPolicy.syncOptions", namespace, is_local=_get_cluster(source) in _LOCAL)
     prunes = source.take("syncPolicy.automated.prune") and not {"Prune=false", "Prune=confirm"}.intersection(options)
     prune = drop_empty({"enabled": bool(prunes), "allowEmpty": source.take("syncPolicy.automated.allowEmpty")})
     drift = None if source.take("syncPolicy.automated.selfHeal") else "Report"

@@ -196,8 +196,10 @@ def _convert_helm(context: ClusterContext, source: SourceObject, at: str, draft:
         "valuesFiles": _convert_value_files(context, source, helm, draft),
         **{name: source.take(f"{helm}.{name}") for name in ("skipCrds", "kubeVersion", "apiVersions")},
     }
-    for unneeded in ("version", "skipTests", "passCredentials"):
+    for unneeded in ("version", "skipTests"):
         source.take(f"{helm}.{unneeded}")
+    if source.take(f"{helm}.passCredentials"):
+        source.report(Severity.DROPPED, f"{helm}.passCredentials", "a credential goes only to the host in its Secret")
     text, values = source.take_text(f"{helm}.values"), source.take(f"{helm}.valuesObject")
     try:
         values = values or parse_text(text)

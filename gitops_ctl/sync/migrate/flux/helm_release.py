@@ -52,13 +52,21 @@ def convert_helm_release(context: ClusterContext, source: SourceObject) -> list[
     }
     draft = context.add_draft(source, name=f"{get_base_name(source.id)}-chart", spec=spec)
     convert_common(context, source, draft)
-    crds = [source.take_text("install.crds"), source.take_text("upgrade.crds")]
-    helm |= drop_empty({"releaseName": _get_release_name(source), "skipCrds": crds[0] == "Skip"})
+    skips_crds = source.take_text("install.crds") == "Skip"
+    if (policy := source.take_text("upgrade.crds")) and policy != ("Skip" if skips_crds else "CreateReplace"):
+        effect = "never applies" if skips_crds else "creates and updates"
+        text = (
+            f"the policy {policy} has no equivalent: the Sync {effect} the CRDs of the chart; see render.helm.skipCrds"
+        )
+        source.report(Severity.DROPPED, "upgrade.crds", text)
+    helm |= drop_empty({"releaseName": _get_release_name(source), "skipCrds": skips_crds})
     draft.get_section("render")["helm"] = helm | context.get_capabilities() | _convert_values(context, source, helm)
     _convert_post_renderers(source, draft)
     _convert_upgrade(source, draft)
-    if source.take("install.createNamespace") and "kubeConfigSecretRef" not in draft.spec:
-        context.namespaces.add(namespace)
+    if source.take("install.createNamespace"):
+        context.add_namespace(
+            source, "install.createNamespace", namespace, is_local="kubeConfigSecretRef" not in draft.spec
+        )
     source.take("storageNamespace")  # there is no release to store
     source.report_unread()
     return [draft]
@@ -70,6 +78,10 @@ def _convert_upgrade(source: SourceObject, draft: SyncDraft) -> None:
         draft.spec["timeout"] = convert_duration(source, "upgrade.timeout", text)
         if source.peek("install.timeout") == text:
             source.take("install.timeout")
+    if source.peek("install.disableWait") and not source.peek("upgrade.disableWait"):
+        source.report(
+            Severity.DROPPED, "install.disableWait", "the Sync does not wait at an upgrade either; see spec.wait"
+        )
     if source.take("upgrade.disableHooks"):
         draft.get_section("render")["hooks"] = "Skip"
         if not source.take("install.disableHooks"):

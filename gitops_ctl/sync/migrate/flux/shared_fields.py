@@ -51,7 +51,9 @@ def convert_common(context: ClusterContext, source: SourceObject, draft: SyncDra
         namespace = source.take_text(f"{item}.namespace") or source.id.namespace
         kind = source.id.group_kind
         if source.take(f"{item}.kind"):  # only a ResourceSet depends on other kinds
-            kind = GroupVersionKind.from_object(source.take_mapping(item)).group_kind
+            reference = {name: source.take(f"{item}.{name}") for name in ("apiVersion", "kind")}
+            kind = GroupVersionKind.from_object(reference).group_kind
+            source.take(f"{item}.ready")  # a Sync always waits until its dependency is ready
         draft.needs.append(ObjectId(*kind, namespace, source.take_text(f"{item}.name")))
     metadata = {name: source.take(f"commonMetadata.{name}") for name in ("labels", "annotations")}
     draft.get_section("render").update(drop_empty(metadata))
@@ -145,8 +147,8 @@ def resolve_path(context: ClusterContext, source: SourceObject, *, reference: st
 def _open_repository(
     context: ClusterContext, source: SourceObject, reference: str, repository: SourceObject
 ) -> RepositoryFiles | None:
-    url, ref = repository.take_text("url"), repository.take_mapping("ref")
-    field = next((name for name in _REVISIONS[repository.id.kind] if ref.get(name)), "")
+    url = repository.take_text("url")
+    field = next(iter([name for name in _REVISIONS[repository.id.kind] if repository.take(f"ref.{name}")]), "")
     revision = repository.take_text(f"ref.{field}")
     try:
         if repository.peek("include") or repository.peek("recurseSubmodules"):
@@ -172,7 +174,7 @@ def _open_repository(
 
 
 def _take_own(context: ClusterContext, repository: SourceObject) -> RepositoryFiles:
-    for name in ("interval", "timeout", "secretRef"):  # `bootstrap` takes these for the GitSource
+    for name in ("interval", "timeout", "secretRef", "ignore"):  # see `list_ignored`; `bootstrap` takes the others
         repository.take(name)
     repository.report_unread()
     return context.checkout
@@ -201,12 +203,12 @@ def list_ignored(context: ClusterContext, source: SourceObject, location: Locati
             return []
         return build_ignore_patterns((name for name in below if not name.startswith(f"{copy.child}/")), visible=())
     repository = context.find(reference)
-    if not files.remote or repository is None or files.find_kustomization(directory):
+    if files.find_kustomization(directory):
         return []
     texts = [(path, files.read(posixpath.join(path, ".sourceignore"))) for path in list_parents(f"{directory}/")]
     lines = [
         (path, line)
-        for path, text in [*texts, ("", repository.take_text("ignore").encode())]
+        for path, text in [*texts, ("", repository.take_text("ignore").encode() if repository else b"")]
         for line in text.splitlines()
     ]
     rules = [

@@ -361,3 +361,27 @@ def test_the_comparison_tool_agrees_with_bare_helm_and_counts_what_it_cannot_rea
         Verdict.EQUAL,
         Verdict.UNREACHABLE,
     ]
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [
+        {"syncPolicy": {"automated": {}, "retry": {"limit": 2}}},
+        {"syncPolicy": {"automated": {}, "syncOptions": ["ServerSideApply=false"]}},
+        {"metadata": {"annotations": {"argocd-image-updater.argoproj.io/image-list": "web"}}},
+        {"metadata": {"annotations": {"notifications.argoproj.io/subscribe.on-sync-failed.slack": "shop"}}},
+        {"metadata": {"finalizers": ["resources-finalizer.argocd.argoproj.io/background"]}},
+    ],
+)
+def test_a_setting_that_a_sync_does_not_follow_is_named(bench: MigrationBench, settings: Any) -> None:
+    web = build_application("web", {"path": "web"}, **settings)
+    bench.write({"argo/web.yaml": web, "web/map.yaml": build_config_map("map")})
+    assert len(list_places(bench.migrate(), "dropped")) == 1
+
+
+def test_an_application_that_argo_skips_becomes_a_suspended_sync(bench: MigrationBench) -> None:
+    metadata = {"annotations": {"argocd.argoproj.io/skip-reconcile": "true"}}
+    web = build_application("web", {"path": "web"}, metadata=metadata)
+    bench.write({"argo/web.yaml": web, "web/map.yaml": build_config_map("map")})
+    bench.migrate()
+    assert bench.read_specs()["web"]["suspend"] is True

@@ -348,3 +348,18 @@ def test_a_tool_that_reads_the_whole_repository_has_nothing_hidden_from_it(bench
 )
 def test_a_range_selects_the_version_that_helm_would(constraint: str, chosen: str) -> None:
     assert choose_version(["1.2.0", "v1.10.0", "2.0.0-rc.1", "latest"], constraint) == chosen
+
+
+def test_settings_of_a_release_that_a_sync_does_not_follow_are_named(bench: MigrationBench) -> None:
+    install, access = {"disableWait": True, "createNamespace": True}, {"secretRef": {"name": "edge"}}
+    bench.write({ENTRY: build_release(install=install, upgrade={"crds": "Skip"}, kubeConfig=access)})
+    migration = bench.migrate()
+    assert list_places(migration, "dropped") == {find_line(bench, ENTRY, text) for text in ("disableWait", "crds")}
+    assert find_line(bench, ENTRY, "createNamespace") in list_places(migration, "todo")
+
+
+def test_what_the_repository_hides_from_flux_stays_hidden(bench: MigrationBench) -> None:
+    files = {"apps/used.yaml": build_config_map("used"), "apps/draft.yaml": build_config_map("draft")}
+    bench.write({ENTRY: build_kustomization("apps", "./apps"), ".sourceignore": "draft.yaml\n", **files})
+    bench.migrate()
+    assert bench.read_specs()["apps"]["render"]["ignore"] == ["/draft.yaml"]
