@@ -630,7 +630,7 @@ spec:
                         kind:
                           maxLength: 63
                           minLength: 1
-                          pattern: ^[A-Z][A-Za-z0-9]*$
+                          pattern: ^[A-Za-z][A-Za-z0-9]*$
                           type: string
                           description: Kind. If omitted, all kinds of the group.
                         namespace:
@@ -646,6 +646,9 @@ spec:
                           type: string
                           description: Name.
                       type: object
+                      x-kubernetes-validations:
+                      - message: a kind starts with a capital letter, unless group is that of a CRD
+                        rule: '!has(self.kind) || self.kind.matches(''^[A-Z]'') || (has(self.group) && self.group.contains(''.''))'
                     maxItems: 256
                     type: array
                   charts:

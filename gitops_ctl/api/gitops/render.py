@@ -10,14 +10,15 @@ from gitops_ctl.api.base import Model, rule
 from gitops_ctl.api.fields import (
     ATOMIC,
     CommitId,
+    CustomKindName,
     Digest,
     DirectoryPath,
     DnsLabel,
     FilePath,
     GroupName,
-    KindName,
     SecretRef,
 )
+from gitops_ctl.api.gitops.sync_controls import KIND_CASE_MESSAGE, KIND_CASE_RULE
 
 _Text = Annotated[str, Field(min_length=1, max_length=1024)]
 _Word = Annotated[str, Field(min_length=1, max_length=253, pattern=patterns.PRINTABLE)]
@@ -247,12 +248,16 @@ class ExcludedObjects(Model):
 
     group: GroupName = ""
     """API group. Empty for the core group."""
-    kind: KindName | None = None
+    kind: CustomKindName | None = None
     """Kind. If omitted, all kinds of the group."""
     namespace: DnsLabel | None = None
     """Namespace in the rendered object."""
     name: _Word | None = None
     """Name."""
+
+    @rule(KIND_CASE_RULE, message=KIND_CASE_MESSAGE)
+    def _has_a_possible_kind(self) -> bool:
+        return self.kind is None or self.kind[0].isupper() or "." in self.group
 
 
 class Render(Model):

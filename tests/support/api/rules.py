@@ -350,6 +350,13 @@ SYNC_CASES = (
         for name, fields in (("healthChecks", {"name": "a"}), ("ignoreFields", {"paths": ["/spec"]}))
     ),
     _sync(
+        "excluded kind in lower case",
+        {"render": {"kustomize": {}, "exclude": [{"group": "acid.zalan.do", "kind": "postgresql"}]}},
+        {"render": {"kustomize": {}, "exclude": [{"group": "batch", "kind": "job"}]}},
+        "starts with a capital letter",
+        cel=True,
+    ),
+    _sync(
         "health expression",
         {"healthChecks": [{"kind": "Job", "current": "x" * 1024}]},
         {"healthChecks": [{"kind": "Job", "current": "x" * 1025}]},
