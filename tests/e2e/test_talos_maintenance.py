@@ -55,6 +55,24 @@ async def request(demo, reported, **fields):
     await until(is_done, timeout_s=300, what="the operation has succeeded")
 
 
+async def add_pod(demo, node):
+    """Run a Pod with a controller on a Node, and return its path. Without a kubelet, it must end at once."""
+    metadata = {"name": "shop", "namespace": "default"}
+    owner = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": metadata}
+    owner = await demo.client.create("/api/v1/namespaces/default/serviceaccounts", owner)
+    reference = {"apiVersion": "v1", "kind": "ServiceAccount", "name": "shop", "uid": owner["metadata"]["uid"]}
+    containers = [{"name": "app", "image": "registry.example.net/shop:1"}]
+    spec = {
+        "nodeName": node,
+        "serviceAccountName": "shop",
+        "terminationGracePeriodSeconds": 0,
+        "containers": containers,
+    }
+    pod = {"metadata": {**metadata, "ownerReferences": [{**reference, "controller": True}]}, "spec": spec}
+    await demo.client.create("/api/v1/namespaces/default/pods", {"apiVersion": "v1", "kind": "Pod", **pod})
+    return "/api/v1/namespaces/default/pods/shop"
+
+
 def read_machines(home):
     return {path.stem: json.loads(path.read_text()) for path in sorted((home / "talos").glob("*.json"))}
 
@@ -67,7 +85,10 @@ async def test_signed_commits_maintain_a_cluster_without_showing_its_secrets(tmp
         reported = {}
         await run_kubelets(demo, reported)
 
+        pod = await add_pod(demo, "north-cp-2")
         await request(demo, reported, machineConfig={"patches": PATCHES, "minReadySeconds": 1})
+        assert await demo.client.find(pod) is None
+        assert "unschedulable" not in (await demo.client.get("/api/v1/nodes/north-cp-2"))["spec"]
         machines = read_machines(env.home)
         changes = {
             name: ([item["mode"] for item in state["applies"]], state["boots"]) for name, state in machines.items()

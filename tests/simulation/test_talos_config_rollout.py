@@ -273,7 +273,7 @@ def test_config_patches_are_rolled_out_together_once_the_sync_has_applied_all_of
     ("spec", "verb", "ready"),
     [({}, "install", ("True", "Observed")), ({"rollOut": True}, "edit", ("False", "MaintenanceNotAuthorized"))],
 )
-def test_a_config_patch_needs_roll_out_and_the_verb_install(spec, verb, ready):
+def test_a_config_patch_needs_roll_out_and_a_signer(spec, verb, ready):
     async def play(harness):
         harness.commit(patches={"a": config_patch(LIVE, **spec)}, helm_verb=verb)
         await harness.until(lambda: cluster_ready(harness) == ready, quiet_s=60.0)

@@ -142,8 +142,8 @@ def _find_patch_origin(
     subject = f"the TalosConfigPatch {patch.id.name}"
     if misfit := describe_misfit(parse_config_patch(patch.tree), rollout):
         return f"{subject} {misfit}"
-    origin = revision.provenance.get(patch.place, SPEC)
-    if origin is not None and origin.verb == "install":
+    # The origin names no verb, but a commit that changes a spec with `rollOut` is accepted only with `install`.
+    if (origin := revision.provenance.get(patch.place, SPEC)) is not None:
         return origin
     cause = revision.provenance.get_void_reason(patch.place, SPEC) or _NOT_INTRODUCED
     return f"{subject}: {cause}; change its spec in a signed commit, such as with a comment in the patch"

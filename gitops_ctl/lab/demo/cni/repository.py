@@ -17,7 +17,9 @@ TEAM: Final = Team(
     NAMESPACE,
     "network",
     DIRECTORY,
-    rbac_rules={NAMESPACE: (build_apply_rule("ichor.maesh.dev", "talosclusters", "talosmachines"),)},
+    rbac_rules={
+        NAMESPACE: (build_apply_rule("ichor.maesh.dev", "talosclusters", "talosmachines", "talosconfigpatches"),)
+    },
     interval="60s",
 )
 _MACHINES_FILE: Final = f"{DIRECTORY}/machines.yaml"

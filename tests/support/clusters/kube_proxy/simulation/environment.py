@@ -123,8 +123,8 @@ class Git:
             fields[document.place, "/spec/cni/helm"] = by("e" * 40, self.helm_verb)
         for name in self.more.keys() & {"machineConfig", "kubernetes"}:
             fields[document.place, f"/spec/{name}"] = by(digest(self.more[name])[-40:], self.helm_verb)
-        for patch in patches:
-            fields[patch.place, "/spec"] = by(digest(patch.tree)[-40:], self.helm_verb)
+        for patch in patches if self.helm_verb == "install" else ():
+            fields[patch.place, "/spec"] = by(digest(patch.tree)[-40:], "edit")
         return AcceptedRevision(
             source=NamespacedName(NAMESPACE, SOURCE),
             uid="source",
