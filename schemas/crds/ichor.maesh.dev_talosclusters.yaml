@@ -446,6 +446,8 @@ spec:
                     maximum: 2147483647
                     minimum: 0
                     type: integer
+                required:
+                - patches
                 type: object
               kubernetes:
                 description: Version to upgrade Kubernetes to. Setting or changing it needs the verb `install`.

@@ -183,6 +183,8 @@ spec:
                     maximum: 2147483647
                     minimum: 0
                     type: integer
+                required:
+                - patches
                 type: object
                 x-kubernetes-validations:
                 - message: must not change

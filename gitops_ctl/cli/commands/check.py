@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, POLICY_PATH, WORKER_GROUP
+from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, ICHOR_GROUP, POLICY_PATH, WORKER_GROUP
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.check_target import CheckScope, build_check_scope, open_repository
 from gitops_ctl.cli.findings import OUTPUT_FORMATS, CheckResult, write_findings
@@ -38,7 +38,11 @@ _CRD_PAGE_SIZE: Final = 25
 _REFERENCES: Final = "gitops-ctl-topology-references"
 """The admission policy whose parameter object `--worker-namespace` replaces."""
 _CROSS_FILE_KINDS: Final = frozenset(
-    {GroupKind(WORKER_GROUP, "TopologySource"), GroupKind(CONFIG_GROUP, "NetworkControllerConfig")}
+    {
+        GroupKind(WORKER_GROUP, "TopologySource"),
+        GroupKind(CONFIG_GROUP, "NetworkControllerConfig"),
+        GroupKind(ICHOR_GROUP, "TalosConfigPatch"),
+    }
 )
 """Kinds that are validated across files.
 

@@ -24,6 +24,7 @@ from gitops_ctl.clusters.kube_proxy.model import (
 )
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.kube.client import KubeClient
@@ -44,8 +45,8 @@ class AuthorizationReader:
     """Looks up TalosClusters in the accepted revision of their Sync."""
 
     def __init__(self, client: KubeClient, *, revisions: AcceptedRevisions, read: ReadDocuments) -> None:
-        self._declared = DeclarationReader(client, revisions=revisions, read=read)
         self._clock = client.clock
+        self._declared = DeclarationReader(client, revisions=revisions, read=self._read_and_keep_patches)
         self._read_documents = read
         self._patches: dict[tuple[str, str], tuple[str, Sequence[Document]]] = {}
 
@@ -71,14 +72,20 @@ class AuthorizationReader:
         return build_authorization(declared.document, revision=declared.revision, live=live, held=held, patches=patches)
 
     async def _read_patches(self, revision: AcceptedRevision, *, path: str) -> Sequence[Document]:
-        """Return the TalosConfigPatches below a Sync's path. They are read once for each commit."""
-        key = (revision.uid, path)
-        commit, patches = self._patches.get(key, ("", ()))
+        """Return the TalosConfigPatches below a Sync's path. Usually the lookup of the cluster has read them."""
+        commit, patches = self._patches.get((revision.uid, path), ("", ()))
         if commit != revision.commit:
-            documents = (await asyncio.to_thread(self._read_documents, revision, path)).documents
-            patches = [item for item in documents if item.id.group_kind == TALOS_CONFIG_PATCH.gvk.group_kind]
-            self._patches[key] = revision.commit, patches
+            return _list_patches(await asyncio.to_thread(self._read_and_keep_patches, revision, path))
         return patches
+
+    def _read_and_keep_patches(self, revision: AcceptedRevision, path: str) -> DocumentSet:
+        documents = self._read_documents(revision, path)
+        self._patches[revision.uid, path] = revision.commit, _list_patches(documents)
+        return documents
+
+
+def _list_patches(documents: DocumentSet) -> Sequence[Document]:
+    return [item for item in documents.documents if item.id.group_kind == TALOS_CONFIG_PATCH.gvk.group_kind]
 
 
 def build_authorization(

@@ -155,6 +155,9 @@ def build_worker_rbac(user: str, *, helm_account: str = "") -> tuple[JsonObject,
         _build_rule(
             "rbac.authorization.k8s.io", ["clusterrolebindings"], "get", "patch", "delete", names=["kube-proxy"]
         ),
+        _build_rule("", ["nodes"], "patch"),
+        _build_rule("", ["pods"], "list"),
+        _build_rule("", ["pods/eviction"], "create"),
         _build_rule("rbac.authorization.k8s.io", ["clusterrolebindings"], "create"),
         _build_rule("rbac.authorization.k8s.io", ["clusterroles"], "bind", names=["system:node-proxier"]),
     )

@@ -48,7 +48,7 @@ def full_talos_objects() -> dict[str, dict[str, Any]]:
         "TalosMachine": _full_machine(),
         "TalosOperation": with_status(an_operation(), **_operation_status()),
         "TalosConfigPatch": a_patch(
-            targets={"clusterRef": {"name": "north"}, "roles": ["controlplane"], "machines": ["cp-1"]}
+            targets={"clusterRef": {"name": "north"}, "roles": ["controlplane"], "machines": ["cp-1"]}, rollOut=True
         ),
     }
 
@@ -76,7 +76,7 @@ def _full_cluster() -> dict[str, Any]:
         "operation": {"resume": 1, "cancel": False, "breakLock": False},
     }
     patch = {"name": "debug", "patch": "debug: true", "roles": ["worker"], "machines": ["w-1"]}
-    rollout = {"patches": [patch], "reboot": "always", "minReadySeconds": 60, "rerun": 1}
+    rollout = {"patches": [patch], "reboot": "always", "drain": False, "minReadySeconds": 60, "rerun": 1}
     cluster = a_cluster(
         kubeconfigSecretRef={"name": "kubeconfig"},
         contract="v1.14",
@@ -103,7 +103,16 @@ def _full_cluster() -> dict[str, Any]:
             },
             "drift": {"reason": "KubeProxyDrift", "message": "it came back", "since": MOMENT},
         },
-        maintenance=[{"kind": "config", "commit": COMMIT, "digest": DIGEST, "operationUID": "7f", "succeeded": True}],
+        maintenance=[
+            {
+                "kind": "config",
+                "commit": COMMIT,
+                "digest": DIGEST,
+                "operationUID": "7f",
+                "succeeded": True,
+                "otherCommits": [COMMIT],
+            }
+        ],
         lock={"holder": "north-1", "operationUID": "7f1c", "kind": "cni", "since": MOMENT},
         conditions=[a_condition()],
     )
@@ -144,7 +153,7 @@ def _operation_status() -> dict[str, Any]:
         "clocks": [{"name": "cni-change", "startedAt": MOMENT, "deadline": MOMENT}],
         "requests": [request],
         "claims": [{"id": ID, "worker": "worker-1", "at": MOMENT}],
-        "receipts": [{**receipt, "warnings": ["none"]}],
+        "receipts": [{**receipt, "reason": "HashChanged", "warnings": ["none"]}],
         "observed": _observed(),
         "baseline": {"checksum": "abc", "generation": 3, "at": MOMENT},
         "machines": [progress],
@@ -225,6 +234,7 @@ def _seen_machine() -> dict[str, Any]:
         "pending": [{"path": "cluster.inlineManifests", "class": "safe"}],
         "removedSettings": ["kubelet --containerd"],
         "etcdVoters": ["cp-1"],
+        "cordoned": True,
         "kubePrism": {"healthy": True, "port": 7445},
         "gates": [{"name": "api", "passed": True, "message": "answered"}],
     }

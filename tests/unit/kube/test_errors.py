@@ -13,6 +13,7 @@ from gitops_ctl.kube.errors import (
     KindNotServed,
     NamespaceMissing,
     ObjectReplaced,
+    QuotaExceeded,
     ServerRefused,
     Unauthenticated,
     classify_response,
@@ -35,7 +36,7 @@ def cause(field: str, message: str = "", reason: str = "FieldValueInvalid") -> d
     [
         (401, answer(401, "Unauthorized"), Unauthenticated),
         (403, answer(403, "Forbidden", 'configmaps is forbidden: User "x" cannot list resource'), Forbidden),
-        (403, answer(403, "Forbidden", 'pods "a" is forbidden: exceeded quota: q'), BlockedError),
+        (403, answer(403, "Forbidden", 'pods "a" is forbidden: exceeded quota: q'), QuotaExceeded),
         (403, answer(403, "Forbidden", 'pods "a" is forbidden: violates PodSecurity "restricted"'), ServerRefused),
         (403, answer(403, "Forbidden", "x", causes=[cause("", "", "NamespaceTerminating")]), NamespaceMissing),
         (404, b"404 page not found\n", KindNotServed),

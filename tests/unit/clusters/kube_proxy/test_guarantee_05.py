@@ -32,6 +32,12 @@ def test_guarantee_05_the_reconciler_asks_the_api_server_for_no_secret() -> None
     kinds = [
         value for module in (reconciler, controller) for value in vars(module).values() if isinstance(value, Resource)
     ]
-    assert {kind.gvk.kind for kind in kinds} == {"TalosCluster", "TalosMachine", "TalosOperation", "Proposal"}
+    assert {kind.gvk.kind for kind in kinds} == {
+        "TalosCluster",
+        "TalosConfigPatch",
+        "TalosMachine",
+        "TalosOperation",
+        "Proposal",
+    }
     texts = [inspect.getsource(module) for module in (reconciler, controller, authorization, values_lookup)]
     assert "/secrets" not in "".join(texts)

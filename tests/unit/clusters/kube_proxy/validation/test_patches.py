@@ -1,5 +1,8 @@
 """`check` names the Talos documents and patches that would have no effect."""
 
+import subprocess
+import sys
+
 import pytest
 import yaml
 
@@ -67,3 +70,14 @@ def test_a_patch_of_what_talos_does_not_update_gets_one_warning(text):
 def test_an_operation_in_git_gets_a_warning():
     operation = build("TalosOperation", "switch", clusterRef={"name": "north"}, kind="cni", target="replaced")
     assert check(operation) == [WITHOUT_EFFECT]
+
+
+@pytest.mark.slow
+def test_the_command_finds_the_cluster_of_a_patch_in_another_file(tmp_path):
+    cluster = build("TalosCluster", "north", talosconfigSecretRef={"name": "talos"})
+    (tmp_path / "cluster.yaml").write_text(yaml.safe_dump(cluster))
+    for name, code in (("north", 0), ("south", 1)):
+        (tmp_path / "patch.yaml").write_text(yaml.safe_dump(build_patch(cluster=name, rollOut=True)))
+        command = [sys.executable, "-m", "gitops_ctl", "check", "--no-cache"]
+        done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+        assert (done.returncode, ErrorCode.REFERENCE.label in done.stdout) == (code, bool(code))
