@@ -45,6 +45,7 @@ async def drain_node(
         try:
             remaining = await _evict_pods(client, name, operation=operation)
         except (Conflict, TransientError) as error:
+            log.info("drain is retried", node=name, code=error.code.name, error=error.message)
             remaining = [error.message]
         except GitopsError as error:
             remaining = [error.message]
