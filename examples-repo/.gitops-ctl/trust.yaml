@@ -50,7 +50,7 @@ rules:
   # Who may resume or cancel a running migration, or break its lock.
   - {kinds: [TalosCluster.ichor.maesh.dev], verbs: [control], roles: [platform]}
   # A Helm Job that deploys Cilium administers its cluster, so an approver chooses its image, chart and values.
-  - {kinds: [TalosCluster.ichor.maesh.dev], verbs: [install], roles: [approver]}
+  - {kinds: [TalosCluster.ichor.maesh.dev, TalosConfigPatch.ichor.maesh.dev], verbs: [install], roles: [approver]}
   # Software rollouts: network plans and controls, an approver approves the exact hash, platform defines the devices.
   - {paths: ["clusters/campus/rollouts/**"], verbs: [plan, control], roles: [network]}
   - {paths: ["clusters/campus/rollouts/**"], verbs: [approve, activate], roles: [approver]}

@@ -77,7 +77,7 @@ __all__ = [
     "judge_range",
 ]
 
-VERIFIER_VERSION = "9"
+VERIFIER_VERSION = "10"
 """Increment this for any change that can alter the verdict on an accepted commit. Accepted ranges are then re-verified."""
 
 DOCUMENT_BYTES = 2**21

@@ -10,7 +10,7 @@ from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.lab.demo.cni.environment import start_cni
 from gitops_ctl.lab.demo.cni.repository import CLUSTER_FILE, NAMESPACE
 from gitops_ctl.lab.demo.environment import create_environment
-from gitops_ctl.lab.demo.repository import APPROVER
+from gitops_ctl.lab.demo.repository import APPROVER, PLATFORM
 from tests.support.clusters.talos.kubelet import build_mirror_pod, read_images
 from tests.support.sync.harness import until
 
@@ -99,6 +99,18 @@ async def test_signed_commits_maintain_a_cluster_without_showing_its_secrets(tmp
         }
         config = next(yaml.safe_load_all(b64decode(machines["north-cp-2"]["persistent"])))
         assert config["machine"]["env"] == {"no_proxy": "example.net"}
+
+        targets = {"clusterRef": {"name": "north"}, "machines": ["north-w-1"]}
+        spec = {"targets": targets, "patch": "machine: {nodeLabels: {rack: a}}"}
+        metadata = {"name": "rack", "namespace": NAMESPACE}
+        patch = {"apiVersion": "ichor.maesh.dev/v1alpha1", "kind": "TalosConfigPatch", "metadata": metadata}
+        file = CLUSTER_FILE.replace(".yaml", "-rack.yaml")
+        demo.repository.write(file, yaml.safe_dump({**patch, "spec": spec}))
+        await demo.commit("Propose a label", author=PLATFORM)
+        demo.repository.write(file, yaml.safe_dump({**patch, "spec": {**spec, "rollOut": True}}))
+        await request(demo, reported)
+        worker = next(yaml.safe_load_all(b64decode(read_machines(env.home)["north-w-1"]["persistent"])))
+        assert worker["machine"]["nodeLabels"]["rack"] == "a"
 
         await request(demo, reported, kubernetes={"version": "1.37.1"})
         for state in read_machines(env.home).values():

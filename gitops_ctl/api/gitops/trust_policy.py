@@ -11,6 +11,7 @@ from pydantic import Field
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import StrictModel, parse, rule
 from gitops_ctl.api.fields import DnsLabel, FilePath, Timestamp, ValueRule
+from gitops_ctl.api.names import OWN_GROUPS
 from gitops_ctl.core.json_value import JsonObject
 
 RuleVerb = Literal[
@@ -66,7 +67,13 @@ ForgeVerb = Literal[
 ]
 """Verbs that a forge merge may carry only if `merges.allowVerbs` lists them."""
 
-KindRef = Annotated[str, Field(min_length=1, max_length=317, pattern=patterns.KIND_AND_GROUP)]
+_CAPITALIZED_GROUPS = tuple(f".{group}" for group in sorted({*OWN_GROUPS, "k8s.io"}))
+_KIND_CASE = ValueRule(
+    f"self.matches('^[A-Z]') || !{list(_CAPITALIZED_GROUPS)}.exists(group, self.endsWith(group))",
+    "must start with a capital letter, as all kinds of this group do",
+    lambda kind: kind[0].isupper() or not kind.endswith(_CAPITALIZED_GROUPS),
+)
+KindRef = Annotated[str, Field(min_length=1, max_length=317, pattern=patterns.KIND_AND_GROUP), _KIND_CASE]
 """`<Kind>.<group>`; `<Kind>` for the core group."""
 
 PathGlob = Annotated[str, Field(min_length=1, max_length=1024, pattern=patterns.GLOB)]

@@ -23,6 +23,7 @@ from gitops_ctl.trust.changes.controller_verbs import NETWORK_CONTROLLER_CONFIG,
 from gitops_ctl.trust.changes.model import SPEC, WHOLE, KindVerbs, VerbFields, get_value, is_same_json
 
 TALOS_CLUSTER: Final = GroupKind("ichor.maesh.dev", "TalosCluster")
+TALOS_CONFIG_PATCH: Final = GroupKind("ichor.maesh.dev", "TalosConfigPatch")
 DEVICE: Final = GroupKind("cisco.vk", "CiscoDevice")
 NETWORK_CONTROLLER: Final = GroupKind("cisco.vk", "NetworkController")
 TOPOLOGY_SOURCE: Final = GroupKind("worker.gpustack.ai", "TopologySource")
@@ -119,6 +120,12 @@ def find_talos_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFiel
         if (value := get_value(new, pointer)) is not None and not is_same_json(value, get_value(old, pointer))
     )
     return {**verbs, "install": changed} if changed else verbs
+
+
+def find_config_patch_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
+    """Return `install` for a new or changed spec of a TalosConfigPatch that is rolled out."""
+    is_changed = not is_same_json(get_value(old, SPEC), get_value(new, SPEC))
+    return {"install": (SPEC,)} if is_changed and get_value(new, "/spec/rollOut") is True else {}
 
 
 ROLLOUT_VERBS: Final = FieldVerbs(
@@ -240,6 +247,7 @@ KIND_VERBS: Final = {
             *(("install", pointer) for pointer in _INSTALL_FIELDS),
         ),
     ),
+    TALOS_CONFIG_PATCH: KindVerbs(find_config_patch_verbs, fields=(("edit", SPEC),)),
     ROLLOUT: KindVerbs(
         ROLLOUT_VERBS,
         authorizes=dict.fromkeys(("approve", "activate", "recover"), ("/spec/plan",)),

@@ -435,9 +435,7 @@ def _is_unused(operation: Operation, request: WorkerRequest) -> bool:
 
 
 def _describe_suspension(inputs: MigrationInputs) -> str:
-    return (
-        f"no accepted revision currently allows changes ({inputs.authorization.unavailable_reason}); nothing is undone"
-    )
+    return f"no change is allowed now ({inputs.authorization.unavailable_reason}); nothing is undone"
 
 
 def _step_inputs(inputs: MigrationInputs, operation: Operation) -> StepInputs:

@@ -161,6 +161,7 @@ def test_what_is_remembered_of_files_is_bounded(
 
 
 OWN_VERBS = {
+    "TalosConfigPatch.ichor.maesh.dev": ("install", {"spec": {"rollOut": True}}),
     "TalosCluster.ichor.maesh.dev": ("control", {"spec": {"cni": {"operation": {"resume": "1"}}}}),
     "IOSXESoftwareRollout.ops.cisco.vk": ("plan", {}),
     "CiscoDevice.cisco.vk": ("topology", {}),

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
@@ -57,3 +58,11 @@ def test_check_warns_at_the_rule(tmp_path, monkeypatch, capsys):
     assert run(["check", "-o", "json"]) == 0
     (problem,) = json.loads(capsys.readouterr().out)["problems"]
     assert (problem["severity"], "IOSXRConfig" in problem["message"], ANY in problem["hint"]) == ("warning", True, True)
+
+
+def test_a_kind_in_lower_case_is_accepted_only_in_a_group_that_may_have_one():
+    (rule, _) = load_policy(write_policy(GUARD | {"kinds": ["postgresql.acid.zalan.do"]}).encode()).rules
+    assert rule.kinds == {GroupKind("acid.zalan.do", "postgresql")}
+    for mistyped in ("job.batch", SWITCH.lower(), "ingress.networking.k8s.io"):
+        with pytest.raises(GitopsError):
+            load_policy(write_policy(GUARD | {"kinds": [mistyped]}).encode())
