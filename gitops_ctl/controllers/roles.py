@@ -24,7 +24,7 @@ REPORT_ROLE: Final = "cisco-virtual-kubelet-controller-worker"
 ADOPTION_ROLE: Final = f"{REPORT_ROLE}-device-adoption"
 """Bound instead of the report role, while `spec.deviceAdoption.enabled` is set."""
 PRUNING_ROLE: Final = f"{REPORT_ROLE}-device-pruning"
-"""Bound instead of the adoption role, while `spec.deviceAdoption.prunePolicy` is `Delete`."""
+"""Bound instead of the adoption role, while `spec.deviceAdoption` prunes devices."""
 MUTATION_ROLE: Final = f"{REPORT_ROLE}-mutation"
 """Bound in addition, while the adapter is qualified to write and a config is in apply mode."""
 

@@ -166,7 +166,34 @@ spec:
                     - Retain
                     - Delete
                     type: string
-                    description: '`Delete` removes an adopted CiscoDevice whose switch has left its fabric. Unset, it is `Retain`.'
+                    description: Another spelling of `removal.policy`, in which `Delete` means `Prune`.
+                  removal:
+                    description: What happens to an adopted CiscoDevice whose switch has left its fabric.
+                    properties:
+                      policy:
+                        enum:
+                        - Retain
+                        - Prune
+                        type: string
+                        description: '`Prune` deletes the CiscoDevice. Unset, it is `Retain`.'
+                      gracePeriod:
+                        default: 24h
+                        description: How long the switch must be missing before its CiscoDevice is deleted.
+                        maxLength: 20
+                        minLength: 2
+                        pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be between 10m and 720h
+                          rule: duration(self) >= duration('10m') && duration(self) <= duration('720h')
+                      maxPrunePercent:
+                        default: 25
+                        description: Nothing is deleted while more than this share of the adopted devices is due. One device
+                          is always allowed.
+                        maximum: 100
+                        minimum: 1
+                        type: integer
+                    type: object
                   defaults:
                     description: Access settings of adopted CiscoDevices. The worker copies the names and never reads the
                       Secrets.
@@ -276,6 +303,8 @@ spec:
                 x-kubernetes-validations:
                 - message: enabled needs defaults
                   rule: '!has(self.enabled) || !self.enabled || has(self.defaults)'
+                - message: set either removal.policy or prunePolicy
+                  rule: '!has(self.prunePolicy) || !has(self.removal) || !has(self.removal.policy)'
               preferredAPIVersion:
                 maxLength: 128
                 minLength: 1

@@ -160,13 +160,25 @@ class AdoptionOverride(Model):
     tls: AdoptedDeviceTls | None = None
 
 
+class DeviceRemoval(Model):
+    """What happens to an adopted CiscoDevice whose switch has left its fabric."""
+
+    policy: Literal["Retain", "Prune"] | None = None
+    """`Prune` deletes the CiscoDevice. Unset, it is `Retain`."""
+    grace_period: Annotated[Duration, duration_within("10m", "720h")] = "24h"
+    """How long the switch must be missing before its CiscoDevice is deleted."""
+    max_prune_percent: Annotated[int, Field(ge=1, le=100)] = 25
+    """Nothing is deleted while more than this share of the adopted devices is due. One device is always allowed."""
+
+
 class DeviceAdoption(Model):
     """Creation of CiscoDevices from the controller's inventory."""
 
     enabled: bool = False
     """Create and update a CiscoDevice for each supported device."""
     prune_policy: Literal["Retain", "Delete"] | None = None
-    """`Delete` removes an adopted CiscoDevice whose switch has left its fabric. Unset, it is `Retain`."""
+    """Another spelling of `removal.policy`, in which `Delete` means `Prune`."""
+    removal: DeviceRemoval | None = None
     defaults: AdoptionDefaults | None = None
     scope_overrides: Annotated[tuple[AdoptionOverride, ...], Field(max_length=64), KeyedList("scope")] = ()
     """Access settings that differ by scope."""
@@ -174,6 +186,19 @@ class DeviceAdoption(Model):
     @rule("!has(self.enabled) || !self.enabled || has(self.defaults)", message="enabled needs defaults")
     def _has_defaults_if_enabled(self) -> bool:
         return not self.enabled or self.defaults is not None
+
+    @rule(
+        "!has(self.prunePolicy) || !has(self.removal) || !has(self.removal.policy)",
+        message="set either removal.policy or prunePolicy",
+    )
+    def _has_one_policy(self) -> bool:
+        return self.prune_policy is None or self.removal is None or self.removal.policy is None
+
+    @property
+    def pruning(self) -> DeviceRemoval | None:
+        """The limits within which adopted devices are deleted, or None if none is."""
+        removal = self.removal or DeviceRemoval()
+        return removal if self.enabled and (removal.policy == "Prune" or self.prune_policy == "Delete") else None
 
 
 class RateLimit(Model):
@@ -224,8 +249,7 @@ class NetworkControllerSpec(Model):
     @property
     def prunes_devices(self) -> bool:
         """True if adopted devices may be deleted."""
-        adoption = self.device_adoption
-        return adoption is not None and adoption.enabled and adoption.prune_policy == "Delete"
+        return self.device_adoption is not None and self.device_adoption.pruning is not None
 
     @property
     def ca_ref(self) -> ConfigMapKeyRef | None:

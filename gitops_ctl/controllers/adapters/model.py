@@ -218,8 +218,15 @@ class Health(NamedTuple):
 
 
 class Inventory(NamedTuple):
-    """A complete device list. `summary` appears in status and has counts only. `scopes` are those that were read."""
+    """A complete device list.
+
+    Attributes:
+        summary: appears in status, and has counts only.
+        scopes: those that were read.
+        read_s: the Unix time of the reading. The engine sets it.
+    """
 
     summary: str
     devices: Sequence[JsonObject] = ()
     scopes: Sequence[str] = ()
+    read_s: float = 0.0

@@ -92,6 +92,7 @@ class ControllerMonitor:
             try:
                 with translate_adapter_errors("read the inventory"):
                     inventory = await deps.adapter.read_inventory(deps.client)
+                inventory = inventory._replace(read_s=deps.clock.wall().timestamp())
                 self._inventory_error = None
             except ControllerError as error:
                 self._inventory_error = error

@@ -152,29 +152,34 @@ def test_the_adoption_role_deletes_nothing(namespace: AdoptionNamespace) -> None
     assert namespace.worker.delete(namespace.path("adopted")).status == 403
 
 
-async def test_a_device_is_pruned_after_two_inventories_of_its_fabric_lack_it(
+async def test_a_device_is_pruned_when_its_fabric_has_lacked_it_for_the_grace_period(
     namespace: AdoptionNamespace, control_plane: ControlPlaneHandle
 ) -> None:
-    adoption = {"enabled": True, "prunePolicy": "Delete"}
+    removal = {"policy": "Prune", "gracePeriod": "2h"}
+    defaults = {"username": "reader", "credentialSecretRef": {"name": "switches"}}
+    adoption = {"enabled": True, "defaults": defaults, "removal": removal}
     controller = {"metadata": {"namespace": namespace.name, "uid": "pruner"}, "spec": {"deviceAdoption": adoption}}
     switch = build_switch("FDO2", "leaf-2", "192.0.2.21", fabricName="east")
+    other = build_switch("FOC1", "access-1", "192.0.2.22", fabricName="east", model="C9300-48P")
     unreachable = {**switch, "additionalData": {"discoveryStatus": "unreachable"}}
     config = await load_cluster(control_plane.kubeconfig_for(PRUNER), allow_exec=False)
     async with KubeClient(config, component="controller-worker", clock=SystemClock()) as client:
 
-        async def adopt(*switches: Any, fabric: str = "east") -> list[str]:
-            summary = await NexusDashboardAdapter().adopt_devices(client, controller, Inventory("", switches, [fabric]))
+        async def adopt(*switches: Any, hour: int) -> list[str]:
+            inventory = Inventory("", switches, ["east"], hour * 3600.0)
+            summary = await NexusDashboardAdapter().adopt_devices(client, controller, inventory)
             return [count.removesuffix(": 1") for count in summary.split(", ") if not count.endswith(": 0")]
 
-        assert await adopt(switch) == ["created"]
-        assert await adopt() == ["missing"]
-        assert await adopt(unreachable) == ["unreachable"]
-        assert await adopt() == ["missing"]
-        assert await adopt(fabric="west") == ["missing"]
-        adoption["prunePolicy"] = "Retain"
-        assert await adopt() == ["missing"]
-        adoption["prunePolicy"] = "Delete"
-        assert await adopt() == ["deleted"]
+        assert await adopt(other, switch, hour=0) == ["created"]
+        assert await adopt(other, hour=1) == ["missing"]
+        assert await adopt(other, unreachable, hour=2) == ["unreachable"]
+        assert await adopt(other, hour=3) == ["missing"]
+        assert await adopt(other, hour=4) == ["missing"]
+        assert await adopt(hour=5) == ["missing"]
+        removal["policy"] = "Retain"
+        assert await adopt(other, hour=5) == ["missing"]
+        removal["policy"] = "Prune"
+        assert await adopt(other, hour=5) == ["deleted"]
     assert [namespace.admin.get(namespace.path(name)).status for name in ("nd-fdo2", "adopted")] == [404, 200]
 
 

@@ -44,7 +44,7 @@ def a_full_controller() -> dict[str, Any]:
         tls={"caConfigMapRef": CA, "insecureSkipVerify": False},
         deviceAdoption={
             "enabled": True,
-            "prunePolicy": "Delete",
+            "removal": {"policy": "Prune", "gracePeriod": "48h", "maxPrunePercent": 10},
             "defaults": access,
             "scopeOverrides": [{"scope": "north", **access}],
         },
@@ -149,6 +149,21 @@ CONTROLLER_CASES = (
         cel=True,
     ),
     _controller("deviceAdoption", {"enabled": False}, {"enabled": True}, told="enabled needs defaults", cel=True),
+    _controller(
+        "deviceAdoption",
+        {"prunePolicy": "Delete", "removal": {"gracePeriod": "10m"}},
+        {"prunePolicy": "Retain", "removal": {"policy": "Prune"}},
+        told="either removal.policy or prunePolicy",
+        cel=True,
+    ),
+    _controller(
+        "deviceAdoption",
+        {"removal": {"gracePeriod": "720h"}},
+        {"removal": {"gracePeriod": "9m"}},
+        {"removal": {"gracePeriod": "721h"}},
+        told="between 10m and 720h",
+        cel=True,
+    ),
     _controller(
         "connection",
         {"requestTimeout": "24h"},

@@ -5,6 +5,7 @@ this data model does.
 """
 
 from collections.abc import Collection, Mapping
+from datetime import UTC, datetime
 from typing import ClassVar, Final
 from urllib.parse import quote
 
@@ -42,6 +43,7 @@ from gitops_ctl.controllers.adapters.nexus_dashboard.plan import (
 from gitops_ctl.controllers.adapters.nexus_dashboard.scalars import to_segment
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists
 from gitops_ctl.kube.resources import DEVICE
@@ -160,9 +162,15 @@ class NexusDashboardAdapter(ConfigAdapter, AdoptingAdapter):
         for write in writes:
             counts[await _write_device(client, namespace, write)] += 1
         for device in list_returned_devices(inventory, devices):
-            counts["failed"] += await _prune_device(client, device, "unmark") == "failed"
+            counts["failed"] += await _mark_device(client, device, None) == "failed"
+        read_at = to_rfc3339(datetime.fromtimestamp(inventory.read_s, UTC))
         for device, step in plan_pruning(controller, inventory, devices):
-            counts["missing" if step == "keep" else await _prune_device(client, device, step)] += 1
+            if step == "delete":
+                counts[await _delete_device(client, device)] += 1
+            elif step == "mark":
+                counts[await _mark_device(client, device, read_at)] += 1
+            else:
+                counts["prune-guarded" if step == "guard" else "missing"] += 1
         return ", ".join(f"{outcome}: {counts[outcome]}" for outcome in OUTCOMES)
 
 
@@ -184,20 +192,28 @@ async def _observe_fabric(api: ControllerApi, fabric: Fabric, scope: ObserveScop
     return observed
 
 
-async def _prune_device(client: KubeClient, device: JsonObject, step: str) -> str:
-    """Return the outcome. The version makes sure that a device which was changed in the meantime is not deleted."""
-    namespace, name, version = (get_str(device, "metadata", key) for key in ("namespace", "name", "resourceVersion"))
+async def _mark_device(client: KubeClient, device: JsonObject, missing_since: str | None) -> str:
+    """Set the time since which the switch is missing, or remove it. Return the outcome."""
+    namespace, name = (get_str(device, "metadata", key) for key in ("namespace", "name"))
+    patch = {"metadata": {"annotations": {MISSING_ANNOTATION: missing_since}}}
     try:
-        if step == "delete":
-            await client.delete(DEVICE.path(namespace, name), resource_version=version)
-            log.info("adopted device deleted", device=name)
-            return "deleted"
-        patch = {"metadata": {"annotations": {MISSING_ANNOTATION: "true" if step == "mark" else None}}}
         await client.patch_merge(DEVICE.path(namespace, name), patch, manager=_FIELD_MANAGER)
-        return "missing"
     except GitopsError as error:
         log.warning("pruning failed", device=name, reason=error.reason)
         return "failed"
+    return "missing"
+
+
+async def _delete_device(client: KubeClient, device: JsonObject) -> str:
+    """Delete a device unless it was changed in the meantime. Return the outcome."""
+    namespace, name, version = (get_str(device, "metadata", key) for key in ("namespace", "name", "resourceVersion"))
+    try:
+        await client.delete(DEVICE.path(namespace, name), resource_version=version)
+    except GitopsError as error:
+        log.warning("pruning failed", device=name, reason=error.reason)
+        return "failed"
+    log.info("adopted device deleted", device=name)
+    return "deleted"
 
 
 async def _write_device(client: KubeClient, namespace: str, write: DeviceWrite) -> str:

@@ -4,13 +4,17 @@ import hashlib
 import ipaddress
 import re
 from collections import Counter
-from collections.abc import Mapping, Sequence
-from typing import Final, Literal, NamedTuple
+from collections.abc import Container, Mapping, Sequence
+from typing import Final, Literal, NamedTuple, TypeAlias
 
 from gitops_ctl.api import patterns
+from gitops_ctl.api.cisco.network_controller import DeviceAdoption
 from gitops_ctl.api.names import CISCO_GROUP
 from gitops_ctl.controllers.adapters.model import Inventory
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import from_rfc3339
 
 OUTCOMES: Final = (
     "created",
@@ -22,12 +26,15 @@ OUTCOMES: Final = (
     "failed",
     "missing",
     "deleted",
+    "prune-guarded",
 )
 OWNER_LABEL: Final = "cisco.vk/network-controller-uid"
 """Marks an adopted device. An owner reference would delete the devices together with the NetworkController."""
 
 MISSING_ANNOTATION: Final = "nd.cisco.vk/missing"
-"""Marks a device whose switch was not in the last inventory, while pruning is on."""
+"""The time since which a device's switch is not in the inventory. It is set only while pruning is on."""
+
+PruneStep: TypeAlias = Literal["keep", "mark", "guard", "delete"]
 
 _DRIVER: Final = "NXOS"
 _FABRIC_LABEL: Final = "nd.cisco.vk/fabric"
@@ -84,24 +91,36 @@ def plan_adoption(
 
 def plan_pruning(
     controller: JsonObject, inventory: Inventory, devices: Sequence[JsonObject]
-) -> list[tuple[JsonObject, Literal["keep", "mark", "delete"]]]:
+) -> list[tuple[JsonObject, PruneStep]]:
     """Return what to do with each adopted device whose switch is not in the inventory.
 
-    A switch that moves between two fabrics while they are read is in neither, so only a second inventory deletes it. A
-    fabric that is not listed may be hidden from the account, so its devices stay.
+    A device is marked first, and deleted after the grace period. If too many are due, the inventory is more likely to
+    be wrong than the switches to be gone, so they are all guarded.
     """
     uid, serials = get_str(controller, "metadata", "uid"), {switch.get("switchId") for switch in inventory.devices}
-    prunes = get_str(controller, "spec", "deviceAdoption", "prunePolicy") == "Delete"
-    steps: list[tuple[JsonObject, Literal["keep", "mark", "delete"]]] = []
-    for device in devices:
-        serial, metadata = get_str(device, "spec", "physicalIdentity"), get_object(device, "metadata")
-        if serial in serials or not _is_ours(device, uid, serial) or metadata.get("name") != build_device_name(serial):
-            continue
-        if not prunes or get_str(metadata, "labels", _FABRIC_LABEL) not in inventory.scopes:
-            steps.append((device, "keep"))
-        else:
-            steps.append((device, "delete" if MISSING_ANNOTATION in get_object(metadata, "annotations") else "mark"))
+    adopted = [device for device in devices if _is_adopted(device, uid)]
+    missing = [device for device in adopted if get_str(device, "spec", "physicalIdentity") not in serials]
+    removal = DeviceAdoption.model_validate(get_object(controller, "spec", "deviceAdoption")).pruning
+    if removal is None:
+        return [(device, "keep") for device in missing]
+    # A fabric that is not listed, or lists no switch, may only be hidden from the account.
+    fabrics = {get_str(switch, "fabricName") for switch in inventory.devices}.intersection(inventory.scopes)
+    due_before_s = inventory.read_s - to_seconds(removal.grace_period)
+    steps = [(device, _choose_prune_step(device, fabrics, due_before_s)) for device in missing]
+    if sum(step == "delete" for _, step in steps) > max(1, len(adopted) * removal.max_prune_percent // 100):
+        return [(device, "guard" if step == "delete" else step) for device, step in steps]
     return steps
+
+
+def _choose_prune_step(device: JsonObject, fabrics: Container[str], due_before_s: float) -> PruneStep:
+    if get_str(device, "metadata", "labels", _FABRIC_LABEL) not in fabrics:
+        return "keep"
+    try:
+        missing_since = from_rfc3339(get_str(device, "metadata", "annotations", MISSING_ANNOTATION))
+    except ValueError:
+        # There is no mark, or the mark `true` of an earlier release.
+        return "mark"
+    return "delete" if missing_since.timestamp() <= due_before_s else "keep"
 
 
 def list_returned_devices(inventory: Inventory, devices: Sequence[JsonObject]) -> list[JsonObject]:
@@ -131,6 +150,12 @@ def _is_ours(device: JsonObject, uid: str, serial: str) -> bool:
     is_marked = get_str(device, "metadata", "labels", OWNER_LABEL) == uid
     spec = get_object(device, "spec")
     return is_marked and (spec.get("driver"), spec.get("physicalIdentity")) == (_DRIVER, serial)
+
+
+def _is_adopted(device: JsonObject, uid: str) -> bool:
+    serial = get_str(device, "spec", "physicalIdentity")
+    is_named = get_str(device, "metadata", "name") == build_device_name(serial)
+    return is_named and _is_ours(device, uid, serial) and not is_terminating(device)
 
 
 def _build_device(controller: JsonObject, switch: JsonObject, node_names: Counter[str]) -> JsonObject:

@@ -107,6 +107,8 @@ def test_the_adoption_role_needs_an_adapter_that_names_it_and_the_opt_in():
     assert decide(type="reader", deviceAdoption=ADOPTION).worker.role == ADOPTION_ROLE
     pruning = {**ADOPTION, "prunePolicy": "Delete"}
     assert decide(type="reader", deviceAdoption=pruning).worker.role == PRUNING_ROLE
+    removal = {**ADOPTION, "removal": {"policy": "Prune"}}
+    assert decide(type="reader", deviceAdoption=removal).worker.role == PRUNING_ROLE
     assert decide(type="reader", deviceAdoption={**pruning, "enabled": False}).worker.role == REPORT_ROLE
     assert decide(deviceAdoption=pruning).worker.role == REPORT_ROLE
     assert decide(type="reader").worker.role == decide(deviceAdoption=ADOPTION).worker.role == REPORT_ROLE
