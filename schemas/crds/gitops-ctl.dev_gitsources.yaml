@@ -714,7 +714,8 @@ spec:
                 - backupTime
                 type: object
               conditions:
-                description: Current conditions of the object.
+                description: Current conditions of the object. After a rejection, `InForce` tells whether `accepted` is still
+                  applied.
                 items:
                   description: A status condition that follows the kstatus conventions.
                   properties:

@@ -356,7 +356,7 @@ class GitSourceStatus(Model):
     rejected: RejectedCommit | None = None
     restored: RestoreRecord | None = None
     conditions: Conditions = ()
-    """Current conditions of the object."""
+    """Current conditions of the object. After a rejection, `InForce` tells whether `accepted` is still applied."""
 
 
 class GitSource(Model):

@@ -14,7 +14,6 @@ import structlog
 
 from gitops_ctl.api.gitops.kinds import GitSource, parse_git_source
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import BlockedError, GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
@@ -24,10 +23,10 @@ from gitops_ctl.git.forge.github_app import discard_if_rejected
 from gitops_ctl.git.source.dependencies import GitSourceDependencies, add_remote_settings
 from gitops_ctl.git.source.model import SourceSnapshot
 from gitops_ctl.git.source.plan import compute_retry_s
-from gitops_ctl.git.source.restore import parse_snapshot
+from gitops_ctl.git.source.restore import is_acceptance_void, parse_snapshot
 from gitops_ctl.git.source.revision import build_local_request, collect_garbage, publish_revision, verify_tip
 from gitops_ctl.git.source.state import GitSourceContext, GitSourceState, PollResult, SourceOutdated
-from gitops_ctl.git.source.status import NOTHING_IN_FORCE, format_error
+from gitops_ctl.git.source.status import format_error
 from gitops_ctl.git.source.verify import SourceCaches, has_commits
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
@@ -271,13 +270,12 @@ class SourceFollower(ManagedController):
 
 def _build_record(obj: JsonObject) -> Record:
     """Return everything in a GitSource that decides which revision is in force."""
-    verified = get_condition(get_object(obj, "status"), "Verified") or EMPTY
     return (
         get_str(obj, "metadata", "uid"),
         get_int(obj, "metadata", "generation"),
         get_str(obj, "metadata", "deletionTimestamp"),
         get_object(obj, "status", "accepted"),
-        get_str(verified, "message").endswith(NOTHING_IN_FORCE),
+        is_acceptance_void(get_object(obj, "status")),
         "" if get_object(obj, "spec", "trust") else get_str(obj, "status", "observed", "revision"),
     )
 

@@ -149,8 +149,9 @@ def _build_condition(commit: str, report: StaleReport | None) -> Condition:
 
 
 def _restore_condition(status: JsonObject, commit: str) -> Condition | None:
+    """Return the stored result if it is about `commit`. A status has that of its accepted revision."""
     stored = get_condition(status, RESOLVED_FILES_STALE) or EMPTY
     result, message = get_str(stored, "status"), get_str(stored, "message")
-    if result not in ("True", "False") or not message.startswith(f"in {commit[:12]}, "):
+    if result not in ("True", "False") or get_str(status, "accepted", "revision") != commit:
         return None
     return Condition(RESOLVED_FILES_STALE, "True" if result == "True" else "False", get_str(stored, "reason"), message)

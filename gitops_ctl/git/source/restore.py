@@ -9,12 +9,13 @@ from typing import Final
 from gitops_ctl.api.gitops.kinds import GitSourceStatus
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.canonical import canonical_json
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_str
+from gitops_ctl.core.conditions import get_condition, is_true
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_list, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.git.source.forge_reviews import ReviewReading
 from gitops_ctl.git.source.model import Acceptance, ObservedTip, Rejection, SourceSnapshot
 from gitops_ctl.git.source.plan import compute_initial_silence_s
-from gitops_ctl.git.source.status import NOTHING_IN_FORCE, format_in_force
+from gitops_ctl.git.source.status import IN_FORCE, NOTHING_IN_FORCE, format_in_force
 from gitops_ctl.trust.ranges import RecoveryRecord
 from gitops_ctl.trust.verify.first_seen import FirstSeen, SeenTip
 from gitops_ctl.trust.verify.reviews import PullInspection, Review, ReviewEvidence
@@ -59,13 +60,14 @@ def parse_snapshot(status: GitSourceStatus, *, trusted: bool) -> SourceSnapshot:
         accepted=parse_acceptance(status),
         requested_at=status.last_handled_reconcile_at or "",
         restored=status.restored,
+        effects_allowed=not (trusted and is_acceptance_void(status.to_dict())),
     )
     rejected = status.rejected
     if not trusted or rejected is None:
         return snapshot
     stored_message = next((item.message for item in status.conditions if item.type == "Verified"), "")
+    # The next status appends the ending again.
     message = stored_message.removesuffix(f"; {NOTHING_IN_FORCE}")
-    effects_allowed = message == stored_message
     if snapshot.accepted is not None:
         message = message.removesuffix(f"; {format_in_force(snapshot.accepted.revision)}")
     refusal = Rejection(
@@ -80,9 +82,19 @@ def parse_snapshot(status: GitSourceStatus, *, trusted: bool) -> SourceSnapshot:
         key=rejected.key,
         recover_command=rejected.recover_command,
     )
-    return replace(
-        snapshot, verdict=rejected.reason, message=message, rejection=refusal, effects_allowed=effects_allowed
-    )
+    return replace(snapshot, verdict=rejected.reason, message=message, rejection=refusal)
+
+
+def is_acceptance_void(status: JsonObject) -> bool:
+    """Return True if the stored status has a rejection that leaves no revision in force."""
+    verified = get_condition(status, "Verified") or EMPTY
+    if get_str(verified, "status") != "False":
+        return False
+    if get_condition(status, IN_FORCE) is not None:
+        return not is_true(status, IN_FORCE)
+    # Earlier releases said it only at the end of the message, which is cut if it is long. Then nothing is in force until
+    # the tip is verified again. This text is theirs, and must not follow a change of ours.
+    return not get_str(verified, "message").endswith(" stays in force")
 
 
 def parse_silence_s(status: GitSourceStatus, *, interval_s: float, now: datetime) -> float:

@@ -1,8 +1,8 @@
 """Build a GitSource's status from its snapshot.
 
-Ready is the summary, Verified is the verdict on the tip, Stalled means that a user must act, and SourceStale and
-ResolvedFilesStale are alarms. No message contains a changing counter, so an unchanged source has an unchanged
-status.
+Ready is the summary, Verified is the verdict on the tip, InForce tells whether the accepted revision outlasts a
+rejection, Stalled means that a user must act, and SourceStale and ResolvedFilesStale are alarms. No message contains a
+changing counter, so an unchanged source has an unchanged status.
 """
 
 from collections.abc import Iterator
@@ -21,6 +21,8 @@ from gitops_ctl.git.source.plan import NO_FETCH, get_stale_threshold_s
 
 ACCEPTED = "Accepted"
 IN_PROGRESS = "VerificationInProgress"
+IN_FORCE = "InForce"
+"""A condition and not a field, so that the CRD of an earlier release stores it too."""
 NOTHING_IN_FORCE = "no accepted revision is in force: nothing is applied, and nothing is rolled back"
 _HINT_LIMIT = 1000
 _PATH_LIMIT = 4096
@@ -161,6 +163,10 @@ def _build_verified(snapshot: SourceSnapshot) -> Iterator[Condition]:
         yield Condition("Verified", "Unknown", snapshot.verdict, "the tip is not verified yet")
     else:
         yield Condition("Verified", "False", snapshot.verdict, _format_rejection(snapshot))
+        if in_force := _describe_in_force(snapshot):
+            yield Condition(IN_FORCE, "True", ACCEPTED, in_force)
+        else:
+            yield Condition(IN_FORCE, "False", snapshot.verdict, NOTHING_IN_FORCE)
 
 
 def _build_stale(snapshot: SourceSnapshot, *, interval_s: float) -> Iterator[Condition]:
@@ -184,7 +190,7 @@ def _format_rejection(snapshot: SourceSnapshot) -> str:
 
 
 def format_in_force(revision: str) -> str:
-    """Return the message suffix for the revision in effect. `restore` parses it from stored statuses."""
+    """Return the message suffix for the revision in effect."""
     return f"{revision} stays in force"
 
 

@@ -9,10 +9,10 @@ from gitops_ctl.api.gitops.kinds import GitSourceStatus
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import NotFound, Refused, Unavailable
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.git.source.model import Acceptance, ObservedTip, Rejection, SourceSnapshot
 from gitops_ctl.git.source.restore import parse_acceptance, parse_first_seen, parse_observed, parse_snapshot
-from gitops_ctl.git.source.status import build_status
+from gitops_ctl.git.source.status import NOTHING_IN_FORCE, build_status
 from gitops_ctl.trust.verify.first_seen import FirstSeen
 
 NOW = datetime(2026, 11, 2, 8, 0, tzinfo=UTC)
@@ -158,6 +158,38 @@ def test_policy_path_person_and_key_survive_a_restart() -> None:
     stored = status(replace(FACTS, accepted=accepted, rejection=refusal))
     facts = parse_snapshot(GitSourceStatus.model_validate_json(canonical_json(stored)), trusted=True)
     assert (facts.accepted, facts.rejection.person, facts.rejection.key) == (accepted, "ann", "SHA256:abc")
+
+
+def restore(stored: JsonObject) -> SourceSnapshot:
+    return parse_snapshot(GitSourceStatus.model_validate_json(canonical_json(stored)), trusted=True)
+
+
+def store_rejection(text: str, *, effects_allowed: bool) -> JsonObject:
+    refusal = replace(REFUSAL, message=text)
+    return status(replace(FACTS, verdict=refusal.reason, rejection=refusal, effects_allowed=effects_allowed))
+
+
+@pytest.mark.parametrize("effects_allowed", [True, False])
+@pytest.mark.parametrize("text", ["short", "x" * 5000, f"a file is named {L} stays in force", NOTHING_IN_FORCE])
+def test_whether_a_revision_is_in_force_survives_a_restart_whatever_the_message(
+    text: str, effects_allowed: bool
+) -> None:
+    stored = store_rejection(text, effects_allowed=effects_allowed)
+    assert words(stored, "InForce") == (("True", "Accepted") if effects_allowed else ("False", REFUSAL.reason))
+    assert restore(stored).effects_allowed is effects_allowed
+    assert status(restore(stored), previous=stored) == stored
+
+
+@pytest.mark.parametrize(
+    ("text", "effects_allowed", "restored"),
+    [("short", True, True), ("short", False, False), ("x" * 5000, False, False), ("x" * 5000, True, False)],
+)
+def test_the_status_of_an_earlier_release_is_in_force_only_if_its_message_says_so(
+    text: str, effects_allowed: bool, restored: bool
+) -> None:
+    stored = store_rejection(text, effects_allowed=effects_allowed)
+    earlier = [item for item in get_objects(stored, "conditions") if item["type"] != "InForce"]
+    assert restore({**stored, "conditions": earlier}).effects_allowed is restored
 
 
 def test_an_old_tip_raises_the_alarm_and_changes_nothing_else() -> None:
