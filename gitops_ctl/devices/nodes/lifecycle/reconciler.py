@@ -20,6 +20,7 @@ from gitops_ctl.core.json_fields import get_str_map, get_time
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
+from gitops_ctl.devices.model.lease import get_holder
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, matches_fleet
 from gitops_ctl.devices.nodes.dependencies import TopologyDependencies
 from gitops_ctl.devices.nodes.lifecycle import leases
@@ -344,7 +345,7 @@ class _DeviceContext:
         for condition in list_changed_conditions(before, status):
             kind, word, reason, message = (get_str(condition, key) for key in ("type", "status", "reason", "message"))
             is_bad = (word == "True") is (kind in (names.TOPOLOGY_INCOMPLETE, names.TOPOLOGY_CONFLICT))
-            if kind == names.MAINTENANCE_READY and _is_about_write(status if is_bad else before):
+            if kind == names.MAINTENANCE_READY and _is_about_write(before, status, get_holder(self._get_lease())):
                 continue  # the IOSXEConfig announces its own write
             if is_bad or kind in (names.TOPOLOGY_READY, names.MAINTENANCE_READY):
                 self._deps.emit(self._device, "Warning" if is_bad else "Normal", reason, message)
@@ -405,7 +406,18 @@ def _path(device: JsonObject) -> str:
     return DEVICE.path(get_str(device, "metadata", "namespace"), get_str(device, "metadata", "name"))
 
 
-def _is_about_write(status: JsonObject) -> bool:
-    """Return True if only a configuration write blocks maintenance. The Lease may have been released since."""
-    is_write = names.HOLDER_WRITE in get_str(get_condition(status, names.MAINTENANCE_READY) or {}, "message")
-    return is_write and not is_open(get_object(status, "maintenanceSession"))
+def _is_about_write(before: JsonObject, after: JsonObject, holder: str) -> bool:
+    """Return True if MaintenanceReady changes only because a configuration write takes or releases the Lease."""
+    if _is_blocked_without_session(after):
+        return holder.startswith(names.HOLDER_WRITE)
+    # An upgrade that blocks it goes on to a session.
+    return _is_blocked_without_session(before) and _get_maintenance_reason(after) == DeviceReason.IDLE
+
+
+def _is_blocked_without_session(status: JsonObject) -> bool:
+    is_blocked = _get_maintenance_reason(status) == DeviceReason.MAINTENANCE_BLOCKED
+    return is_blocked and not is_open(get_object(status, "maintenanceSession"))
+
+
+def _get_maintenance_reason(status: JsonObject) -> str:
+    return get_str(get_condition(status, names.MAINTENANCE_READY) or {}, "reason")
