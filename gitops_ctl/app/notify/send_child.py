@@ -88,7 +88,9 @@ def _send_chat(request: JsonObject) -> JsonObject:
     _configure_requests(get_str(request, "ca"))
     collector = _StatusCollector(logging.WARNING)
     logging.getLogger("apprise").addHandler(collector)
-    services = apprise.Apprise(asset=apprise.AppriseAsset(app_id="gitops-ctl", image_url_mask="", image_url_logo=""))
+    # After a redirect, another server would get the token that many services take in a header or in the body.
+    asset = apprise.AppriseAsset(app_id="gitops-ctl", image_url_mask="", image_url_logo="", http_redirects=False)
+    services = apprise.Apprise(asset=asset)
     if not services.add(get_str(request, "chat")):
         return {"problem": "chat is not a valid Apprise URL"}
     if services.notify(get_str(request, "body"), body_format="text", notify_type=apprise.NotifyType.WARNING):

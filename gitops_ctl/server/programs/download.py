@@ -93,9 +93,16 @@ async def _fetch_remainder(file: PinnedFile, target: Path, report: Callable[[int
     offset = _get_size(target)
     headers = {"Accept-Encoding": "identity", **({"Range": f"bytes={offset}-"} if offset else {})}
     timeout = aiohttp.ClientTimeout(sock_connect=_TIMEOUT_S, sock_read=_TIMEOUT_S)
+
+    async def confine_login(request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType) -> aiohttp.ClientResponse:
+        # After a redirect, aiohttp looks in ~/.netrc again, whose entries fit any port, plain HTTP, or even any host.
+        if not _may_get_login(str(request.url), given=file.url):
+            request.headers.popall("Authorization", None)
+        return await send(request)
+
     async with (
         aiohttp.ClientSession(trust_env=True, timeout=timeout, raise_for_status=True) as session,
-        session.get(file.url, headers=headers, ssl=_create_tls_context()) as response,
+        session.get(file.url, headers=headers, ssl=_create_tls_context(), middlewares=(confine_login,)) as response,
     ):
         # A server may ignore the range and send everything.
         with target.open("ab" if response.status == 206 else "wb") as stream:
@@ -104,6 +111,14 @@ async def _fetch_remainder(file: PinnedFile, target: Path, report: Callable[[int
                 if stream.tell() > file.size:
                     return  # cannot match the hash, and must not fill the disk
                 report(stream.tell())
+
+
+def _may_get_login(url: str, *, given: str) -> bool:
+    """Return True for the origin that the user gave, and for its host on the standard port of HTTPS."""
+    from yarl import URL  # noqa: PLC0415 - keeps --help fast
+
+    target, home = URL(url), URL(given)
+    return target.host == home.host and (target.scheme, target.port) in ((home.scheme, home.port), ("https", 443))
 
 
 def _create_tls_context() -> ssl.SSLContext:

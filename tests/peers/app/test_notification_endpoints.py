@@ -58,6 +58,20 @@ async def test_a_failure_of_a_chat_service_has_its_status_and_not_its_response(r
     assert TOKEN not in error.message
 
 
+@pytest.mark.parametrize("kind", ["webhook", "gotify", "json"])
+async def test_a_redirect_takes_no_token_to_another_server(receiver, kind):
+    base = f"127.0.0.1:{receiver.port}/status-307"
+    settings = {
+        "webhook": receiver.webhook("status-307"),
+        "gotify": {"name": "chat", "chat": f"gotify://{base}/{TOKEN}"},
+        "json": {"name": "chat", "chat": f"json://{base}?+X-Token={TOKEN}"},
+    }
+    async with run_receiver() as other:
+        receiver.location = f"http://127.0.0.1:{other.port}/"
+        error = await error_of(send(settings[kind]))
+    assert (error.code, len(receiver.requests), other.requests) == (ErrorCode.NOTIFICATION_FAILED, 1, [])
+
+
 async def test_a_slow_endpoint_ends_at_the_deadline(receiver):
     error = await error_of(send(receiver.webhook("slow"), timeout_s=1.5))
     assert error.code is ErrorCode.NOTIFICATION_FAILED

@@ -41,10 +41,12 @@ class Receiver:
 
     Attributes:
         dead_port: a port that refuses connections.
+        location: where a redirect leads.
     """
 
     port: int = 0
     dead_port: int = 0
+    location: str = "/moved/"
     requests: list[tuple[str, Mapping[str, str], bytes]] = field(default_factory=list)
 
     def webhook(self, name: str, **more: Any) -> dict[str, Any]:
@@ -71,7 +73,7 @@ class Receiver:
         if "slow" in request.path:
             await asyncio.Event().wait()
         status = request.path.partition("status-")[2][:3]
-        headers = {"Retry-After": "42", "Location": "/moved/"}
+        headers = {"Retry-After": "42", "Location": self.location}
         return web.Response(
             status=int(status or 200), text=f"about {request.path}" if status else "ok", headers=headers
         )
