@@ -102,12 +102,15 @@ class Paging:
 
     Attributes:
         items: the member of a page that holds its list.
+        unwrap: returns the list, if that member only contains it.
         id: the member of an item that identifies it. It must be present and unique.
+        size: at most the endpoint's limit. A controller may cut a larger page, which then looks like the last one.
         remaining: the path of the count of items after this page. Without one, a short page is the last.
         expected: the number of items, if the controller has told it. That many are requested concurrently.
     """
 
     items: str
+    unwrap: Callable[[JsonValue], JsonValue] = lambda member: member
     id: str = "id"
     size: int = 500
     limit_param: str = "limit"

@@ -39,7 +39,7 @@ async def _walk(get: Callable[[Params], Awaitable[Reply]], paging: Paging, path:
         if len(items) not in bodies:
             await fetch(len(items))
         body = bodies.pop(len(items))
-        page = body.get(paging.items)
+        page = paging.unwrap(body.get(paging.items))
         if not isinstance(page, list) or len(page) > paging.size:
             raise ControllerError("ReplyInvalid", f"page {number} of {path} is not a list of up to {paging.size} items")
         page_ids = [item.get(paging.id) if type(item) is dict else None for item in page]

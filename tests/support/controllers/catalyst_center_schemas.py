@@ -95,3 +95,21 @@ def list_departures(requests: Iterable[LoggedRequest]) -> list[str]:
             objections = set(list_objections(request.method, request.path, json.loads(request.body)))
             found |= {f"{name}: {item}" for item in objections - PROVIDER_DEPARTURES.get(name, set())}
     return sorted(found)
+
+
+_READ = re.compile(r'\n {12}limit\((.*?)\n(?: {12}\w|\n).*?e_url = (\(.*?\)|".*?"\n).*?_session\.get', re.DOTALL)
+
+
+def list_page_limits(paths: Iterable[str]) -> dict[str, int]:
+    """Return the largest number in the SDK's description of `limit`, for those paths that have one."""
+    wanted = {re.sub(r"\{\w+\}", "{}", path): path for path in paths}
+    limits: dict[str, int] = {}
+    for release in RELEASES:
+        for module in _MODULES:
+            for function in (_SDK / "api" / release / f"{module}.py").read_text().split("\n    def "):
+                if (match := _READ.search(function)) and (numbers := re.findall(r"\d+", match[1])):
+                    path = re.sub(r"\{\w+\}", "{}", "".join(re.findall(r'"(.*?)"', match[2])))
+                    if path in wanted:
+                        limit = max(map(int, numbers))
+                        limits[wanted[path]] = min(limit, limits.get(wanted[path], limit))
+    return limits

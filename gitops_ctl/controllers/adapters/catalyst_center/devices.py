@@ -102,6 +102,12 @@ def drop_covered_sites(paths: list[str]) -> list[str]:
     return [path for path in paths if not any(path.startswith(f"{other}/") for other in paths)]
 
 
+def _unwrap_locations(response: Any) -> list[Any]:
+    """Return the sites of a page. The description of the API has a list around the object that controllers return."""
+    parts = response if isinstance(response, list) else [response]
+    return [item for part in parts for item in part.get("managedApLocations") or ()]
+
+
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _LocationsType(Handler):
     """The sites whose access points a wireless controller manages. They go when it is removed."""
@@ -116,14 +122,8 @@ class _LocationsType(Handler):
             values: Values = {}
             for key in LOCATION_KEYS:
                 path = f"{join_path(f'{V1}/wirelessControllers', device.id)}/{key.partition('_')[0]}ManagedApLocations"
-                reply: Any = (await reading.api.get(path)).json_object()["response"]
-                # The description of the API has a list around the object that controllers return.
-                parts = (
-                    part.get("managedApLocations") or () for part in (reply if isinstance(reply, list) else [reply])
-                )
-                values[key] = drop_covered_sites(
-                    [reading.find_name(SITE, item["siteId"]) for part in parts for item in part]
-                )
+                items = await reading.api.list_all(path, replace(PAGING, unwrap=_unwrap_locations, id="siteId"))
+                values[key] = drop_covered_sites([reading.find_name(SITE, get_str(item, "siteId")) for item in items])
             if any(values.values()):
                 reading.add(entry.key, Observed(device.id, values))
 

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, Request, join_path
@@ -19,6 +19,7 @@ from gitops_ctl.controllers.adapters.model import Key, Observed, Operation, Task
 _SECTION: Final = "lan_automation"
 _PLACE: Final = ("discovered_device_site_name_hierarchy", "primary_device_management_ip_address")
 _PORTS: Final = "primary_device_interface_names"
+_PAGING: Final = replace(PAGING, size=10, max_pages=1000)
 _FAILED: Final = re.compile("error|fail", re.IGNORECASE)
 _ENDED: Final = re.compile("complete|stop|error|fail", re.IGNORECASE)
 
@@ -31,7 +32,7 @@ class _SessionType(ObjectType):
         return {"changes": frozenset({"Update"})}
 
     async def observe(self, reading: Reading) -> None:
-        items: list[Any] = await reading.api.list_all(self.resource.options["get_rest_endpoint"], PAGING)
+        items: list[Any] = await reading.api.list_all(self.resource.options["get_rest_endpoint"], _PAGING)
         sessions = [(item, self._decode(item)) for item in items]
         for entry in reading.list_entries(self.name):
             values: Values = dict(entry.values)

@@ -6,7 +6,7 @@ IPv6 pool is its second address space; its values have the prefix `ipv6_`.
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 from typing import Any, Final
 
@@ -44,6 +44,8 @@ _RESERVATIONS_PATH: Final = f"{V1}/ipam/siteIpAddressPools"
 # Some releases answer 404 or 500 at the documented paths, and Cisco's provider then uses these. See 0.4.1 and 0.5.0 in
 # https://github.com/CiscoDevNet/terraform-provider-catalystcenter/blob/6d69d5624d5a/CHANGELOG.md
 _FALLBACK_PATHS: Final = {_POOLS_PATH: f"{V1}/global-pool", _RESERVATIONS_PATH: _RESERVATIONS_PATH.removeprefix("/dna")}
+_OLDER_POOLS: Final = replace(PAGING, size=25, max_pages=2000)
+"""The SDK names no largest page of `global-pool`, so only its default is known to work."""
 _SPACES: Final = {"": "ipV4AddressSpace", "ipv6_": "ipV6AddressSpace"}
 _COUNTERS: Final = ("totalAddresses", "unassignableAddresses", "assignedAddresses", "defaultAssignedAddresses")
 _PLACEMENT: Final = ("ip_pool", "subnet", "prefix_length")
@@ -207,7 +209,7 @@ async def _list_items(api: ControllerApi, path: str) -> list[Any]:
         if error.status not in (404, 500):
             raise
         try:
-            return await api.list_all(_FALLBACK_PATHS[path], PAGING)
+            return await api.list_all(_FALLBACK_PATHS[path], _OLDER_POOLS if path == _POOLS_PATH else PAGING)
         except ControllerError as second:
             raise (second if second.reason == "RateLimited" else error) from None
 

@@ -7,9 +7,11 @@ from typing import Any, Final, NamedTuple
 
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import Record
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import BadRequest, Shape, list_values, require_members
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import ObjectStore, Style, Table
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Style, Table
 
 MAX_LIMIT: Final = 500
+_OTHER_LIMITS: Final = {f"{V1}/lan-automation/status": 10, f"{V1}/global-pool": 25}
+"""From Cisco's SDK. For `global-pool` it gives only a default."""
 
 
 class NotFound(Exception):
@@ -21,6 +23,7 @@ class ApiCall:
     """A request whose body has the shape of its route. `ids` are the variable parts of the path."""
 
     store: ObjectStore
+    path: str
     ids: Mapping[str, str]
     query: Mapping[str, str]
     body: Any
@@ -41,7 +44,7 @@ class ApiCall:
         return records
 
     def reply_page(self, records: list[Record]) -> Record:
-        return wrap(select_page(self.query, records))
+        return wrap(select_page(self.path, self.query, records))
 
 
 class Route(NamedTuple):
@@ -61,11 +64,17 @@ def wrap(response: object) -> Record:
     return {"response": response, "version": "1.0"}
 
 
-def select_page(query: Mapping[str, str], records: list[Record]) -> list[Record]:
+def get_page_limit(path: str) -> int:
+    """Return the largest page of a list."""
+    return _OTHER_LIMITS.get(path, MAX_LIMIT)
+
+
+def select_page(path: str, query: Mapping[str, str], records: list[Record]) -> list[Record]:
     """Return the records that `offset` and `limit` ask for."""
-    offset, limit = query.get("offset", "1"), query.get("limit", str(MAX_LIMIT))
-    if not (offset.isdecimal() and limit.isdecimal() and int(offset) >= 1 and 1 <= int(limit) <= MAX_LIMIT):
-        raise BadRequest(f"offset starts at 1, and limit is from 1 to {MAX_LIMIT}")
+    most = get_page_limit(path)
+    offset, limit = query.get("offset", "1"), query.get("limit", str(most))
+    if not (offset.isdecimal() and limit.isdecimal() and int(offset) >= 1 and 1 <= int(limit) <= most):
+        raise BadRequest(f"offset starts at 1, and limit is from 1 to {most}")
     return records[int(offset) - 1 :][: int(limit)]
 
 
@@ -92,7 +101,8 @@ def build_routes(table: Table) -> list[Route]:
 
 def list_objects(table: Table, call: ApiCall) -> Record:
     """Reply with a page of the objects that the query selects."""
-    return wrap([call.store.render(table.name, record) for record in select_page(call.query, _select(table, call))])
+    page = select_page(call.path, call.query, _select(table, call))
+    return wrap([call.store.render(table.name, record) for record in page])
 
 
 def save_objects(table: Table, also_required: str, call: ApiCall) -> Callable[[], object]:

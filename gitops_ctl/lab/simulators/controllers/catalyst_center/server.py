@@ -143,7 +143,7 @@ class CatalystCenterSimulator(ControllerSimulator):
             raise web.HTTPUnsupportedMediaType
         try:
             body = conform(msgspec.json.decode(await request.read()), route.shape) if route.shape else None
-            result = route.handle(ApiCall(self.store, dict(request.match_info), request.query, body))
+            result = route.handle(ApiCall(self.store, request.path, dict(request.match_info), request.query, body))
         except msgspec.DecodeError as error:
             raise _refuse(str(error)) from None
         except BadRequest as error:
@@ -290,6 +290,6 @@ def _read_unit(request: web.Request) -> str:
 
 def _select_page(request: web.Request, records: list[Record]) -> list[Record]:
     try:
-        return select_page(request.query, records)
+        return select_page(request.path, request.query, records)
     except BadRequest as error:
         raise _refuse(str(error)) from None

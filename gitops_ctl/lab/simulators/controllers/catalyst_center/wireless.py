@@ -5,7 +5,7 @@ from functools import partial
 from typing import Any, Final
 
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import Record, require
-from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import ApiCall, Route, wrap
+from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import ApiCall, Route, select_page, wrap
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import define, list_values
 from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Style, Table
 
@@ -198,7 +198,7 @@ def _assign_locations(call: ApiCall) -> Callable[[], object]:
 
 def _list_locations(rank: str, call: ApiCall) -> Record:
     identifiers = list_values(call.store.select("apLocations", deviceId=call.find("devices")["id"]), rank)
-    sites = [call.store.design.sites[identifier] for identifier in identifiers]
+    sites = select_page(call.path, call.query, [call.store.design.sites[identifier] for identifier in identifiers])
     return wrap(
         {"managedApLocations": [{"siteId": s["id"], "siteNameHierarchy": s.get("nameHierarchy")} for s in sites]}
     )
