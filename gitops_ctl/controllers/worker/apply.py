@@ -242,12 +242,13 @@ class SectionApplier:
 
     def _start_attempt(self, difference: Difference) -> Attempt:
         desired, before = self._progress.desired, self._progress.journal.attempts.get(build_entry_id(difference.key))
+        assert self._progress.plan is not None
         return Attempt(
             *difference.key,
             change=difference.change,
             revision=desired.revision,
             submitted_s=self._get_now_s(),
-            fingerprint=desired.fingerprints.get(difference.key, ""),
+            fingerprint=self._progress.plan.fingerprints.get(difference.key, ""),
             is_visible=difference.is_visible,
             failures=before.failures if before else 0,
             part=difference.part,

@@ -147,7 +147,12 @@ def _judge_attempts(progress: Progress, now_s: float) -> Verdict | None:
         return Verdict("Applying", ConfigReason.TASK_RUNNING, "sending changes to the controller")
     if failed := [item for item in attempts if item.phase == "Failed"]:
         reason = ConfigReason.TASK_TIMEOUT if failed[0].is_timed_out else ConfigReason.APPLY_FAILED
-        return Verdict("Failed", reason, format_list([_describe_attempt(item) for item in failed], limit=3))
+        message = format_list([_describe_attempt(item) for item in failed], limit=3)
+        if any(item.is_timed_out and not progress.policy.kinds[item.kind].is_retried for item in failed):
+            message += (
+                "; the device may have it already, so check it before you send it again with `gitops-ctl reconcile`"
+            )
+        return Verdict("Failed", reason, message)
     running = [item for item in attempts if item.is_running]
     if late := [item for item in running if now_s - item.submitted_s >= progress.policy.task_timeout_s]:
         message = f"task {late[0].task_id} is still running after spec.taskTimeout ({_describe_attempt(late[0])})"

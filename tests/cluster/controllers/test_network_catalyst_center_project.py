@@ -126,6 +126,23 @@ async def test_a_push_that_fails_on_the_first_device_reaches_no_other_until_some
     await switches.converge(most=1)
 
 
+async def test_a_deploy_is_not_repeated_if_the_config_changes_while_it_runs(switches):
+    simulator = switches.simulator
+
+    async def hold_first_deploy(request):
+        simulator.holds_tasks = request.path.endswith("template/deploy")
+
+    switches.on_mutation = hold_first_deploy
+    await switches.put_config(mode="apply")
+    assert summarize(await switches.reconcile()) == ("Waiting", "TaskRunning")
+
+    switches.on_mutation, simulator.holds_tasks = None, False
+    simulator.finish_tasks()
+    await switches.put_config(mode="apply", driftDetectInterval="1h")
+    await switches.converge(most=1)
+    assert take_writes(switches).count("POST template-programmer/template/deploy") == len(SWITCHES)
+
+
 async def test_an_upgrade_writes_none_of_the_sections_that_were_unsupported(switches):
     await switches.put_config({"sites": switches.case.sections["sites"]}, mode="apply")
     await switches.converge(most=1)

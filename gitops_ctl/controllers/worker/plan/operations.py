@@ -14,7 +14,7 @@ from gitops_ctl.controllers.worker.plan.first_push import hold_for_first_pushes
 from gitops_ctl.controllers.worker.plan.journal import Attempt, Journal, build_entry_id, get_entry_kind, hash_text
 from gitops_ctl.controllers.worker.plan.model import DesiredState, Difference, Plan, PlanPolicy, Progress
 from gitops_ctl.controllers.worker.plan.serial import find_serial_obstacles
-from gitops_ctl.controllers.worker.plan.settle import settle_attempts
+from gitops_ctl.controllers.worker.plan.settle import is_unreadable_push, settle_attempts
 from gitops_ctl.controllers.worker.plan.upgrade_hold import apply_upgrade_hold, end_upgrade_hold, is_kind_held
 from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.canonical import digest
@@ -223,7 +223,9 @@ class _Planner:
                 kind.keeps_failure and not attempt.is_skipped and (attempt.is_final or attempt.change == "Update")
             )
             is_resolved = not has_run and (difference is None or difference.change != attempt.change)
-            if attempt.phase == "Failed" and (is_resolved or attempt.revision != self._desired.revision):
+            is_in_doubt = attempt.is_timed_out and is_unreadable_push(attempt, self._desired, self._policy)
+            is_outdated = attempt.revision != self._desired.revision and not is_in_doubt
+            if attempt.phase == "Failed" and (is_resolved or is_outdated):
                 del self.journal.attempts[entry_id]
 
     def find_write_obstacles(self, writes: Mapping[Key, Difference]) -> None:

@@ -51,6 +51,15 @@ def settle_attempts(
     return settled
 
 
+def is_unreadable_push(attempt: Attempt, desired: DesiredState, policy: PlanPolicy) -> bool:
+    """Return True for a push that cannot be read back and whose values are still the declared ones.
+
+    If its outcome is lost, the device may have it. A change of other entries is no request to send it again.
+    """
+    is_unchanged = attempt.fingerprint == desired.fingerprints.get(attempt.key)
+    return is_unchanged and not attempt.is_visible and not policy.kinds[attempt.kind].is_retried
+
+
 def _find_outdated(attempts: Iterable[Attempt], desired: DesiredState, policy: PlanPolicy) -> Iterator[str]:
     """Yield the id of each entry that follows one which may have been updated."""
     followers = {name for name, kind in policy.kinds.items() if kind.follows_needs}
@@ -97,8 +106,11 @@ def _check_deadline(attempt: Attempt, desired: DesiredState, policy: PlanPolicy,
     is_overdue = age_s >= policy.task_timeout_s
     if attempt.is_running:
         # The controller says that it is still working, so only a change of the intent gives up on the task.
-        return None if is_overdue and attempt.revision != desired.revision else attempt
-    if attempt.phase == "Unknown" and is_overdue:
+        if not is_overdue or attempt.revision == desired.revision:
+            return attempt
+        if not is_unreadable_push(attempt, desired, policy):
+            return None
+    if is_overdue and (attempt.phase == "Unknown" or attempt.is_running):
         failed = attempt.fail("neither a result nor an effect was seen within spec.taskTimeout", now_s)
         return replace(failed, is_timed_out=True)
     if attempt.phase == "Succeeded" and (is_overdue or (attempt.change == "Update" and age_s >= READ_BACK_S)):

@@ -69,6 +69,24 @@ def test_one_request_lets_a_failed_push_be_sent_only_once_more():
     assert FIRST in list_ready(use_request(failed_again, "second", POLICY))
 
 
+@pytest.mark.parametrize("phase", ["Unknown", "Running"])
+def test_a_lost_push_that_cannot_be_read_back_is_repeated_only_on_request_or_with_other_values(phase):
+    observed = {FIRST: replace(PRESENT, hidden=(("text",),))}
+
+    def plan(journal, text, revision):
+        desired = DesiredState({FIRST: Entry(FIRST, "", {"text": text})}, revision=revision)
+        return compute_plan(desired, observed, journal, POLICY, 7200)
+
+    fingerprint = plan(Journal(), "a", "r1").fingerprints[FIRST]
+    lost = Attempt(*FIRST, "Update", "r1", 0, phase=phase, fingerprint=fingerprint, is_visible=False)
+    after_other_change = plan(Journal(attempts={build_entry_id(FIRST): lost}), "a", "r2")
+    journal = after_other_change.journal
+
+    assert (after_other_change.ready, plan(journal, "a", "r3").ready) == ([], [])
+    assert [item.key for item in plan(use_request(journal, "again", POLICY), "a", "r2").ready] == [FIRST]
+    assert [item.key for item in plan(journal, "b", "r3").ready] == [FIRST]
+
+
 @pytest.mark.parametrize("is_sent_once", [False, True])
 def test_a_report_announces_a_push_that_cannot_be_read_back(is_sent_once):
     desired = DesiredState({FIRST: Entry(FIRST, "", {"text": "a"}, is_sent_once=is_sent_once)})
