@@ -1,7 +1,7 @@
 """The rows of the mapping tables, and the conversions between a document's values and the API's."""
 
 import math
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
@@ -147,6 +147,11 @@ def read_fields(
         unknown = (name for name in node if name not in table and name not in children and node[name] is not None)
         intent.unsupported += (pointer + format_pointer([name]) for name in unknown)
     return values if len(intent.problems) == count else None
+
+
+def mark_unused(intent: Intent, node: JsonObject, pointer: str, names: Iterable[str], cause: str) -> None:
+    """Record that those of the keys which the mapping has are neither compared nor sent."""
+    intent.unused += (Problem(f"{pointer}/{name}", cause) for name in names if node.get(name) not in (None, [], {}))
 
 
 def read_mapping(intent: Intent, node: JsonObject, pointer: str, name: str) -> JsonObject:

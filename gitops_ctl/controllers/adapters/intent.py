@@ -1,10 +1,12 @@
 """Turns a resolved document into entries. The worker and the document checks share this code."""
 
-from collections.abc import Collection, Iterator, Mapping
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from graphlib import CycleError, TopologicalSorter
 
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
 from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Problem
+from gitops_ctl.core.conditions import pluralize
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
@@ -65,8 +67,24 @@ def parse_intent(
     entries = [entry for entry in parsed.entries if entry.key.kind in kinds]
     unsupported = [pointer for pointer in parsed.unsupported if parse_pointer(pointer)[0] in managed]
     unsupported += [f"/{name}" for name in managed if name not in covered]
-    warnings = [warning for warning in parsed.warnings if parse_pointer(warning.pointer)[0] in managed]
-    return Intent(entries, parsed.problems or list(_check_entries(entries)), list(dict.fromkeys(unsupported)), warnings)
+    warnings, unused = (
+        [item for item in items if parse_pointer(item.pointer)[0] in managed]
+        for items in (parsed.warnings, parsed.unused)
+    )
+    problems = parsed.problems or list(_check_entries(entries))
+    return Intent(entries, problems, list(dict.fromkeys(unsupported)), warnings, unused)
+
+
+def describe_unused(unused: Iterable[Problem]) -> Iterator[Problem]:
+    """Yield a warning for each key without an effect. One that many items of a list have is named once."""
+    places: dict[tuple[str, str], list[str]] = {}
+    for pointer, cause in dict.fromkeys(unused):
+        places.setdefault((re.sub(r"/\d+", "/*", pointer), cause), []).append(pointer)
+    for (_, cause), (first, *others) in places.items():
+        parent, key = first.split("/")[-2:]
+        subject = f"this item of {parent}" if key.isdecimal() else key
+        where = f" here and in {pluralize(len(others), 'other item')}" if others else ""
+        yield Problem(first, f"{subject} has no effect{where}, because {cause}")
 
 
 def _mark_secrets(sections: JsonObject, secrets: Mapping[str, str], problems: list[Problem]) -> JsonObject:

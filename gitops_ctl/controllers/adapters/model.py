@@ -146,12 +146,14 @@ class Intent:
     Attributes:
         unsupported: the pointers of the keys that the adapter does not cover.
         warnings: what the controller may refuse, depending on its state.
+        unused: the keys that are valid but have no effect, each with the cause.
     """
 
     entries: list[Entry] = field(default_factory=list)
     problems: list[Problem] = field(default_factory=list)
     unsupported: list[str] = field(default_factory=list)
     warnings: list[Problem] = field(default_factory=list)
+    unused: list[Problem] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)

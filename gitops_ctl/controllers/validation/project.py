@@ -5,13 +5,18 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
-from gitops_ctl.controllers.adapters.intent import parse_intent
+from gitops_ctl.controllers.adapters.intent import describe_unused, parse_intent
 from gitops_ctl.controllers.adapters.registry import AdapterRegistry, Descriptor
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.secret_names import is_secret_name
 from gitops_ctl.documents.diagnostic import Diagnostic, Severity, sort_diagnostics
 from gitops_ctl.documents.nac.controllers.export import ControllerModel, list_managed_sections
-from gitops_ctl.documents.nac.controllers.resolve import ResolvedDocument, list_origins, resolve_document
+from gitops_ctl.documents.nac.controllers.resolve import (
+    MODULE_DEFAULTS,
+    ResolvedDocument,
+    list_origins,
+    resolve_document,
+)
 from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.documents.nac.model import build_problem
 
@@ -99,7 +104,10 @@ def _check_sections(
     intent = parse_intent(adapter, document.product, {document.product: document.sections}, managed, secrets)
     for pointer, message in intent.problems:
         yield _report(document, pointer, message)
-    for pointer, message in intent.warnings:
+    # Nobody can remove a default of the module from the data.
+    defaults = {pointer for pointer, origin in list_origins(document.tree) if origin == MODULE_DEFAULTS}
+    written = (item for item in intent.unused if item.pointer not in defaults)
+    for pointer, message in (*intent.warnings, *describe_unused(written)):
         yield _report(document, pointer, message, severity="warning")
     for pointer in intent.unsupported:
         parent, key = pointer.split("/")[-2:]

@@ -9,7 +9,7 @@ from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConf
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
-from gitops_ctl.controllers.adapters.intent import parse_intent
+from gitops_ctl.controllers.adapters.intent import describe_unused, parse_intent
 from gitops_ctl.controllers.adapters.registry import AdapterRegistry, Registration
 from gitops_ctl.controllers.model import normalize_endpoint
 from gitops_ctl.controllers.validation.project import UNSUPPORTED_HINT
@@ -85,7 +85,7 @@ def check_intent(
     root = f"{prefix}/{descriptor.stripe}" if isinstance(intent, Mapping) and descriptor.stripe in intent else prefix
     for pointer, message in parsed.problems:
         yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, message, root + pointer)
-    for pointer, message in parsed.warnings:
+    for pointer, message in (*parsed.warnings, *describe_unused(parsed.unused)):
         yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, message, root + pointer, severity="warning")
     for pointer in parsed.unsupported:
         message = f"the {descriptor.type} adapter does not support {pointer.rpartition('/')[2][:60]!r} here"

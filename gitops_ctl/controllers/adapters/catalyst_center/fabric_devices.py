@@ -26,6 +26,7 @@ from gitops_ctl.controllers.adapters.definitions.model import Attributes, Resour
 from gitops_ctl.controllers.adapters.fields import (
     Field,
     Values,
+    mark_unused,
     read_fields,
     read_items,
     read_mapping,
@@ -213,6 +214,7 @@ def parse_ports(found: Declarations, device: JsonObject, pointer: str, place: Va
                 _PORT.declare(found, values | name, here)
     for here, node in read_items(found.intent, device, pointer, "port_channels"):
         if values := _CHANNEL.read(found, node, here, place, ("id",)):
+            mark_unused(found.intent, node, here, ("id",), "the controller chooses the number of a port channel")
             _CHANNEL.declare(found, values, here)
 
 
@@ -228,8 +230,10 @@ def _expand_range(found: Declarations, node: JsonObject, pointer: str) -> Iterat
 def parse_handoffs(found: Declarations, border: JsonObject, pointer: str, place: Values) -> None:
     """Add the handoffs of an item of `border_devices`."""
     intent, pool = found.intent, "external_handoff_pool"
-    # The module never reads the routing protocol: a handoff always uses BGP.
-    known = ("name", "l3_handoffs", "l2_handoffs", "external_domain_routing_protocol_name", *_BORDER_ROWS, *_SDA_ROWS)
+    protocol = "external_domain_routing_protocol_name"
+    if border.get(protocol) != "BGP":
+        mark_unused(intent, border, pointer, (protocol,), "a handoff always uses BGP")
+    known = ("name", "l3_handoffs", "l2_handoffs", protocol, *_BORDER_ROWS, *_SDA_ROWS)
     shared = read_rows(intent, border, pointer, {pool: _L3_HANDOFF.rows[pool]}, known)
     if "sda_transit" in border and (values := _SDA_HANDOFF.read(found, border, pointer, place, border)):
         _SDA_HANDOFF.declare(found, values, pointer)
@@ -237,8 +241,9 @@ def parse_handoffs(found: Declarations, border: JsonObject, pointer: str, place:
         for item_pointer, node in read_items(intent, link, here, "virtual_networks"):
             given = {**place, **shared, "transit": transit, "interface": name}
             if values := _L3_HANDOFF.read(found, node, item_pointer, given):
-                # The controller takes the addresses from the pool.
-                values = {key: value for key, value in values.items() if not (shared and key.endswith("_address"))}
+                pooled = [key for key in values if shared and key.endswith("_address")]
+                mark_unused(intent, node, item_pointer, pooled, f"the controller takes the addresses from {pool}")
+                values = {key: value for key, value in values.items() if key not in pooled}
                 _L3_HANDOFF.declare(found, values, item_pointer)
     _parse_l2_handoffs(found, read_mapping(intent, border, pointer, "l2_handoffs"), f"{pointer}/l2_handoffs", place)
 
@@ -271,6 +276,7 @@ def _parse_l2_handoffs(found: Declarations, node: JsonObject, pointer: str, plac
         )
         if segment is None or values is None:
             continue
+        mark_unused(intent, item, here, ("l3_virtual_network",), "the gateway decides the virtual network")
         for interface in interfaces.values():
             entry = _L2_HANDOFF.declare(found, values | {"interface": interface}, here)
             entry.needs += (build_key(kind, place["fabric"], segment[key]),)

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 from dataclasses import replace
+from functools import partial
 from itertools import accumulate
 from typing import Any, Final, NamedTuple
 
@@ -17,6 +18,7 @@ from gitops_ctl.controllers.adapters.fields import (
     Values,
     build_choice,
     build_list,
+    mark_unused,
     read_fields,
     read_items,
     read_mapping,
@@ -43,8 +45,17 @@ _DEVICE: Final[Table] = {
     "role_source": Field("", build_choice("MANUAL", "AUTO")),
     "fabric_roles": Field("", build_list(build_choice(*_ROLES))),
 }
-# The first two serve only Plug and Play.
-_CHILDREN: Final = ("pid", "serial_number", "tags", "port_assignments", "port_channels", "dayn_templates")
+_PNP_KEYS: Final = ("pid", "serial_number")
+_CHILDREN: Final = (*_PNP_KEYS, "tags", "port_assignments", "port_channels", "dayn_templates")
+_PROVISION_KEYS: Final = (
+    "fabric_site",
+    "fabric_zone",
+    "fabric_roles",
+    "port_assignments",
+    "port_channels",
+    "dayn_templates",
+    *devices.LOCATION_KEYS,
+)
 _DEPLOY: Final[Table] = {
     "redeploy_template": Field("", build_choice("NEVER", "ON_CHANGE", "ALWAYS")),
     **dict.fromkeys(("force_push_template", "copying_config"), Field("", to_bool)),
@@ -141,6 +152,8 @@ class InventoryParser:
             else:
                 self._borders[device.name] = fabric_devices.read_border_settings(self._found, node, pointer)
                 found = self._found if device.is_provisioned else self._checked
+                if not device.is_provisioned:
+                    intent.unused.append(Problem(pointer, "its device is not in the state PROVISION"))
                 fabric_devices.parse_handoffs(found, node, pointer, device.place)
 
     def parse_devices(self, managed: Collection[str]) -> None:
@@ -164,11 +177,23 @@ class InventoryParser:
             if not device.is_supported:
                 self._intent.unsupported.append(device.pointer)
                 continue
+            self._mark_unused_keys(device)
             found = self._found if device.is_provisioned else self._checked
             self._parse_device(self._found if device.values["state"] != "INIT" else self._checked, device)
             first = [] if CONTROL_PLANE in device.roles else planes.get(device.values.get("fabric_site", ""), [])
             self._parse_node(found, device, [*first, *before.get(device.place["fabric"], ())])
             self._parse_deploys(found, device)
+
+    def _mark_unused_keys(self, device: _Device) -> None:
+        if device.values["state"] == "INIT":
+            self._intent.unused.append(Problem(device.pointer, "a device in the state INIT is left alone"))
+            return
+        mark = partial(mark_unused, self._intent, device.node, device.pointer)
+        mark(_PNP_KEYS, "it serves only Plug and Play, which is not supported")
+        if not device.is_provisioned:
+            mark(_PROVISION_KEYS, "it needs the state PROVISION")
+        elif not device.roles:
+            mark(("fabric_site", "fabric_zone"), "the device has no fabric_roles")
 
     def _parse_device(self, found: Declarations, device: _Device) -> None:
         pointer, values, key = device.pointer, device.values, Key(DEVICE, device.name)

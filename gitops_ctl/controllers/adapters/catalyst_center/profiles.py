@@ -18,7 +18,7 @@ from gitops_ctl.controllers.adapters.fields import (
     read_mapping,
     read_names,
 )
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation
+from gitops_ctl.controllers.adapters.model import Intent, Key, Observed, Operation, Problem
 from gitops_ctl.core.json_value import get_list, get_objects
 from gitops_ctl.core.tasks import map_bounded
 
@@ -110,20 +110,21 @@ def parse_profiles(found: Declarations, index: TemplateIndex) -> None:
             if values := handler.read(found, node, pointer, {}, ("sites",)):
                 for key in _LISTS.keys() & values.keys():
                     values[key] = [index.resolve(intent, item, f"{pointer}/{key}") for item in values[key]]
-                for ssid in values.get("ssid_details", ()):
-                    _choose_switching_of_ssid(ssid)
+                for position, ssid in enumerate(values.get("ssid_details", ())):
+                    _choose_switching_of_ssid(intent, ssid, f"{pointer}/ssid_details/{position}")
                 commits = (Key(COMMIT.name, item) for key in _LISTS for item in values.get(key, ()))
                 handler.declare(found, values, pointer, commits)
                 for here, site in read_names(intent, node, pointer, "sites").items():
                     _SITES[handler.name].declare(found, values["name"], site, here)
 
 
-def _choose_switching_of_ssid(ssid: Values) -> None:
+def _choose_switching_of_ssid(intent: Intent, ssid: Values, pointer: str) -> None:
     """Traffic leaves through the fabric, an interface or a VLAN group. The module drops the keys of the others."""
+    dropped = {} if ssid.get("enable_flex_connect") else {"local_to_vlan": "enable_flex_connect is not true"}
     if ssid.get("enable_fabric"):
-        ssid.pop("interface_name", None)
-        ssid.pop("vlan_group_name", None)
+        dropped |= dict.fromkeys(("interface_name", "vlan_group_name"), "enable_fabric is true")
     elif "vlan_group_name" not in ssid:
         ssid.setdefault("interface_name", "management")
-    if not ssid.get("enable_flex_connect"):
-        ssid.pop("local_to_vlan", None)
+    for key, cause in dropped.items():
+        if ssid.pop(key, None) is not None:
+            intent.unused.append(Problem(f"{pointer}/{key}", cause))

@@ -32,6 +32,7 @@ from gitops_ctl.controllers.adapters.fields import (
     build_number,
     decode_members,
     encode_members,
+    mark_unused,
     read_fields,
     read_items,
     read_mapping,
@@ -95,6 +96,7 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
     intent = found.intent
     count = len(intent.problems)
     profiles = {profile: _read_profiles(intent, section, profile) for profile in PROFILES}
+    named: set[tuple[str, str]] = set()
     if len(intent.problems) > count:
         return
     if "sites" not in found.sections:
@@ -113,9 +115,15 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
                 message = f"network_settings.{profile} has no item of this name"
                 intent.problems.append(Problem(f"{pointer}/{profile}", message))
                 continue
+            named.add((profile, name))
             for kind, values in profiles[profile][name].items():
                 entry = Entry(Key(kind, site.key.name), f"{pointer}/{profile}", values, (site.key,))
                 found.add(entry, _list_servers(values))
+    for profile in PROFILES if "sites" in found.sections else ():
+        items = read_items(intent, section, "/network_settings", profile)
+        intent.unused += (
+            Problem(at, "no site names it") for at, item in items if (profile, str(item["name"])) not in named
+        )
 
 
 def _list_servers(values: JsonObject) -> tuple[Key, ...]:
@@ -138,15 +146,17 @@ def _read_profiles(intent: Intent, section: JsonObject, profile: str) -> dict[st
         if values["name"] in profiles:
             intent.problems.append(Problem(pointer, f"another item of {profile} has this name"))
         if values.get("catalyst_center_as_network_collector"):
-            values |= {"netflow_collector_ip_address": None, "netflow_collector_port": None}
+            external = ("netflow_collector_ip_address", "netflow_collector_port")
+            mark_unused(intent, node, pointer, external, "catalyst_center_as_network_collector is true")
+            values |= dict.fromkeys(external)
         settings = {kind: {n: values[n] for n in table if values.get(n) is not None} for kind, table in tables.items()}
         for role in roles:
             if server := read_fields(
                 intent, read_mapping(intent, node, pointer, role), f"{pointer}/{role}", _AAA_SERVER
             ):
-                # Only ISE has an administration node.
-                is_ise = server.get("server_type") != "AAA"
-                settings["aaa"][role] = {name: value for name, value in server.items() if is_ise or name != "pan"}
+                if server.get("server_type") == "AAA" and server.pop("pan", None):
+                    intent.unused.append(Problem(f"{pointer}/{role}/pan", "only ISE has an administration node"))
+                settings["aaa"][role] = server
         profiles[values["name"]] = {kind: declared for kind, declared in settings.items() if declared}
     return profiles
 

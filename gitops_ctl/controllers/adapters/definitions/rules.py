@@ -99,6 +99,7 @@ class ItemMapper:
         self._missed_words: dict[str, set[str]] = {}
         self._last_missed = ""
         self._understood: set[str] = set()
+        self._read: set[str] = set()
         self.problems: list[Problem] = []
         self.references: dict[Key, Located] = {}
         self.origins: dict[LeafPath, str] = {}
@@ -119,6 +120,22 @@ class ItemMapper:
                 self.problems.append(Problem(pointer, f"must be one of {', '.join(sorted(words))}"))
         return values
 
+    def list_unread_keys(self, rules: RuleSet) -> Iterator[str]:
+        """After `map_attributes`, yield the pointer of each key whose rule is in a case that the item does not have."""
+
+        def walk(node: Any, pointer: str, tree: dict[str, Any]) -> Iterator[str]:
+            if not tree:
+                if pointer not in self._read and node not in (None, []) and node is not False:
+                    yield pointer
+            elif isinstance(node, list):
+                for index, item in enumerate(node):
+                    yield from walk(item, f"{pointer}/{index}", tree)
+            elif isinstance(node, Mapping):
+                for name in (name for name in node if name in tree):
+                    yield from walk(node[name], f"{pointer}/{name}", tree[name])
+
+        return walk(*self._item, _build_key_tree(rules.keys))
+
     def _unwrap(self, value: Any, path: LeafPath) -> Any:
         if type(value) is Located:
             self.origins[path] = value.pointer
@@ -132,7 +149,9 @@ class ItemMapper:
 
     def _apply(self, rule: Rule, scopes: list[Any]) -> Any:  # noqa: C901, PLR0911 - one case for each form
         if isinstance(rule, str):
-            return _read_key(rule, scopes)
+            if type(value := _read_key(rule, scopes)) is Located:
+                self._read.add(value.pointer)
+            return value
         if isinstance(rule, list):
             return [self._apply(item, scopes) for item in rule]
         if not isinstance(rule, dict):

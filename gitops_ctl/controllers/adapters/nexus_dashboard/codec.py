@@ -1,7 +1,7 @@
 """Runs a table in both directions between the data and the flat text members of a controller's template."""
 
 import json
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias
@@ -25,10 +25,11 @@ class Setting(Field):
     when: str = field(default="", kw_only=True)
 
 
+@dataclass(frozen=True, slots=True)
 class Unused(Setting):
-    """A key that the collection accepts and that configures nothing in an existing fabric. Only its form is checked."""
+    """A key that the collection accepts and that configures nothing in an existing fabric. `check` names the cause."""
 
-    __slots__ = ()
+    cause: str = field(kw_only=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,8 +57,9 @@ def read_table(intent: Intent, node: JsonObject, pointer: str, table: Table, chi
     """Return the normal values of a mapping, and add its problems and unsupported keys to `intent`."""
     leaves = {name: row for name, row in table.items() if isinstance(row, Setting)}
     values = read_fields(intent, node, pointer, leaves, children={*table, *children}) or {}
-    values = {name: value for name, value in values.items() if not isinstance(table[name], Unused)}
     for name, row in table.items():
+        if isinstance(row, Unused) and values.pop(name, None) is not None:
+            intent.unused.append(Problem(f"{pointer}/{name}", row.cause))
         if isinstance(row, Setting) or node.get(name) is None:
             continue
         if isinstance(row, ItemList):
@@ -107,6 +109,16 @@ def encode_table(values: Members, table: Table, context: Members) -> dict[str, s
     state = {**context, **members}
     rows = (table[name] for name in values)
     return members | {row.member: "" for row in rows if isinstance(row, Setting) and not _is_active(state, row.when)}
+
+
+def find_disabled_keys(values: Members, table: Table) -> Iterator[tuple[str, str]]:
+    """Yield each key of a table without nested mappings that another key turns off, together with that key."""
+    settings = {name: row for name in values if isinstance(row := table[name], Setting)}
+    for name, row in settings.items():
+        for other, switch in settings.items():
+            is_condition = row.when.startswith(f"{switch.member}=")
+            if is_condition and not _is_active({switch.member: values[other]}, row.when):
+                yield name, other
 
 
 def read_json_member(members: Members, name: str) -> Any:

@@ -1,7 +1,7 @@
 """The section `policy`: templates with their values on switches. They are compared and never changed."""
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.api import ControllerApi
@@ -47,6 +47,7 @@ def parse_policies(intent: Intent, sections: JsonObject, fabric: str, switches: 
     )
     if len(intent.problems) > count:
         return
+    _mark_unassigned(intent, policies, groups, targets.values())
     templates = {values.pop("name"): values for values in policies.values()}
     members = {group["name"]: _list_members(intent, at, group, templates) for at, group in groups.items()}
     for pointer, target in targets.items():
@@ -58,6 +59,16 @@ def parse_policies(intent: Intent, sections: JsonObject, fabric: str, switches: 
         else:
             own = {name: values for group in names for name, values in members[group].items()}
             intent.entries += (Entry(Key(KIND, f"{fabric}/{ref.name}/{name}"), pointer, own[name]) for name in own)
+
+
+def _mark_unassigned(
+    intent: Intent, policies: Mapping[str, Values], groups: Mapping[str, Values], targets: Iterable[Values]
+) -> None:
+    """Record the policies and groups, which are given by pointer, that reach no switch."""
+    assigned = {name for target in targets for name in target.get("groups", ())}
+    grouped = {item["name"] for group in groups.values() for item in group.get("policies", ())}
+    intent.unused += (Problem(at, "no switch names it") for at, item in groups.items() if item["name"] not in assigned)
+    intent.unused += (Problem(at, "no group names it") for at, item in policies.items() if item["name"] not in grouped)
 
 
 def _list_members(intent: Intent, pointer: str, group: Values, templates: Mapping[str, Values]) -> dict[str, Values]:

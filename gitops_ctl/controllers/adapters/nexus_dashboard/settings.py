@@ -114,7 +114,7 @@ _NETFLOW_TABLE: Final[Table] = {
     ),
 }
 _GLOBAL: Final[Table] = {
-    "auth_proto": Unused("", to_keyword),  # only for the discovery of a switch
+    "auth_proto": Unused("", to_keyword, cause="it serves only the discovery of a new switch"),
     "bgp_asn": Setting("BGP_AS", to_text),
     "route_reflectors": Setting("RR_COUNT", to_number),
     "anycast_gateway_mac": Setting("ANYCAST_GW_MAC", to_mac),

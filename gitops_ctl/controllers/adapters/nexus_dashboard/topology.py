@@ -52,18 +52,19 @@ def to_switch_name(value: JsonValue) -> str:
 
 
 _ADDRESS: Final = Setting("ipAddress", to_host)
-# The collection reads the gateway and the mask only to boot a switch that has `poap`, which is unsupported.
+_POAP: Final = "it serves only to boot a new switch with poap, which is not supported"
 _ONBOARDING: Final[Table] = {
-    **dict.fromkeys(("default_gateway_v4", "default_gateway_v6"), Unused("", to_text)),
-    **dict.fromkeys(("subnet_mask_ipv4", "subnet_mask_ipv6"), Unused("", to_number)),
+    **dict.fromkeys(("default_gateway_v4", "default_gateway_v6"), Unused("", to_text, cause=_POAP)),
+    **dict.fromkeys(("subnet_mask_ipv4", "subnet_mask_ipv6"), Unused("", to_number, cause=_POAP)),
 }
+_SECOND_ADDRESS: Final = Unused("", to_host, cause="the controller knows the switch by its IPv4 address")
 _SWITCH: Final[Table] = {
     "name": Setting("logicalName", to_switch_name, required=True),
     "serial_number": Setting("serialNumber", to_text),
     "role": Setting("switchRole", to_role),
     "routing_loopback_id": Setting("BGP_LB_ID", to_number),
     "vtep_loopback_id": Setting("NVE_LB_ID", to_number),
-    "management": {**_ONBOARDING, "management_ipv4_address": _ADDRESS, "management_ipv6_address": Unused("", to_host)},
+    "management": {**_ONBOARDING, "management_ipv4_address": _ADDRESS, "management_ipv6_address": _SECOND_ADDRESS},
 }
 _IPV6_SWITCH: Final[Table] = {**_SWITCH, "management": {**_ONBOARDING, "management_ipv6_address": _ADDRESS}}
 _PEER_LINK: Final = ItemList({"name": Setting("", to_interface, required=True)})
@@ -93,7 +94,7 @@ _EDGE: Final[Table] = {
     "source_device": Setting("", to_switch_name, required=True),
     "source_interface": Setting("", to_interface, required=True),
     "dest_device": Setting("", to_switch_name, required=True),
-    "dest_interface": Unused("", to_text),
+    "dest_interface": Unused("", to_text, cause="the other end is not configured from this fabric"),
     "dest_fabric": Setting("", to_segment, required=True),
     "local_ip": Setting("IP_MASK", to_prefixes),
     "neighbor_ip": Setting("NEIGHBOR_IP", to_ip),

@@ -114,6 +114,7 @@ class SdwanAdapter(ConfigAdapter):
             problems,
             first.unsupported + second.unsupported,
             first.warnings + second.warnings,
+            first.unused + second.unused,
         )
 
     async def observe(self, api: ControllerApi, scope: ObserveScope) -> Mapping[Key, Observed]:

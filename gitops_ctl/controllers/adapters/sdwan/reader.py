@@ -15,6 +15,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.nac.secrets import contains_secret
 from gitops_ctl.documents.pointer import format_pointer
 
+_OTHER_CASE: Final = "the module reads it only with other values of the keys beside it"
 HOLD: Final = "it has unsupported keys, which a write would leave out"
 _NAME: Final = re.compile(r'[^&<>! "\x00-\x1f]{1,128}')
 _NAME_RULE: Final = 'must have 1 to 128 characters and no space or any of &<>!"'
@@ -68,6 +69,7 @@ class DocumentReader:
         self._intent.problems += problems
         if values is None or problems:
             return None
+        self._intent.unused += (Problem(place, _OTHER_CASE) for place in mapper.list_unread_keys(rules))
         _wrap_secrets(resource.attributes, values, variables)
         pairs = ((format_pointer(path), origin.removeprefix(pointer)) for path, origin in mapper.origins.items())
         origins = {own: origin for own, origin in pairs if origin and own != origin}

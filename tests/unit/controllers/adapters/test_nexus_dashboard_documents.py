@@ -1,6 +1,7 @@
 """How `vxlan` data becomes entries, and how the controller's spellings are read."""
 
 import json
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -84,7 +85,7 @@ def test_the_keys_that_only_onboard_a_switch_are_neither_compared_nor_unsupporte
     sections["global"]["ibgp"]["auth_proto"] = "SHA"
     switch = sections["topology"]["switches"][0]
     switch["management"] |= {"default_gateway_v4": "192.0.2.254", "management_ipv6_address": "2001:db8::1"}
-    assert parse(sections) == parse(build_sections())
+    assert replace(parse(sections), unused=[]) == parse(build_sections())
     switch["poap"] = {"bootstrap": True}
     assert parse(sections).unsupported == ["/topology/switches/0/poap"]
 

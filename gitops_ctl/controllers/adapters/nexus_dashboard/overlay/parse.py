@@ -5,7 +5,7 @@ from typing import Final
 
 from gitops_ctl.controllers.adapters.fields import Values, read_items, read_mapping, to_name
 from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Problem
-from gitops_ctl.controllers.adapters.nexus_dashboard.codec import ItemList, Setting, read_table
+from gitops_ctl.controllers.adapters.nexus_dashboard.codec import ItemList, Setting, find_disabled_keys, read_table
 from gitops_ctl.controllers.adapters.nexus_dashboard.fabric import SwitchRef
 from gitops_ctl.controllers.adapters.nexus_dashboard.overlay.model import (
     DEPLOYED,
@@ -47,6 +47,8 @@ class OverlayParser:
                 if "name" not in values:
                     continue
                 group, at = values.pop(group_key, None), f"{pointer}/{group_key}"
+                disabled = find_disabled_keys(values, overlay.table)
+                intent.unused += (Problem(f"{pointer}/{name}", f"{other} turns it off") for name, other in disabled)
                 # A misspelled key looks like an absent one, and must not clear a gateway.
                 for name in overlay.cleared if len(intent.unsupported) == known else ():
                     values.setdefault(name, [] if isinstance(overlay.table[name], ItemList) else "")
@@ -58,8 +60,12 @@ class OverlayParser:
 
     def _read_groups(self, overlay: Overlay, section: JsonObject) -> dict[str, dict[SwitchRef, Values]]:
         intent, groups = self._intent, {}
+        users = read_items(Intent(), section, "", f"{overlay.kind}s")
+        used = {str(node.get(f"{overlay.kind}_attach_group")) for _, node in users}
         for pointer, node in read_items(intent, section, "/overlay", f"{overlay.kind}_attach_groups"):
             name = read_table(intent, node, pointer, {"name": _NAME}, ("switches",)).get("name", pointer)
+            if name not in used:
+                intent.unused.append(Problem(pointer, f"no item of {overlay.kind}s names it"))
             if name in groups:
                 intent.problems.append(Problem(pointer, "another attach group has this name"))
             members = groups[name] = dict[SwitchRef, Values]()

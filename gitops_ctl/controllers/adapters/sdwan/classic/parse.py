@@ -1,7 +1,7 @@
 """Turns the sections of classic templates and policies, and the routers that use them, into entries."""
 
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.definitions.operations import Located
@@ -10,7 +10,7 @@ from gitops_ctl.controllers.adapters.model import DevicePush, Entry, Intent, Key
 from gitops_ctl.controllers.adapters.sdwan.classic import model
 from gitops_ctl.controllers.adapters.sdwan.reader import HOLD, DocumentReader, Variables
 from gitops_ctl.controllers.adapters.sdwan.waves import WAVES, split_into_waves
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_object
 
 _ACTIVATED: Final = "centralized_policies.activated_policy"
 _PLACES: Final = (*(rules.items for rules in model.RULES.values()), _ACTIVATED)
@@ -93,6 +93,7 @@ class ClassicParser(DocumentReader):
         unknown = list(find_unknown_keys(item, pointer, _KEYS[kind] + _IGNORED_KEYS.get(kind, ())))
         ignored = (place for place in find_unknown_keys(item, pointer, _KEYS[kind]) if place not in unknown)
         self._intent.warnings += (Problem(place, _IGNORED) for place in ignored if kind in _IGNORED_KEYS)
+        self._intent.warnings += _find_false_encapsulations(item, pointer)
         self._intent.unsupported += unknown
         entry.hold = HOLD if unknown else ""
         self._add(entry)
@@ -140,6 +141,14 @@ class ClassicParser(DocumentReader):
         self._add(entry)
         self._add(Entry(status, pointer, {"in_sync": True}))
         return entry
+
+
+def _find_false_encapsulations(item: JsonObject, pointer: str) -> Iterator[Problem]:
+    """Yield a warning for each flag of which the module asks only whether it is there."""
+    for name in ("gre_encapsulation", "ipsec_encapsulation"):
+        if get_object(item, "tunnel_interface").get(name) is False:
+            message = f"{name} turns the encapsulation on even if it is false, as in module 1.4.0; remove the key"
+            yield Problem(f"{pointer}/tunnel_interface/{name}", message)
 
 
 def _drop_implied_flags(item: JsonObject, known: Collection[str]) -> JsonObject:

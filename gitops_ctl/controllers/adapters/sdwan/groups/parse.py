@@ -4,6 +4,7 @@ from collections.abc import Collection
 from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.definitions.rules import format_reference
+from gitops_ctl.controllers.adapters.fields import mark_unused
 from gitops_ctl.controllers.adapters.model import DevicePush, Entry, Intent, Key, Problem
 from gitops_ctl.controllers.adapters.sdwan.groups import model, tags
 from gitops_ctl.controllers.adapters.sdwan.groups.model import GroupType
@@ -115,6 +116,7 @@ class GroupParser(ProfileParser):
         known += _TEMPLATE_KEYS if router.get("device_template") is not None and not groups else ()
         known += ["topology_label"] if router.get(model.CONFIGURATION.group) else []
         hold = HOLD if "device_template" in self._mark_unsupported(router, pointer, known) else ""
+        mark_unused(self._intent, router, pointer, ("model",), "the Manager knows the model of each chassis")
         # A router joins its configuration group with its tags, and a policy group only after that.
         earlier = self._parse_tags(router, chassis, pointer)
         for names, name in groups:
