@@ -30,6 +30,7 @@ EXCLUDED = {
     "TopologySource": ["nodeLabels", "configMap", "tlsClientCertificateSecretRef"],
     "IOSXESoftwareRollout": ["device", "catalystCenter", "localPath", "localPathSHA256", "deviceFile"],
     "IOSXESoftwareUpgrade": ["configMapRef", "preinstalled", "deviceFile", "localPath", "localPathSHA256"],
+    "NetworkController": ["prunePolicy"],
     "NetworkControllerConfig": ["configMapRef"],
 }
 EXCLUDED_STATUS = {"IOSXESoftwareUpgrade": ["revocationReason"]}
