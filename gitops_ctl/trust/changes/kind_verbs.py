@@ -162,12 +162,13 @@ CONTROLLER_VERBS: Final = FieldVerbs(
 
 
 def find_controller_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
-    """Add `prune` for letting a controller delete adopted devices, and again for another address or account."""
+    """Add `prune` for letting a controller delete adopted devices, and again for other limits, address or account."""
     verbs = dict(CONTROLLER_VERBS(old, new))
-    policy = "/spec/deviceAdoption/prunePolicy"
-    fields = (policy, "/spec/deviceAdoption/enabled", "/spec/endpoint", "/spec/credentialSecretRef")
+    enabled, policy, removal = (f"/spec/deviceAdoption/{name}" for name in ("enabled", "prunePolicy", "removal"))
+    fields = (policy, removal, enabled, "/spec/endpoint", "/spec/credentialSecretRef")
     changed = tuple(field for field in fields if not is_same_json(get_value(old, field), get_value(new, field)))
-    if changed and get_value(new, policy) not in (None, "Retain") and get_value(new, fields[1]):
+    prunes = any(get_value(new, field) not in (None, "Retain") for field in (policy, f"{removal}/policy"))
+    if changed and prunes and get_value(new, enabled):
         verbs["prune"] = changed
     return verbs
 

@@ -147,6 +147,16 @@ CASES: dict[str, tuple[JsonObject | None, JsonObject | None, set[str]]] = {
         controller(endpoint="f", deviceAdoption={"enabled": True, "prunePolicy": "Delete"}),
         {"endpoint", "prune"},
     ),
+    "pruning adopted devices as Cisco spells it": (
+        controller(deviceAdoption={"enabled": True}),
+        controller(deviceAdoption={"enabled": True, "removal": {"policy": "Prune"}}),
+        {"endpoint", "prune"},
+    ),
+    "raising the share of adopted devices that may be pruned": (
+        controller(deviceAdoption={"enabled": True, "prunePolicy": "Delete"}),
+        controller(deviceAdoption={"enabled": True, "prunePolicy": "Delete", "removal": {"maxPrunePercent": 100}}),
+        {"endpoint", "prune"},
+    ),
     "retaining adopted devices again": (
         controller(deviceAdoption={"enabled": True, "prunePolicy": "Delete"}),
         controller(deviceAdoption={"enabled": True, "prunePolicy": "Retain"}),
