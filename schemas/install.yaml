@@ -722,7 +722,8 @@ spec:
                 - backupTime
                 type: object
               conditions:
-                description: Current conditions of the object.
+                description: Current conditions of the object. After a rejection, `InForce` tells whether `accepted` is still
+                  applied.
                 items:
                   description: A status condition that follows the kstatus conventions.
                   properties:
@@ -1407,7 +1408,7 @@ spec:
                         kind:
                           maxLength: 63
                           minLength: 1
-                          pattern: ^[A-Z][A-Za-z0-9]*$
+                          pattern: ^[A-Za-z][A-Za-z0-9]*$
                           type: string
                           description: Kind. If omitted, all kinds of the group.
                         namespace:
@@ -1423,6 +1424,9 @@ spec:
                           type: string
                           description: Name.
                       type: object
+                      x-kubernetes-validations:
+                      - message: a kind starts with a capital letter, unless group is that of a CRD
+                        rule: '!has(self.kind) || self.kind.matches(''^[A-Z]'') || (has(self.group) && self.group.contains(''.''))'
                     maxItems: 256
                     type: array
                   charts:
@@ -3257,8 +3261,8 @@ spec:
                 description: Patches to roll out to the machines. Setting or changing it needs the verb `install`.
                 properties:
                   patches:
-                    description: The patches, applied in order to the active configuration. Removing a patch does not undo
-                      it.
+                    description: The patches, applied in order to the active configuration, before the TalosConfigPatches.
+                      Removing a patch does not undo it.
                     items:
                       description: A strategic merge patch for the configuration of some machines.
                       properties:
@@ -3299,7 +3303,6 @@ spec:
                       - patch
                       type: object
                     maxItems: 256
-                    minItems: 1
                     type: array
                     x-kubernetes-list-map-keys:
                     - name
@@ -3313,6 +3316,10 @@ spec:
                     - always
                     - never
                     type: string
+                  drain:
+                    default: true
+                    description: Cordon a Node and evict its Pods before its machine reboots.
+                    type: boolean
                   minReadySeconds:
                     default: 30
                     description: How long a changed machine must stay healthy before the next one starts.
@@ -3528,6 +3535,15 @@ spec:
                       minLength: 40
                       pattern: ^([0-9a-f]{40}|[0-9a-f]{64})$
                       type: string
+                    otherCommits:
+                      description: Commits that introduced the other parts of a rollout with TalosConfigPatches.
+                      items:
+                        maxLength: 64
+                        minLength: 40
+                        pattern: ^([0-9a-f]{40}|[0-9a-f]{64})$
+                        type: string
+                      maxItems: 256
+                      type: array
                     digest:
                       description: Hash of the request.
                       maxLength: 71
@@ -3987,8 +4003,8 @@ spec:
                 description: The patches of an operation of kind `config`.
                 properties:
                   patches:
-                    description: The patches, applied in order to the active configuration. Removing a patch does not undo
-                      it.
+                    description: The patches, applied in order to the active configuration, before the TalosConfigPatches.
+                      Removing a patch does not undo it.
                     items:
                       description: A strategic merge patch for the configuration of some machines.
                       properties:
@@ -4029,7 +4045,6 @@ spec:
                       - patch
                       type: object
                     maxItems: 256
-                    minItems: 1
                     type: array
                     x-kubernetes-list-map-keys:
                     - name
@@ -4042,6 +4057,9 @@ spec:
                     - always
                     - never
                     type: string
+                  drain:
+                    description: Cordon a Node and evict its Pods before its machine reboots.
+                    type: boolean
                   minReadySeconds:
                     description: How long a changed machine must stay healthy before the next one starts.
                     maximum: 1200
@@ -4192,6 +4210,8 @@ spec:
                       - stage-config
                       - reboot
                       - sync-kube-proxy
+                      - drain-node
+                      - uncordon-node
                       type: string
                     machine:
                       maxLength: 253
@@ -4283,6 +4303,12 @@ spec:
                       maxLength: 35
                       pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                       type: string
+                    reason:
+                      maxLength: 64
+                      minLength: 1
+                      pattern: ^[A-Z][A-Za-z0-9]*$
+                      type: string
+                      description: Why the request was not done.
                     message:
                       description: Human-readable explanation of the result.
                       maxLength: 2000
@@ -4785,6 +4811,9 @@ spec:
                           type: array
                           description: Flags, feature gates and admission plugins of its configuration that the requested
                             Kubernetes no longer has.
+                        cordoned:
+                          type: boolean
+                          description: True if an operation has cordoned the machine's Node for a reboot.
                         kubePrism:
                           description: Observed state of KubePrism, the machine's local load balancer for the API server.
                           properties:
@@ -4958,6 +4987,8 @@ spec:
                       - Failed
                       - Staged
                       - Rebooting
+                      - Draining
+                      - Drained
                       type: string
                     hashBefore:
                       maxLength: 71
@@ -5204,8 +5235,8 @@ spec:
       jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
-        description: A machine configuration patch that another tool applies. It is read only to report where a setting is
-          set.
+        description: A machine configuration patch in a document of its own. With `spec.rollOut`, its TalosCluster rolls it
+          out.
         properties:
           apiVersion:
             type: string
@@ -5224,7 +5255,7 @@ spec:
                 minLength: 1
                 type: string
               targets:
-                description: The machines to which the patch's owner applies it.
+                description: The machines that get the patch.
                 properties:
                   clusterRef:
                     description: Reference to a TalosCluster in the same namespace.
@@ -5261,6 +5292,12 @@ spec:
                 required:
                 - clusterRef
                 type: object
+              rollOut:
+                type: boolean
+                description: 'True rolls the patch out with `spec.machineConfig` of its TalosCluster, and each change of the
+                  spec then needs
+
+                  the verb `install`. False says that another tool applies it. Without the field, it is not applied either.'
             required:
             - patch
             - targets
@@ -7619,6 +7656,10 @@ spec:
                             - Warn
                             - Fail
                             - Unknown
+                            type: string
+                          reason:
+                            description: CamelCase reason, unless the check passed.
+                            maxLength: 128
                             type: string
                           message:
                             description: Human-readable detail about the result.
@@ -15375,7 +15416,34 @@ spec:
                     - Retain
                     - Delete
                     type: string
-                    description: '`Delete` removes an adopted CiscoDevice whose switch has left its fabric. Unset, it is `Retain`.'
+                    description: Another spelling of `removal.policy`, in which `Delete` means `Prune`.
+                  removal:
+                    description: What happens to an adopted CiscoDevice whose switch has left its fabric.
+                    properties:
+                      policy:
+                        enum:
+                        - Retain
+                        - Prune
+                        type: string
+                        description: '`Prune` deletes the CiscoDevice. Unset, it is `Retain`.'
+                      gracePeriod:
+                        default: 24h
+                        description: How long the switch must be missing before its CiscoDevice is deleted.
+                        maxLength: 20
+                        minLength: 2
+                        pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be between 10m and 720h
+                          rule: duration(self) >= duration('10m') && duration(self) <= duration('720h')
+                      maxPrunePercent:
+                        default: 25
+                        description: Nothing is deleted while more than this share of the adopted devices is due. One device
+                          is always allowed.
+                        maximum: 100
+                        minimum: 1
+                        type: integer
+                    type: object
                   defaults:
                     description: Access settings of adopted CiscoDevices. The worker copies the names and never reads the
                       Secrets.
@@ -15485,6 +15553,8 @@ spec:
                 x-kubernetes-validations:
                 - message: enabled needs defaults
                   rule: '!has(self.enabled) || !self.enabled || has(self.defaults)'
+                - message: set either removal.policy or prunePolicy
+                  rule: '!has(self.prunePolicy) || !has(self.removal) || !has(self.removal.policy)'
               preferredAPIVersion:
                 maxLength: 128
                 minLength: 1
@@ -16731,6 +16801,7 @@ rules:
   - talosconfigpatches
   verbs:
   - list
+  - watch
 - apiGroups:
   - ichor.maesh.dev
   resources:

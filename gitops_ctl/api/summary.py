@@ -26,6 +26,7 @@ class ObjectSummary:
         consent_holds: the objects that a Sync holds for lack of a consent, each with its message.
         url: the pull request of a Proposal.
         attempted: identifies the configuration that the status is about.
+        plan_digest: the hexadecimal digest of the plan of a config or rollout.
         halt: the digest of the failure that halts an IOSXEConfig, and its message.
         pauses: those of a Sync, also if they have ended.
     """
@@ -43,6 +44,7 @@ class ObjectSummary:
     consent_holds: tuple[tuple[str, str], ...] = ()
     url: str = ""
     attempted: str = ""
+    plan_digest: str = ""
     halt: tuple[str, str] | None = None
     pauses: tuple[Pause, ...] = ()
 
@@ -64,6 +66,7 @@ def summarize(obj: JsonObject) -> ObjectSummary:
     status, created = get_object(obj, "status"), get_str(obj, "metadata", "creationTimestamp")
     conditions, grant = get_objects(status, "conditions"), get_object(status, "grant")
     is_halted = get_str(grant, "state") == "Halted"
+    plan_digest = get_str(status, "plan", "digest") or get_str(status, "frozenPlan", "hash")
     repairs = (
         get_str(write, "at")
         for write in get_objects(status, "history")
@@ -87,6 +90,7 @@ def summarize(obj: JsonObject) -> ObjectSummary:
         ),
         url=get_str(status, "url"),
         attempted=intern(f"{get_int(status, 'observedGeneration')} {get_str(status, 'lastObservedHash')}"),
+        plan_digest=plan_digest.removeprefix("sha256:"),
         halt=(get_str(grant, "halt", "digest"), get_str(grant, "message")) if is_halted else None,
         pauses=parse_pauses(obj),
     )

@@ -1334,6 +1334,10 @@ spec:
                             - Fail
                             - Unknown
                             type: string
+                          reason:
+                            description: CamelCase reason, unless the check passed.
+                            maxLength: 128
+                            type: string
                           message:
                             description: Human-readable detail about the result.
                             maxLength: 256

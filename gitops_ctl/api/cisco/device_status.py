@@ -267,6 +267,8 @@ class PreflightCheck(CiscoModel):
     """Name of the check."""
     status: Literal["Pass", "Warn", "Fail", "Unknown"]
     """Result of the check."""
+    reason: Annotated[str, Field(max_length=128)] = ""
+    """CamelCase reason, unless the check passed."""
     message: ShortMessage = ""
     """Human-readable detail about the result."""
 

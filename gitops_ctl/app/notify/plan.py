@@ -1,6 +1,5 @@
 """Decide from an object's status what needs a person. Notifications and the attention metric both use this."""
 
-import re
 from collections.abc import Callable, Iterator, Mapping
 from datetime import datetime, timedelta
 from typing import Final
@@ -15,8 +14,6 @@ CATCH_UP: Final = timedelta(minutes=10)
 """Without a record of what was sent, the problems that an object already has are announced if they are this young."""
 FAILURE_CATCH_UP: Final = timedelta(days=1)
 """The same for a failure, for which a repeat is better than a loss."""
-
-_DIGEST: Final = re.compile(r"[0-9a-f]{12,}")
 
 
 def list_problems(kind: str, summary: ObjectSummary) -> tuple[Problem, ...]:
@@ -73,7 +70,8 @@ def _check_config(config: ObjectSummary) -> Iterator[Problem]:
     if config.phase == "Drifted":
         yield Problem(Topic.DRIFT, ready.reason, ready.message)
     elif ready.reason in ("ConsentRequired", "Restored"):
-        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, _find_plan_digest(ready.message))
+        # Each plan needs its own signature, so a wait for another plan is another problem.
+        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, config.plan_digest)
     elif ready.reason in ("ApplyFailed", "TaskTimeout") or (
         config.phase == "Failed" and config.get_condition("Stalled").status == "True"
     ):
@@ -86,7 +84,7 @@ def _check_rollout(rollout: ObjectSummary) -> Iterator[Problem]:
     if rollout.phase == "Failed" or _is_halted(rollout):
         yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
     if rollout.phase == "AwaitingApproval":
-        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, _find_plan_digest(ready.message))
+        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, rollout.plan_digest)
     elif rollout.phase == "Paused" and resume.status == "True":
         yield Problem(Topic.APPROVAL_WAITING, resume.type, ready.message)
 
@@ -95,11 +93,6 @@ def _is_halted(rollout: ObjectSummary) -> bool:
     """Return True if a rollout has stopped although nobody paused it."""
     is_fenced = any(rollout.get_condition(kind).status == "True" for kind in ("PolicyChanged", "SourceChanged"))
     return rollout.ready.reason in ("RevisionRefused", "ApproverRevoked") or (is_fenced and rollout.phase == "Paused")
-
-
-def _find_plan_digest(message: str) -> str:
-    """Each plan needs its own signature, so a wait for another plan is another problem."""
-    return match[0] if (match := _DIGEST.search(message)) else ""
 
 
 _RULES: Final[Mapping[str, Callable[[ObjectSummary], Iterator[Problem]]]] = {

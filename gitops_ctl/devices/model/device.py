@@ -179,6 +179,7 @@ class PreflightCheck(Record, frozen=True):
     name: str
     status: str
     message: str
+    reason: str = ""
 
 
 class Preflight(Record, frozen=True):

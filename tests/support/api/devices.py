@@ -151,7 +151,14 @@ def a_preflight(**members: Any) -> dict[str, Any]:
         "result": "Warned",
         "imageSize": 1249368115,
         "runningVersion": "17.18.02",
-        "checks": [{"name": "SavedConfiguration", "status": "Warn", "message": "unsaved changes"}],
+        "checks": [
+            {
+                "name": "SavedConfiguration",
+                "status": "Warn",
+                "reason": "UnsavedConfiguration",
+                "message": "unsaved changes",
+            }
+        ],
     }
     return {**least, **members}
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.devices.model.device import Device
+from gitops_ctl.devices.model.device import Device, PreflightCheck
 from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
 from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, TargetProgress
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
@@ -19,14 +19,14 @@ _REASONS: Final = {
     "Quiescent": "DeviceNotQuiescent",
     "SavedConfiguration": "UnsavedConfiguration",
 }
-_PREFIX_REASONS: Final = (
+_SPECIFIC_REASONS: Final = (
     "NotProvisioned",
     "TargetAlreadyRuns",
     "SourceDigestMismatch",
     "SourceFileMissing",
     "ReleaseUnsupported",
 )
-"""For checks with several reasons. A stored check has no reason field, so the worker prefixes its message."""
+"""For checks with several reasons."""
 
 
 def check_preflight(device: Device | None, rollout: FrozenRollout, name: str) -> Blocker | None:
@@ -39,13 +39,14 @@ def check_preflight(device: Device | None, rollout: FrozenRollout, name: str) ->
     failed = [check for check in preflight.checks if check.status in {"Fail", "Unknown"}]
     by_message = {item.message: [other.name for other in failed if other.message == item.message] for item in failed}
     summary = format_list([f"{', '.join(checks)} ({message})" for message, checks in by_message.items()]) or "no check"
-    reason = _get_reason(failed[0].name, failed[0].message) if failed else ""
+    reason = _get_reason(failed[0]) if failed else ""
     return Blocker(BlockReason.PREFLIGHT, f"the preflight of {name} failed: {summary}", check=reason)
 
 
-def _get_reason(check: str, message: str) -> str:
-    prefix = message.partition(":")[0]
-    return prefix if prefix in _PREFIX_REASONS else _REASONS.get(check, check)
+def _get_reason(check: PreflightCheck) -> str:
+    # An earlier worker, or one with an earlier CRD, stores the reason only at the start of the message.
+    reason = check.reason or check.message.partition(":")[0]
+    return reason if reason in _SPECIFIC_REASONS else _REASONS.get(check.name, check.name)
 
 
 def add_preflight_result(progress: TargetProgress, device: Device | None, rollout: FrozenRollout) -> TargetProgress:

@@ -273,6 +273,8 @@ def _compute_input_key(device: Device, credentials: DeviceCredentials, request: 
 def _encode_check(check: PreflightCheck) -> JsonObject:
     message = f"{check.reason}: {check.message}" if check.reason and check.message else check.reason or check.message
     entry: dict[str, JsonValue] = {"name": check.name, "status": check.status.value}
+    if check.reason:
+        entry["reason"] = check.reason
     if message:
         entry["message"] = message[:256]
     return entry

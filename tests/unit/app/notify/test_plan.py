@@ -44,8 +44,9 @@ def sync(*, suspend=False, **outcome):
     return "Sync", summarize({"spec": {"suspend": suspend}, "status": status})
 
 
-def rollout(phase, **more):
+def rollout(phase, plan_hash="", **more):
     status = rollout_status.build_status({}, RolloutProgress(phase, **more), now=NOW)
+    status = {**status, "frozenPlan": {"hash": plan_hash}}
     return "IOSXESoftwareRollout", trim_rollout({"metadata": METADATA, "status": status}).summary
 
 
@@ -133,13 +134,13 @@ def test_the_repair_of_a_device_is_announced_once(trigger, reasons):
 @pytest.mark.parametrize(
     "build",
     [
-        lambda text: config(Readiness("Pending", "ConsentRequired", text)),
-        lambda text: rollout(RolloutPhase.AWAITING_APPROVAL, message=text),
+        lambda text, digest: config(Readiness("Pending", "ConsentRequired", text), plan={"digest": digest}),
+        lambda text, digest: rollout(RolloutPhase.AWAITING_APPROVAL, digest, message=text),
     ],
     ids=["device", "rollout"],
 )
 def test_a_wait_for_another_plan_is_a_new_problem_and_another_wording_is_not(build):
-    kind, first = build(f"sign sha256:{'a' * 64}")
-    (_, reworded), (_, other) = build(f"sha256:{'a' * 64} is not signed"), build(f"sign sha256:{'b' * 64}")
+    kind, first = build("sign", f"sha256:{'a' * 64}")
+    (_, reworded), (_, other) = build("not signed", f"sha256:{'a' * 64}"), build("sign", f"sha256:{'b' * 64}")
     assert plan_notifications(kind, first, reworded, now=NOW) == []
     assert [problem.topic for problem in plan_notifications(kind, first, other, now=NOW)] == [Topic.APPROVAL_WAITING]

@@ -358,8 +358,18 @@ async def test_a_preflight_that_passed_or_warned_lets_the_target_in(harness: Adm
             "UnsavedConfiguration",
             "SavedConfiguration",
         ),
+        (
+            {"result": "Failed", "checks": [{"name": "Source", "status": "Fail", "reason": "SourceFileMissing"}]},
+            "SourceFileMissing",
+            "Source",
+        ),
+        (
+            {"result": "Failed", "checks": [{"name": "Source", "status": "Fail", "message": "SourceFileMissing: a"}]},
+            "SourceFileMissing",
+            "Source",
+        ),
     ],
-    ids=["another plan", "flash", "unknown"],
+    ids=["another plan", "flash", "unknown", "reason", "reason of an earlier release"],
 )
 async def test_a_missing_or_failed_preflight_blocks_only_this_target(
     harness: AdmissionHarness, changes: dict[str, object], reason: str, part: str
