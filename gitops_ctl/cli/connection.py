@@ -4,6 +4,7 @@ import asyncio
 import functools
 import os
 import re
+import ssl
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
@@ -152,7 +153,7 @@ async def connect(target: "ClusterTarget | ClusterConfig") -> AsyncIterator["Kub
             yield client
         except Unavailable as error:
             hint = "check that the cluster is running (`gitops-ctl up` starts a local one), or use another kubeconfig"
-            if "ClientConnectorCertificateError" in error.message:
+            if isinstance(error.__cause__, ssl.SSLCertVerificationError):
                 hint = (
                     "it answers with a certificate that this kubeconfig does not accept; check the address and the "
                     "clock, and if the server was installed anew, get a new kubeconfig with `gitops-ctl server grant`"

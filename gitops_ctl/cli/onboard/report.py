@@ -9,6 +9,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, group_by_cause
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects
+from gitops_ctl.devices.access.netconf.reply import NetconfRefused, SubsystemRejected
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
 
 _COLUMNS: Final = ("DEVICE", "RELEASE", "SERIAL", "ROLLBACK", "IMPORTED", "COMPARISON", "MISSING ON THE DEVICE")
@@ -34,10 +35,17 @@ def list_missing_commands(device: OnboardedDevice) -> list[str]:
         if device.facts.driver != DEFAULT_DRIVER:
             return []
         return [*([] if device.facts.mode.has_rollback_timer else [_CANDIDATE]), *_list_missing_aaa(device.facts)]
-    message = device.error.message if device.error else ""
-    if "Connection refused" in message or "NETCONF subsystem was rejected" in message:
+    causes = list(_list_causes(device.error))
+    if any(isinstance(cause, ConnectionRefusedError | SubsystemRejected) for cause in causes):
         return ["netconf-yang"]
-    return [f"{_AUTHORIZATION} local"] if "access-denied" in message else []
+    tags = (error.tag for cause in causes if isinstance(cause, NetconfRefused) for error in cause.errors)
+    return [f"{_AUTHORIZATION} local"] if "access-denied" in tags else []
+
+
+def _list_causes(error: BaseException | None) -> Iterator[BaseException]:
+    while error is not None:
+        yield error
+        error = error.__cause__
 
 
 def _list_missing_aaa(facts: DeviceFacts) -> Iterator[str]:

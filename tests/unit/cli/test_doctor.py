@@ -86,7 +86,7 @@ def test_a_stopped_server_is_checked_if_the_kubeconfig_names_it(tmp_path, monkey
 def test_the_kubeconfig_of_an_earlier_installation_is_told_from_a_stopped_server(tmp_path, monkeypatch, capsys):
     async def refuse_certificate(*_args, **_options):
         error = aiohttp.ClientConnectorCertificateError(Mock(), ssl.SSLCertVerificationError())
-        raise translate_client_error(error, Mock(subject="list"))
+        raise translate_client_error(error, Mock(subject="list")) from error
 
     monkeypatch.setattr(command, "check_cluster", refuse_certificate)
     assert run(["doctor", "--kubeconfig", write_kubeconfig(tmp_path, "https://gitops.example.net"), "-o", "json"]) == 1

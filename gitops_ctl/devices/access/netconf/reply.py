@@ -12,7 +12,7 @@ from xml.sax.saxutils import escape
 from lxml import etree
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, TerminalError
+from gitops_ctl.core.errors import BlockedError, TerminalError, Unavailable
 from gitops_ctl.core.redact import REDACTED, redact_text
 
 BASE: Final = "{urn:ietf:params:xml:ns:netconf:base:1.0}"
@@ -27,6 +27,12 @@ _STANDARD_WORDS: Final = frozenset(
     "partial-operation malformed-message".split()
 )
 """Types, severities and tags of RFC 6241. Callers match on them, so they are never redacted."""
+
+
+class SubsystemRejected(Unavailable):
+    """The SSH server has no NETCONF."""
+
+    code = ErrorCode.NETCONF_UNAVAILABLE
 
 
 class UnusableResponse(BlockedError):

@@ -27,7 +27,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.netconf.framing import MAX_REPLY_BYTES, NetconfFramer
-from gitops_ctl.devices.access.netconf.reply import BASE, NetconfReply, parse_reply, parse_xml
+from gitops_ctl.devices.access.netconf.reply import BASE, NetconfReply, SubsystemRejected, parse_reply, parse_xml
 from gitops_ctl.devices.access.netconf.ssh import SSH_ERRORS, SshConnection
 
 log = structlog.get_logger(__name__)
@@ -222,9 +222,8 @@ class PinnedSession(SSHSession):
             self._channel = self._transport.open_session(timeout=self._limits.hello_s)
             self._channel.invoke_subsystem("netconf")
         except SSH_ERRORS as error:
-            raise self._build_unavailable(
-                f"the NETCONF subsystem was rejected: {self._describe_error(error)}"
-            ) from error
+            message = f"the NETCONF subsystem was rejected: {self._describe_error(error)}"
+            raise SubsystemRejected(message, subject=self.endpoint.name) from error
         self._connected = True
         try:
             self._post_connect(self._limits.hello_s)

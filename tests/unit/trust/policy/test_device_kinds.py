@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.cli.main import run
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.trust.changes.config_verbs import DEVICE_CONFIG_KINDS
 from gitops_ctl.trust.policy.parser import load_policy
