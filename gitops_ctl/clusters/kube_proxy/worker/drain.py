@@ -124,10 +124,18 @@ async def _evict(client: KubeClient, pod: JsonObject) -> str:
     return "is still terminating"
 
 
+def _is_cordoned_by_another(node: JsonObject) -> bool:
+    """`kubectl uncordon` leaves our annotation, so only the field's manager shows who set a later cordon."""
+    return any(
+        get_str(entry, "manager") != FIELD_MANAGER_CNI_WORKER
+        and "f:unschedulable" in get_object(entry, "fieldsV1", "f:spec")
+        for entry in get_objects(node, "metadata", "managedFields")
+    )
+
+
 async def _set_cordon(client: KubeClient, node: JsonObject, *, operation: str | None) -> None:
-    change: JsonObject = {
-        "metadata": {"annotations": {ANNOTATION_CORDONED_BY: operation}},
-        "spec": {"unschedulable": True if operation else None},
-    }
+    change: JsonObject = {"metadata": {"annotations": {ANNOTATION_CORDONED_BY: operation}}}
+    if operation or not _is_cordoned_by_another(node):
+        change = {**change, "spec": {"unschedulable": True if operation else None}}
     path = NODE.path(name=get_str(node, "metadata", "name"))
     await client.patch_merge(path, with_preconditions(node, change), manager=FIELD_MANAGER_CNI_WORKER)

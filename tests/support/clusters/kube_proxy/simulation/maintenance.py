@@ -130,8 +130,8 @@ class MaintainedCluster(Scripted):
         nodes = self.target.store.all(("", "nodes"))
         return sorted(name for (_, name), node in nodes if node.get("spec", {}).get("unschedulable"))
 
-    def cordon(self, node: str) -> None:
-        self._fakes.send(self.target, "PATCH", f"/api/v1/nodes/{node}", {"spec": {"unschedulable": True}})
+    def cordon(self, node: str, *, to: bool | None = True) -> None:
+        self._fakes.send(self.target, "PATCH", f"/api/v1/nodes/{node}", {"spec": {"unschedulable": to}})
 
     def _serve_evictions(self, request: Request) -> Answer:
         if not request.path.endswith("/eviction"):
@@ -169,7 +169,11 @@ class MaintainedCluster(Scripted):
                 self._start(machine.name, name, images[name])
             info = {"bootID": f"boot-{machine.boots}", "kubeletVersion": images["kubelet"].rpartition(":")[2]}
             status = {"conditions": [{"type": "Ready", "status": "True"}], "nodeInfo": info}
-            node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": machine.name}}
+            node = {
+                "apiVersion": "v1",
+                "kind": "Node",
+                "metadata": {"name": machine.name, "labels": {"kubernetes.io/os": "linux"}},
+            }
             self._fakes.put(f"/api/v1/nodes/{machine.name}", node, status=status)
 
     def _start(self, node: str, component: str, image: str) -> None:

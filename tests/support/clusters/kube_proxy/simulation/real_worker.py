@@ -91,7 +91,11 @@ class Scripted:
         self._fakes.machines = dict(self.machines)
         for name in self.machines:
             ready = {"conditions": [{"type": "Ready", "status": "True"}]}
-            node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name}}
+            node = {
+                "apiVersion": "v1",
+                "kind": "Node",
+                "metadata": {"name": name, "labels": {"kubernetes.io/os": "linux"}},
+            }
             self._fakes.put(f"/api/v1/nodes/{name}", node, status=ready)
         self._fakes.cilium("true" if before == "replaced" else "false", checksum="old")
         if before == "enabled":
