@@ -7,6 +7,7 @@ from typing import Final
 from gitops_ctl.api.base import digest_spec, parse
 from gitops_ctl.api.cisco.network_controller import ConfigGrant, ConfigGrants, NetworkControllerSpec
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
+from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.controllers.model import ConfigState
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import truncate
@@ -88,7 +89,7 @@ class ConfigGranter:
         """Say which pause or suspended Sync holds the writes of a config; "" if none does."""
         owner = SyncOwner(*config.owner) if config.owner else None
         sync = NamespacedName(owner.namespace, owner.sync) if owner else None
-        hold = await fetch_hold(self._client, sync, NamespacedName.from_object(controller))
+        hold = await fetch_hold(self._client, NamespacedName.from_object(controller), sync, get_owning_sync(controller))
         return hold.message if hold else ""
 
     async def _compare(

@@ -12,19 +12,20 @@ from gitops_ctl.kube.resources import SYNC
 log = structlog.get_logger(__name__)
 
 
-async def fetch_hold(client: KubeClient, sync: NamespacedName | None, target: NamespacedName) -> WriteHold | None:
-    """Return what holds the writes to `target`, whose owner is `sync`.
+async def fetch_hold(client: KubeClient, target: NamespacedName, *syncs: NamespacedName | None) -> WriteHold | None:
+    """Return what holds the writes to `target`. `syncs` own it, and the object that writes to it.
 
     A worker with the role of an earlier release may not read Syncs. It then relies on the manager's grants alone.
 
     Raises:
-        GitopsError: the Sync cannot be read now, so nothing may be written.
+        GitopsError: a Sync cannot be read now, so nothing may be written.
     """
-    if sync is None:
-        return None
-    try:
-        obj = await client.find(SYNC.path(*sync))
-    except Forbidden as error:
-        log.warning("a pause is seen only through the manager", sync=str(sync), error=error.message)
-        return None
-    return SyncHolds.from_sync(obj or EMPTY).find(target, client.clock.wall())
+    for sync in sorted({sync for sync in syncs if sync is not None}):
+        try:
+            obj = await client.find(SYNC.path(*sync))
+        except Forbidden as error:
+            log.warning("a pause is seen only through the manager", sync=str(sync), error=error.message)
+            continue
+        if hold := SyncHolds.from_sync(obj or EMPTY).find(target, client.clock.wall()):
+            return hold
+    return None

@@ -3,10 +3,16 @@
 After every write, at most one machine is in progress, and every apply has a claim of its own.
 """
 
+import asyncio
+from types import SimpleNamespace
+
 import pytest
 
+from gitops_ctl.api.write_holds import SyncHolds
+from gitops_ctl.clusters.kube_proxy import authorization
 from gitops_ctl.clusters.kube_proxy.worker import cluster
-from tests.support.clusters.kube_proxy.simulation.environment import API
+from gitops_ctl.kube.resources import SYNC as SYNC_RESOURCE
+from tests.support.clusters.kube_proxy.simulation.environment import API, NAMESPACE, SYNC
 from tests.support.clusters.kube_proxy.simulation.maintenance import (
     POISON,
     TYPO,
@@ -238,6 +244,51 @@ def test_a_cordon_that_a_person_set_stays_and_drain_false_evicts_nothing():
         harness.commit(more=patches(AT_BOOT.replace("3128", "8080"), roles=("worker",)))
         await ended(harness, "Succeeded", "Succeeded")
         assert (worker.reboots, live.list_pods(), live.list_cordoned()) == (2, [], ["node-1"])
+
+    end_of(scenario_of(play))
+
+
+@pytest.mark.parametrize("cordons_again", [False, True])
+def test_a_node_that_a_person_opened_after_its_drain_is_drained_again_and_keeps_their_cordon(cordons_again):
+    async def play(harness):
+        live, done = harness.live, []
+
+        def open_at_the_request(change):
+            requests = change.last.get("status", {}).get("requests", ())
+            if not done and any(request["action"] == "reboot" for request in requests):
+                done.append(live.cordon("node-1", to=None))
+                live.add_pod("shop", node="node-1")
+                if cordons_again:
+                    live.cordon("node-1")
+
+        harness.api.store.listeners.append(open_at_the_request)
+        harness.commit(more=patches(AT_BOOT, roles=("worker",)))
+        await ended(harness, "Succeeded")
+        assert (live.machines["node-1"].at_reboot, live.list_cordoned()) == (
+            (["node-1"], []),
+            ["node-1"] * cordons_again,
+        )
+
+    end_of(scenario_of(play))
+
+
+def test_the_worker_obeys_a_suspended_sync_that_the_manager_has_not_seen(monkeypatch):
+    monkeypatch.setattr(authorization, "SyncHolds", SimpleNamespace(from_sync=lambda _sync: SyncHolds()))
+
+    async def play(harness):
+        worker, path = harness.live.machines["node-1"], SYNC_RESOURCE.path(NAMESPACE, SYNC)
+        harness.ask("PATCH", path, {"spec": {"suspend": True}}, media="application/merge-patch+json")
+        harness.commit(more=patches(LIVE, roles=("worker",)))
+
+        def is_requested():
+            return any(item["action"] != "observe" for item in harness.operation.get("status", {}).get("requests", ()))
+
+        await harness.until(lambda: harness.operation and is_requested(), quiet_s=20.0)
+        await asyncio.sleep(60)
+        assert worker.applies == 0
+        harness.ask("PATCH", path, {"spec": {"suspend": False}}, media="application/merge-patch+json")
+        await ended(harness, "Succeeded")
+        assert worker.applies == 1
 
     end_of(scenario_of(play))
 

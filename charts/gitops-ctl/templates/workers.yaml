@@ -26,6 +26,10 @@ rules:
   - apiGroups: [ichor.maesh.dev]
     resources: [talosclusters/status, talosmachines/status, talosoperations/status]
     verbs: [patch]
+  # To obey a pause.
+  - apiGroups: [gitops-ctl.dev]
+    resources: [syncs]
+    verbs: [get]
   # To report a status that the server refused.
   - apiGroups: [events.k8s.io]
     resources: [events]

@@ -87,8 +87,11 @@ async def _pause(
     stored = await asyncio.gather(*(edit_pauses(client, sync, lambda old: [*old, *pauses]) for sync in scope.syncs))
     if not pauses or not any(stored):
         place = f" in the namespace {namespace}" if namespace else ""
-        raise NotFound(f"no Sync manages a device{place}, so nothing was paused", hint="see `gitops-ctl status`")
+        hint = f"you may not list {format_list(scope.hidden)}" if scope.hidden else "see `gitops-ctl status`"
+        raise NotFound(f"found no device{place} that a Sync manages, so nothing was paused", hint=hint)
     echo(f"Writes to {describe_targets(pauses[0])} in {format_list(sorted(namespaces))} are {pauses[0].describe()}.")
+    if scope.hidden:
+        echo(f"warning: you may not list {format_list(scope.hidden)}, so those may not be paused", err=True)
     if scope.unowned:
         configs = format_list(sorted(map(str, scope.unowned)))
         echo(f"warning: not paused, because no Sync manages it: {configs}; set spec.paused of its controller", err=True)
@@ -155,10 +158,13 @@ async def _resume_devices(client: "KubeClient", *, namespace: str, names: Sequen
 async def _preview(
     client: "KubeClient", namespace: str, before: _Holds, change: Callable[[SyncHolds], SyncHolds]
 ) -> ResumePreview:
+    device_syncs = (await read_scope(client, namespace)).targets
     after, now = {key: change(holds) for key, holds in before.items()}, client.clock.wall()
 
     def is_released(sync: NamespacedName | None, target: NamespacedName) -> bool:
-        return sync in before and bool(before[sync].find(target, now)) and not after[sync].find(target, now)
+        owners = [key for key in (sync, device_syncs.get(target)) if key in before]
+        was_held = any(before[key].find(target, now) for key in owners)
+        return was_held and not any(after[key].find(target, now) for key in owners)
 
     return await build_preview(client, namespace, is_released) if before != after else ResumePreview()
 

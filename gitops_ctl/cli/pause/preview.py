@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
+from gitops_ctl.api.names import REQUEST_FOR_SECRET, REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.write_holds import HOLD_REASONS, get_owning_sync
 from gitops_ctl.cli.iosxe.requests import request_comparisons
 from gitops_ctl.cli.iosxe.status import summarize_config
@@ -12,6 +12,7 @@ from gitops_ctl.cli.kinds import get_ready_condition, list_visible_objects, make
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.devices.config.explain.secret_progress import has_unsent_secret
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, NETWORK_CONTROLLER_CONFIG, ROLLOUT
 
@@ -37,26 +38,34 @@ class ResumePreview:
 
 async def build_preview(client: "KubeClient", namespace: str, is_released: IsReleased) -> ResumePreview:
     """Have the enforced devices compared again, because a change by hand may be newer than their status."""
+    unsent: set[str] = set()
 
     def select(config: JsonObject) -> str:
         key = NamespacedName.from_object(config)
         device = NamespacedName(key.namespace, get_str(config, "spec", "deviceRef", "name"))
-        is_affected = get_str(config, "spec", "driftPolicy") == "revert" and is_released(
-            get_owning_sync(config), device
-        )
-        return DEVICE_CONFIGS[get_str(config, "kind")].path(*key) if is_affected else ""
+        path = DEVICE_CONFIGS[get_str(config, "kind")].path(*key)
+        if has_unsent_secret(config):
+            unsent.add(path)
+        is_enforced = get_str(config, "spec", "driftPolicy") == "revert"
+        return path if is_enforced and is_released(get_owning_sync(config), device) else ""
 
     paths = [path for path in await list_configs(client, namespace, keep=select) if path]
-    token, preview = REQUEST_WITHOUT_RETRY + make_request_token(client.clock), ResumePreview()
+    token, preview = make_request_token(client.clock), ResumePreview()
     try:
-        await request_comparisons(client, paths, token)
+        # `follow` finds a secret that is not sent yet by its request.
+        await request_comparisons(client, (path for path in paths if path in unsent), REQUEST_FOR_SECRET + token)
+        await request_comparisons(client, (path for path in paths if path not in unsent), REQUEST_WITHOUT_RETRY + token)
         patience_s = _PATIENCE_S
     except Forbidden:
         patience_s = 0.0  # each device is then listed as not compared
     for config in await _wait_for_answers(client, paths, token, patience_s=patience_s):
-        _add_config(preview, config, is_answered=get_str(config, "status", "lastHandledReconcileAt") == token)
+        _add_config(preview, config, is_answered=_is_answered(config, token))
     await _add_others(client, preview, namespace, is_released)
     return preview
+
+
+def _is_answered(config: JsonObject, token: str) -> bool:
+    return get_str(config, "status", "lastHandledReconcileAt").endswith(token)
 
 
 async def _wait_for_answers(
@@ -66,7 +75,7 @@ async def _wait_for_answers(
     deadline_s = clock.boot_s() + patience_s
     for path in paths:
         while (config := await client.find(path)) is not None:
-            if get_str(config, "status", "lastHandledReconcileAt") == token:
+            if _is_answered(config, token):
                 deadline_s = clock.boot_s() + patience_s
             elif clock.boot_s() < deadline_s:
                 await clock.sleep(_POLL_S)

@@ -1,15 +1,14 @@
 """Find what can be paused in a namespace, and the Syncs that have to store the pause."""
 
 import asyncio
-from collections.abc import Sequence
-from contextlib import suppress
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.kube import resources
@@ -26,13 +25,16 @@ class PauseScope:
     """The devices, network controllers and Talos clusters of a namespace, or of all.
 
     Attributes:
+        targets: each with the Sync that owns it.
         syncs: those that own a target, or an object that writes to one.
         unowned: the configs of network controllers that were made by hand. No Sync can hold their writes.
+        hidden: the kinds that the user may not list.
     """
 
-    targets: frozenset[NamespacedName]
+    targets: Mapping[NamespacedName, NamespacedName | None]
     syncs: frozenset[NamespacedName]
     unowned: frozenset[NamespacedName]
+    hidden: Sequence[str]
 
     def select(self, names: Sequence[str]) -> list[NamespacedName]:
         """Return the targets with these names, which may be spelt as in the data.
@@ -53,21 +55,27 @@ class PauseScope:
 
 async def read_scope(client: "KubeClient", namespace: str) -> PauseScope:
     """Read only metadata, which keeps this quick for a large fleet."""
+    hidden: list[str] = []
 
     async def list_owners(resource: resources.Resource) -> dict[NamespacedName, NamespacedName | None]:
-        with suppress(NotFound):  # the kind is not installed
+        try:
             listed = await client.collect(
                 resource.path(namespace),
                 keep=lambda obj: (NamespacedName.from_object(obj), get_owning_sync(obj)),
                 metadata_only=True,
             )
-            return dict(listed.items)
-        return {}
+        except NotFound:  # the kind is not installed
+            return {}
+        except Forbidden:  # an emergency stop does what it can
+            hidden.append(resource.gvk.kind)
+            return {}
+        return dict(listed.items)
 
     kinds = (*_TARGETS, *_WRITERS)
     owners = dict(zip(kinds, await asyncio.gather(*map(list_owners, kinds)), strict=True))
     return PauseScope(
-        targets=frozenset(key for kind in _TARGETS for key in owners[kind]),
+        targets={key: sync for kind in _TARGETS for key, sync in owners[kind].items()},
         syncs=frozenset(sync for by_key in owners.values() for sync in by_key.values() if sync is not None),
         unowned=frozenset(key for key, sync in owners[resources.NETWORK_CONTROLLER_CONFIG].items() if sync is None),
+        hidden=sorted(hidden),
     )

@@ -127,8 +127,9 @@ class ConfigReconciler:
             return ERROR_RETRY_S
 
     async def _fetch_hold(self, obj: JsonObject) -> WriteHold | None:
-        controller = NamespacedName(self._deps.controller.metadata.namespace, self._deps.controller.metadata.name)
-        return await fetch_hold(self._deps.kube, get_owning_sync(obj), controller)
+        controller: JsonObject = {"metadata": self._deps.controller.metadata.to_dict()}
+        owners = get_owning_sync(obj), get_owning_sync(controller)
+        return await fetch_hold(self._deps.kube, NamespacedName.from_object(controller), *owners)
 
     async def _find_hold(self, state: _ConfigState, obj: JsonObject) -> WriteHold | None:
         return state.hold or await self._fetch_hold(obj)

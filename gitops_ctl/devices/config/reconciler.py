@@ -131,7 +131,7 @@ class GrantReconciler:
             configs=[config.state for config in configs.values()],
             declarations=await self.authorizer.read_declarations(configs),
             devices=await self._read_devices(),
-            windows=await self._windows.read(configs.values()),
+            windows=await self._windows.read(configs.values(), self._deps.inventory),
             policy=self._deps.inventory.get_policy(),
             now=self._deps.client.clock.wall(),
             overdue=[key for key, since_s in self._writing_since_s.items() if now_s - since_s >= OVERDUE_AFTER_S],

@@ -8,6 +8,7 @@ from gitops_ctl.api.write_holds import SyncHolds
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, get_objects
 from gitops_ctl.devices.config.cached import CachedConfig
+from gitops_ctl.devices.config.dependencies import DeviceInventory
 from gitops_ctl.devices.config.model import WriteWindow
 from gitops_ctl.documents.rules.windows import evaluate_windows, find_closing
 from gitops_ctl.kube.client import KubeClient
@@ -30,8 +31,12 @@ class WindowReader:
         """Read each Sync again."""
         self._known = {}
 
-    async def read(self, configs: Collection[CachedConfig]) -> dict[NamespacedName, WriteWindow]:
+    async def read(
+        self, configs: Collection[CachedConfig], inventory: DeviceInventory
+    ) -> dict[NamespacedName, WriteWindow]:
         """Return the windows by IOSXEConfig. An owner that is forged gets no grant anyway.
+
+        The Sync of the CiscoDevice can hold the writes too, but its windows do not count.
 
         Raises:
             TransientError, BlockedError: a Sync cannot be read.
@@ -43,10 +48,16 @@ class WindowReader:
             if (config.state.may_need_slot or (may_undo and config.state.changed_at))
             and (owner := config.marked.owner) is not None
         ]
+        devices = inventory.list_devices() if syncs else {}
+        device_syncs = {
+            config.device: NamespacedName(owner.namespace, owner.sync)
+            for config, _ in syncs
+            if config.device in devices and (owner := inventory.get_ownership(config.device).owner) is not None
+        }
         now_s = self._client.clock.boot_s()
         # An invalidation during the awaits below drops what is added here.
         known = self._known = {key: known for key, known in self._known.items() if now_s - known[0] < _MAX_AGE_S}
-        for key in {sync for _, sync in syncs} - known.keys():
+        for key in {sync for _, sync in syncs}.union(device_syncs.values()) - known.keys():
             obj, now = await self._client.find(SYNC.path(*key)) or EMPTY, self._client.clock.wall()
             windows = get_objects(obj, "spec", "windows")
             closed = evaluate_windows(windows, now=now).closed
@@ -55,6 +66,7 @@ class WindowReader:
         now, result = self._client.clock.wall(), {}
         for config, sync in syncs:
             _, window, holds = known[sync]
-            hold = holds.find(config.device, now)
+            device_holds = known[device_syncs.get(config.device, sync)][2]
+            hold = holds.find(config.device, now) or device_holds.find(config.device, now)
             result[config.key] = WriteWindow(hold.message, hold_reason=hold.reason) if hold else window
         return result

@@ -122,7 +122,11 @@ class RolloutPipeline:
             control = deletion_control(self._rollout.live_control, self._upgrades.values())
             self._rollout = self._rollout.with_control(control)
         if await propagate_control(
-            self._deps, self._upgrades.values(), control=self._rollout.control, halted=self._should_halt()
+            self._deps,
+            self._upgrades.values(),
+            control=self._rollout.control,
+            halted=self._should_halt(),
+            is_held=bool(self._hold),
         ):
             self._upgrades = await self._list_upgrades()
         await self._recover()
@@ -153,7 +157,7 @@ class RolloutPipeline:
         if not self._auth.approval.known or self._rollout.control.cancel:
             return None
         return (
-            bool(self._auth.halt_message or self._hold or self._stage.rejection.reason)
+            bool(self._auth.halt_message or self._stage.rejection.reason)
             or self._approval.state is not ApprovalState.APPROVED
         )
 

@@ -407,7 +407,8 @@ def _suspend(inputs: MigrationInputs, operation: Operation) -> OperationState:
     kept = _withdraw_unclaimed(inputs, operation)
     if kept.phase is Phase.PAUSED:
         return kept
-    return replace(kept, status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
+    # The time of a pause does not count against a step or the operation.
+    return replace(kept, timers=(), status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
 
 
 def _withdraw_unclaimed(inputs: MigrationInputs, operation: Operation) -> OperationState:

@@ -9,7 +9,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Protocol
 
+from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.clusters.kube_proxy.decode import parse_observation
+from gitops_ctl.clusters.kube_proxy.maintenance.spec import ConfigRollout
 from gitops_ctl.clusters.kube_proxy.model import Action, Mode, Operation, RequestResult, WorkerRequest
 from gitops_ctl.clusters.kube_proxy.plan.mode import check_cilium
 from gitops_ctl.clusters.kube_proxy.plan.step import VERIFY_S
@@ -51,6 +53,7 @@ from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.write_holds import fetch_hold
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,6 +147,7 @@ class RequestExecutor:
             await clock.sleep(self._timeouts.retry_s)
 
     async def _dispatch(self, request: WorkerRequest, operation: Operation) -> RequestOutcome:
+        await self._require_no_hold()
         edit = find_edit(operation)
         if request.action is Action.HELM and edit is None:  # it may precede the mode's step, and has its own checks
             return await self._access.helm.switch(request, operation, store=self._store)
@@ -162,6 +166,12 @@ class RequestExecutor:
                 return await self._restore(request)
             case _:
                 raise AssertionError(f"{request.action} is not an effect")
+
+    async def _require_no_hold(self) -> None:
+        """The manager withdraws a request under a pause, but it may be down."""
+        sync = get_owning_sync(await read_cluster(self._own, self._cluster))
+        if hold := await fetch_hold(self._own, self._cluster, sync):
+            raise RequestWithdrawn(hold.message)
 
     async def _require_allowed(self, request: WorkerRequest, operation: Operation) -> None:
         """Require that this operation holds the cluster lock and, for a migration, has set the request's mode."""
@@ -210,6 +220,7 @@ class RequestExecutor:
             if self._access.is_stopping:  # such as when the drain has evicted this worker
                 raise RequestWithdrawn("the worker is stopping; the next one will continue")
             await self._store.get_pending(request.id)
+            await self._require_no_hold()
 
         client = await self._access.target.client()
         if request.action is Action.UNCORDON:
@@ -227,6 +238,12 @@ class RequestExecutor:
             )
         if request.action in (Action.DRAIN, Action.UNCORDON):
             return await self._change_node(request, operation, node=watch.spec.node)
+        rollout = operation.maintenance
+        if request.action is Action.REBOOT and isinstance(rollout, ConfigRollout) and rollout.drain:
+            # Someone may have uncordoned the Node since its drain, as during a pause.
+            drained = await self._change_node(request, operation, node=watch.spec.node)
+            if drained.result is not RequestResult.DONE:
+                return drained
         async with watch.lock:
             checked_s = self._own.clock.boot_s()
             if request.action is Action.REBOOT:

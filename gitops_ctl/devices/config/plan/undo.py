@@ -68,11 +68,12 @@ class FleetUndo:
         grant = config.current_grant
         assert grant is not None
         has_slot = grant.reason == GrantReason.UNDO
-        if grant.reason == GrantReason.UNDO_NOT_STARTED or (
-            has_slot and has_expired(grant.since, self._fleet.now, START_TIMEOUT)
-        ):
+        window = self._fleet.get_window(config, is_undo=True)
+        # A worker that obeys a pause has not failed to start.
+        is_late = has_slot and not window.hold_reason and has_expired(grant.since, self._fleet.now, START_TIMEOUT)
+        if grant.reason == GrantReason.UNDO_NOT_STARTED or is_late:
             return _NOT_STARTED
-        if closed := self._fleet.get_window(config, is_undo=True).closed:
+        if closed := window.closed:
             return GrantDecision("Halted", GrantReason.UNDO_PENDING, f"{cause}; it is not taken back yet: {closed}")
         granted = GrantDecision("Halted", GrantReason.UNDO, f"{cause}, so this device goes back")
         if has_slot and not is_waiting:

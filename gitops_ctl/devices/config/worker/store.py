@@ -112,7 +112,9 @@ class ConfigStore:
     async def fetch_hold(self) -> WriteHold | None:
         """Return the pause or the suspended Sync that holds the writes to the device; raises GitopsError."""
         device = NamespacedName(self.key.namespace, self.spec.device_ref.name)
-        return await fetch_hold(self._client, get_owning_sync({"metadata": self._metadata}), device)
+        context = self._deps.devices.find_context(device)
+        device_sync = context.device.owning_sync if context and context.device else None
+        return await fetch_hold(self._client, device, get_owning_sync({"metadata": self._metadata}), device_sync)
 
     def apply_readiness(self, status: IOSXEConfigStatus, readiness: Readiness) -> IOSXEConfigStatus:
         """Return `status` with this phase and these conditions for the generation that was read."""

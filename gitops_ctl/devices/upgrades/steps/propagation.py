@@ -6,6 +6,7 @@ never on a settled upgrade.
 
 import asyncio
 from collections.abc import Collection, Iterable
+from itertools import filterfalse
 
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.model import names
@@ -22,21 +23,30 @@ from gitops_ctl.kube.runtime.status import patch_status
 
 
 async def propagate_control(
-    deps: StepDependencies, upgrades: Collection[Upgrade], *, control: RolloutControl, halted: bool | None
+    deps: StepDependencies,
+    upgrades: Collection[Upgrade],
+    *,
+    control: RolloutControl,
+    halted: bool | None,
+    is_held: bool = False,
 ) -> bool:
     """Write the control and the halt annotation. Return True if any upgrade had an older control.
 
     A halt is set first and cleared last, so that a resume cannot free an upgrade that is about to be halted. If
-    `halted` is None, the annotations are not changed.
+    `halted` is None, the annotations are not changed. `is_held` halts only the upgrades that have begun no reload.
 
     Raises:
         TransientError, Conflict: some upgrades were written; the next reconcile writes the rest.
     """
-    if halted:
-        await _push_halt(deps, upgrades, halted=True)
+    if halted is None:
+        return await _push_control(deps, upgrades, control)
+
+    def is_stopped(upgrade: Upgrade) -> bool:
+        return halted or (is_held and not upgrade.has_activation_claim)
+
+    await _push_halt(deps, filter(is_stopped, upgrades), halted=True)
     was_late = await _push_control(deps, upgrades, control)
-    if halted is False:
-        await _push_halt(deps, upgrades, halted=False)
+    await _push_halt(deps, filterfalse(is_stopped, upgrades), halted=False)
     return was_late
 
 

@@ -55,7 +55,10 @@ async def reobserve_upgrade(ctx: StepContext, upgrade: Upgrade) -> UpgradeObserv
 
 async def _read_gate(ctx: StepContext, upgrade: Upgrade, device: Device | None, bindings: BindingProblems) -> ClaimGate:
     gate = evaluate_gate(upgrade, bindings)
-    return hold_gate(upgrade) if gate.may_claim and device is not None and await ctx.store.fetch_hold(device) else gate
+    # Once a reload has begun, the other supervisor and a rollback belong to it, and share its deadline.
+    if not gate.may_claim or device is None or upgrade.has_activation_claim:
+        return gate
+    return hold_gate(upgrade) if await ctx.store.fetch_hold(upgrade, device) else gate
 
 
 class StepTimeout(Exception):

@@ -7,7 +7,7 @@ make it untrue, so it is recorded on whatever version exists.
 from typing import Final
 
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
-from gitops_ctl.api.write_holds import WriteHold
+from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
 from gitops_ctl.core.errors import Conflict
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
@@ -17,7 +17,7 @@ from gitops_ctl.devices.model.node import DeviceNode, decode_node
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.worker.model import PatchBuilder
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import DEVICE, UPGRADE
+from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE
 from gitops_ctl.kube.retry import ConflictRetry, retry_on_conflict
 from gitops_ctl.kube.runtime.status import Precondition, patch_status
 from gitops_ctl.kube.write_holds import fetch_hold
@@ -40,9 +40,13 @@ class UpgradeStore:
         obj = await self._client.find(DEVICE.path(upgrade.namespace, upgrade.device_name))
         return None if obj is None else decode_device(obj)
 
-    async def fetch_hold(self, device: Device) -> WriteHold | None:
-        """Return the pause or the suspended Sync that holds the writes to a device."""
-        return await fetch_hold(self._client, device.owning_sync, NamespacedName(device.namespace, device.name))
+    async def fetch_hold(self, upgrade: Upgrade, device: Device) -> WriteHold | None:
+        """Return what holds the writes to a device, in its own Sync or in that of the rollout."""
+        # The worker may list rollouts, but not get one.
+        path, selector = ROLLOUT.path(upgrade.namespace), f"metadata.name={upgrade.binding.campaign_name}"
+        rollouts = await self._client.collect(path, keep=get_owning_sync, field_selector=selector, metadata_only=True)
+        key = NamespacedName(device.namespace, device.name)
+        return await fetch_hold(self._client, key, device.owning_sync, *rollouts.items)
 
     async def get_node(self, upgrade: Upgrade) -> DeviceNode | None:
         """Return the Node that the upgrade is bound to, or None."""

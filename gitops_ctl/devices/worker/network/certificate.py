@@ -193,7 +193,7 @@ class CertificateProvisioner:
         """NETCONF must work, because it is the way in if the new certificate does not."""
         if self._deps.read_only:
             raise Unavailable("the network worker is read-only")
-        if hold := await fetch_hold(self._deps.client, device.owning_sync, self._context.key):
+        if hold := await fetch_hold(self._deps.client, self._context.key, device.owning_sync):
             raise Unavailable(hold.message)
         if not device.physical_identity:
             raise Unavailable("the chassis cannot be verified: set spec.physicalIdentity")

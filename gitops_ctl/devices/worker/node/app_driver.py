@@ -108,7 +108,7 @@ class AppRunner:
 
     async def _find_blocker(self, workload: Workload) -> Wait | None:
         device = self._context.device
-        if device and (hold := await fetch_hold(self._client, device.owning_sync, self._context.key)):
+        if device and (hold := await fetch_hold(self._client, self._context.key, device.owning_sync)):
             return Wait(Problem(*hold))
         blocker = find_maintenance_blocker(device) if device else "the device is gone"
         blocker = blocker or self._lease.find_blocker(workload.name)

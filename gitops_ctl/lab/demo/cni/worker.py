@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.api.names import ICHOR_GROUP, RBAC_GROUP
+from gitops_ctl.api.names import GROUP, ICHOR_GROUP, RBAC_GROUP
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.system.private_file import write_private
@@ -32,6 +32,7 @@ def build_worker_objects(namespace: str) -> tuple[JsonObject, ...]:
     in_namespace = [
         {"apiGroups": [ICHOR_GROUP], "resources": list(_KINDS), "verbs": ["get", "list", "watch"]},
         {"apiGroups": [ICHOR_GROUP], "resources": [f"{kind}/status" for kind in _KINDS], "verbs": ["patch"]},
+        {"apiGroups": [GROUP], "resources": ["syncs"], "verbs": ["get"]},
         {"apiGroups": ["events.k8s.io"], "resources": ["events"], "verbs": ["create"]},
     ]
     cluster_wide = [

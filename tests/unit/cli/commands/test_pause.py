@@ -5,13 +5,16 @@ from datetime import timedelta
 
 import pytest
 
+from gitops_ctl.api.names import REQUEST_FOR_SECRET
 from gitops_ctl.api.write_holds import Pause, parse_pauses
 from gitops_ctl.cli.commands.status import summarize_object
+from gitops_ctl.cli.iosxe.requests import request_comparisons
 from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.pause import command
 from gitops_ctl.cli.pause.records import end_pauses
 from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.devices.config.explain.secret_progress import has_unsent_secret
 from tests.support.api.write_holds import SYNC_NAME, MemorySync, a_paused_sync, build_owner_patch
 from tests.support.devices.config.worker import DEVICE, build_vlans, run_with_worker
 from tests.support.devices.nodes.objects import NAMESPACE
@@ -130,3 +133,16 @@ def test_status_lists_who_paused_what_and_why():
     pause = Pause(by="oncall", reason="incident", namespace="net", names=frozenset("ba"))
     (listed,) = json.loads(json.dumps(summarize_object(SYNC, a_paused_sync(pause))))["pauses"]
     assert [listed[key] for key in ("devices", "by", "reason", "until")] == [["a", "b"], "oncall", "incident", ""]
+
+
+def test_a_secret_that_was_stored_during_the_pause_is_still_pending_after_the_preview(tmp_path):
+    async def scenario(rig):
+        path = f"{rig.configs}/{DEVICE}"
+        await prepare(rig)
+        await rig.stop()
+        await pause(rig)
+        await request_comparisons(rig.admin, [path], f"{REQUEST_FOR_SECRET}1")
+        await resume(rig, yes=True)
+        assert has_unsent_secret(await rig.admin.get(path))
+
+    run_with_worker(tmp_path, scenario)

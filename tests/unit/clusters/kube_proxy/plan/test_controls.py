@@ -243,7 +243,7 @@ def test_X01_a_revision_that_is_refused_later_stops_new_requests_and_undoes_noth
     bench.run()
     assert bench.actions == ["observe"]
     assert bench.live.effects == []
-    assert "no accepted revision" in bench.condition("Succeeded")["message"]
+    assert "the accepted commit itself is now rejected" in bench.condition("Succeeded")["message"]
     assert (bench.mode, bench.phase) == ("replaced", "SwitchingMachines")
     bench.authority = known
     bench.run()

@@ -167,3 +167,13 @@ def test_an_undo_in_the_history_is_no_failure_of_the_commit():
     change = {"at": at, "generation": 1, "commit": FIRST, "result": "Applied"}
     fleet.observe("a", history=[{**change, "trigger": "Undo", "result": "RolledBack"}, change])
     assert (fleet.configs["a"].failed_write, fleet.configs["a"].failed_commits) == (None, frozenset())
+
+
+def test_a_pause_that_the_manager_sees_late_loses_no_undo():
+    fleet = a_harmed_fleet()
+    before = fleet.reconcile()
+    fleet.now += 2 * START_TIMEOUT
+    fleet.windows = dict.fromkeys(fleet.declarations, WriteWindow("paused", hold_reason="WritesPaused"))
+    assert fleet.reconcile()[:3] == ["UndoPending"] * 3
+    fleet.windows = {}
+    assert fleet.reconcile() == before

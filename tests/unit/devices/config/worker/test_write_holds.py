@@ -3,19 +3,20 @@
 import pytest
 
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
-from tests.support.api.write_holds import HOLDS, MemorySync, build_owner_patch
+from tests.support.api.write_holds import MemorySync, build_owner_patch
 from tests.support.devices.config.undo import ask_for_undo, wait_for_undo, write
-from tests.support.devices.config.worker import DEVICE, build_vlans, find_condition, run_with_worker
+from tests.support.devices.config.worker import CONFIGS, DEVICE, build_vlans, find_condition, run_with_worker
+from tests.support.devices.nodes.harness import DEVICES
 from tests.support.devices.nodes.objects import NAMESPACE
 
 OPT_IN = {"allowUnconfirmedWrites": True}
 OLD, NEW = {10: "users-10"}, {20: "new-20", 30: "new-30"}
 
 
-async def prepare(rig, **spec):
+async def prepare(rig, *, owned=CONFIGS):
     sync = MemorySync(rig.api, NAMESPACE)
-    await rig.declare(build_vlans(10), grant=False, **spec)
-    await rig.admin.patch_merge(f"{rig.configs}/{DEVICE}", build_owner_patch(NAMESPACE))
+    await rig.declare(build_vlans(10), grant=False)
+    await rig.admin.patch_merge(f"{owned}/{DEVICE}", build_owner_patch(NAMESPACE))
     await rig.grant(**OPT_IN)
     await rig.wait_for_reason("InSync")
     return sync
@@ -66,10 +67,10 @@ def test_a_hold_at_any_step_leaves_the_old_or_the_whole_new_configuration(tmp_pa
     assert points[first_late : points.index(effect)] == ["before iosxeconfigs", "after iosxeconfigs"]
 
 
-@pytest.mark.parametrize("reason", HOLDS)
-def test_a_change_by_hand_is_reported_and_stays_across_a_restart_until_the_hold_ends(tmp_path, reason):
+@pytest.mark.parametrize(("reason", "owned"), [("WritesPaused", CONFIGS), ("Suspended", DEVICES)])
+def test_a_change_by_hand_is_reported_and_stays_across_a_restart_until_the_hold_ends(tmp_path, reason, owned):
     async def scenario(rig):
-        sync = await prepare(rig)
+        sync = await prepare(rig, owned=owned)
         sync.set(reason)
         rig.set_vlan(10, "emergency")
         status = await rig.wait_for_reason(reason, within_s=400)

@@ -4,7 +4,7 @@ import pytest
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from tests.support.api.write_holds import MemorySync, build_owner_patch
-from tests.support.devices.upgrades.admission_harness import DEVICES
+from tests.support.devices.upgrades.admission_harness import DEVICES, ROLLOUTS
 from tests.support.devices.upgrades.planning import NAMESPACE
 
 
@@ -16,11 +16,12 @@ from tests.support.devices.upgrades.planning import NAMESPACE
         ("Activate", "WritesPaused", ["Install", "Activate", "Commit"]),
     ],
 )
-async def test_the_step_in_progress_ends_and_the_next_one_waits(build, call, reason, done):
+@pytest.mark.parametrize("owned", [(DEVICES, "edge-1"), (ROLLOUTS, "spring")], ids=["device", "rollout"])
+async def test_the_step_in_progress_ends_and_the_next_one_waits(build, call, reason, done, owned):
     harness = build()
     await harness.grant()
     sync, owner = MemorySync(harness.api, NAMESPACE), build_owner_patch(NAMESPACE)["metadata"]["annotations"]
-    harness.change(DEVICES, "edge-1", "metadata", "annotations", ANNOTATION_OWNER_ID, to=owner[ANNOTATION_OWNER_ID])
+    harness.change(*owned, "metadata", "annotations", ANNOTATION_OWNER_ID, to=owner[ANNOTATION_OWNER_ID])
 
     async def hold(method, _when):
         if method == call:
@@ -34,3 +35,18 @@ async def test_the_step_in_progress_ends_and_the_next_one_waits(build, call, rea
     sync.set("")
     await harness.run()
     assert (harness.status["phase"], harness.mutations()) == ("Succeeded", ["Install", "Activate", "Commit"])
+
+
+async def test_a_pause_does_not_leave_two_supervisors_with_different_versions(build):
+    harness = build(layout="individual")
+    await harness.grant()
+    sync, owner = MemorySync(harness.api, NAMESPACE), build_owner_patch(NAMESPACE)["metadata"]["annotations"]
+    harness.change(DEVICES, "edge-1", "metadata", "annotations", ANNOTATION_OWNER_ID, to=owner[ANNOTATION_OWNER_ID])
+
+    async def hold(method, _when):
+        if method == "Activate":
+            sync.set("WritesPaused")
+
+    harness.on_call = hold
+    await harness.run()
+    assert (harness.status["phase"], "PrimaryActivation" in harness.stages) == ("Succeeded", True)
