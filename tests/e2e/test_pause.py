@@ -116,3 +116,17 @@ def test_an_emergency_change_outlasts_a_restart_and_a_commit_and_resume_shows_it
     assert ("emergency" in preview, f"nac adopt {switch.name}" in preview, "emergency" in switch.show()) == (True,) * 3
     server.run("resume", "--yes", *site.operator)
     site.wait_until_landed()
+
+
+def test_resume_takes_a_commit_into_account_that_the_manager_has_not_fetched(site):
+    switch, server = site.switches[3], site.server
+    server.run("pause", switch.name, *site.operator)
+    entry = "<id>30</id><name>emergency</name>"
+    switch.edit(f'<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan">{entry}</vlan-list></vlan>')
+    switch.seen.clear()
+    data = server.checkout / "data/vlans.nac.yaml"
+    data.write_text(data.read_text().replace(site.value, "emergency", 1))
+    server.run("commit", "--yes", "--push")
+    server.run("resume", *site.operator)  # it asks nothing, since nothing is reverted
+    server.run("follow")
+    assert all("emergency" in seen for seen in switch.seen)

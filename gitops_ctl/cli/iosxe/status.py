@@ -12,7 +12,7 @@ from gitops_ctl.cli.kinds import DEVICE_CONFIGS, get_ready_condition, list_visib
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.devices.config.explain.secret_progress import SECRET_PENDING, has_uncompared_secret, has_unsent_secret
+from gitops_ctl.devices.config.explain.secret_progress import SECRET_PENDING, has_uncompared_secret, lacks_secret
 from gitops_ctl.devices.config.model import SLOT_REASONS, WARNING_REASONS, GrantReason
 
 if TYPE_CHECKING:
@@ -189,7 +189,7 @@ def _assess_readiness(obj: JsonObject) -> JsonObject:
     if has_uncompared_secret(obj) and get_str(ready, "status") == "True":
         message = "a secret has a new value, and the network worker has not compared the device with it yet"
         ready = {"status": "Unknown", "reason": SECRET_PENDING, "message": message}
-    return {**ready, "status": "False"} if has_unsent_secret(obj) else ready
+    return {**ready, "status": "False"} if lacks_secret(obj) else ready
 
 
 def _assess_grant_and_worker(obj: JsonObject) -> JsonObject:

@@ -119,7 +119,8 @@ def resume(*, what: tuple[str, ...], yes: bool, target: ClusterTarget) -> None:
     ref = parse_object_ref(what[0], namespace=target.namespace)
     if ref.kind is SYNC:
         # Scripts of earlier releases resume a Sync without --yes.
-        _confirm_writes(run_with_client(target, partial(_preview_sync, ref=ref)), yes=yes or not sys.stdin.isatty())
+        preview = run_with_client(target, partial(_preview_sync, ref=ref))
+        _confirm_writes(preview, yes=yes or not sys.stdin.isatty(), is_suspended=True)
     run_async(set_suspend_and_report(target, ref=ref, value=False))
 
 
@@ -166,15 +167,21 @@ async def _preview(
         was_held = any(before[key].find(target, now) for key in owners)
         return was_held and not any(after[key].find(target, now) for key in owners)
 
-    return await build_preview(client, namespace, is_released) if before != after else ResumePreview()
+    changed = [key for key in before if before[key] != after[key]]
+    return await build_preview(client, namespace, changed, is_released) if changed and device_syncs else ResumePreview()
 
 
-def _confirm_writes(preview: ResumePreview, *, yes: bool) -> None:
+def _confirm_writes(preview: ResumePreview, *, yes: bool, is_suspended: bool = False) -> None:
     if not preview.lines:
         return
     echo(*preview.lines, "")
     if preview.reverted:
-        command = f"gitops-ctl nac adopt {preview.reverted[0] if len(preview.reverted) == 1 else 'DEVICE'}"
-        echo(f"To keep a change that was made by hand, first run `{command}`, `gitops-ctl commit` and `follow`.")
+        device = preview.reverted[0] if len(preview.reverted) == 1 else "DEVICE"
+        # A suspended Sync applies no commit, so a pause has to hold the device meanwhile.
+        first = f"run `gitops-ctl pause {device}`, resume the Sync, and then" if is_suspended else "first"
+        echo(
+            f"To keep a change that was made by hand, {first} write it into the data and run `gitops-ctl commit`.",
+            f"If the history was on during the change, `gitops-ctl nac adopt {device}` writes it for you.",
+        )
     if not yes:
         confirm("Resume?", hint="review the writes above, then pass --yes")

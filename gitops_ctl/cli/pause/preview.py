@@ -1,6 +1,7 @@
 """Show what is written once a pause or a suspended Sync no longer holds it."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
@@ -12,9 +13,9 @@ from gitops_ctl.cli.kinds import get_ready_condition, list_visible_objects, make
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.devices.config.explain.secret_progress import has_unsent_secret
+from gitops_ctl.devices.config.explain.secret_progress import lacks_secret
 from gitops_ctl.devices.config.objects import list_configs
-from gitops_ctl.kube.resources import DEVICE_CONFIGS, NETWORK_CONTROLLER_CONFIG, ROLLOUT
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, NETWORK_CONTROLLER_CONFIG, ROLLOUT, SYNC
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
 _POLL_S: Final = 0.25
 _PATIENCE_S: Final = 30.0
 """How long to wait for the next device to be compared."""
+_MANAGER_PATIENCE_S: Final = 15.0
 _COMPARED: Final = frozenset({"InSync", "Drifted", "Failed"})
 
 IsReleased = Callable[[NamespacedName | None, NamespacedName], bool]
@@ -36,21 +38,24 @@ class ResumePreview:
     reverted: list[str] = field(default_factory=list)
 
 
-async def build_preview(client: "KubeClient", namespace: str, is_released: IsReleased) -> ResumePreview:
-    """Have the enforced devices compared again, because a change by hand may be newer than their status."""
+async def build_preview(
+    client: "KubeClient", namespace: str, syncs: Iterable[NamespacedName], is_released: IsReleased
+) -> ResumePreview:
+    """Have the newest commit applied and the enforced devices compared again. Either may be newer than their status."""
+    preview = ResumePreview([line for sync in syncs if (line := await _apply_newest_commit(client, sync))])
     unsent: set[str] = set()
 
     def select(config: JsonObject) -> str:
         key = NamespacedName.from_object(config)
         device = NamespacedName(key.namespace, get_str(config, "spec", "deviceRef", "name"))
         path = DEVICE_CONFIGS[get_str(config, "kind")].path(*key)
-        if has_unsent_secret(config):
+        if lacks_secret(config):
             unsent.add(path)
         is_enforced = get_str(config, "spec", "driftPolicy") == "revert"
         return path if is_enforced and is_released(get_owning_sync(config), device) else ""
 
     paths = [path for path in await list_configs(client, namespace, keep=select) if path]
-    token, preview = make_request_token(client.clock), ResumePreview()
+    token = make_request_token(client.clock)
     try:
         # `follow` finds a secret that is not sent yet by its request.
         await request_comparisons(client, (path for path in paths if path in unsent), REQUEST_FOR_SECRET + token)
@@ -62,6 +67,26 @@ async def build_preview(client: "KubeClient", namespace: str, is_released: IsRel
         _add_config(preview, config, is_answered=_is_answered(config, token))
     await _add_others(client, preview, namespace, is_released)
     return preview
+
+
+async def _apply_newest_commit(client: "KubeClient", key: NamespacedName) -> str:
+    """Return a warning if the Sync may lack a commit. Such a commit may keep a change that is otherwise reverted."""
+    sync, token = await client.get(SYNC.path(*key)), REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
+    source = GIT_SOURCE.path(key.namespace, get_str(sync, "spec", "sourceRef", "name"))
+    if await client.find(source) is None:
+        return ""
+    found: list[JsonObject] = []
+    for path in (source, SYNC.path(*key)):
+        with suppress(Forbidden):  # it then counts as not answered
+            await request_comparisons(client, [path], token)
+        found += await _wait_for_answers(client, [path], token, patience_s=_MANAGER_PATIENCE_S)
+        if not found or not _is_answered(found[-1], token):
+            return f"the manager did not answer, so a commit that the Sync {key.name} has not applied is not shown"
+    accepted = get_str(found[0], "status", "accepted", "revision")
+    if accepted in ("", get_str(found[-1], "status", "lastAppliedRevision")):
+        return ""
+    command = f"gitops-ctl diff {key.name} -n {key.namespace}"
+    return f"the Sync {key.name} has not applied all of commit {accepted[:12]}, so it is not shown; see `{command}`"
 
 
 def _is_answered(config: JsonObject, token: str) -> bool:

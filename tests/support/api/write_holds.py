@@ -23,17 +23,21 @@ def a_paused_sync(*pauses, **members):
     return sync
 
 
+def _build_open_crd(kind):
+    names = {"kind": kind, "plural": f"{kind.lower()}s", "singular": kind.lower(), "listKind": f"{kind}List"}
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    version = {"name": SYNC.gvk.version, "served": True, "storage": True, "schema": schema}
+    spec = {"group": SYNC.gvk.group, "names": names, "scope": "Namespaced", "versions": [version]}
+    header = {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition"}
+    return {**header, "metadata": {"name": f"{names['plural']}.{SYNC.gvk.group}"}, "spec": spec}
+
+
 class MemorySync:
     """A Sync on the API server in memory. `set` takes effect at once, so it can be called between two requests."""
 
     def __init__(self, api, namespace):
         self._api, self._namespace = api, namespace
-        names = {"kind": "Sync", "plural": "syncs", "singular": "sync", "listKind": "SyncList"}
-        schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-        version = {"name": SYNC.gvk.version, "served": True, "storage": True, "schema": schema}
-        spec = {"group": SYNC.gvk.group, "names": names, "scope": "Namespaced", "versions": [version]}
-        header = {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition"}
-        install(api, [{**header, "metadata": {"name": f"syncs.{SYNC.gvk.group}"}, "spec": spec}])
+        install(api, [_build_open_crd(kind) for kind in ("Sync", "GitSource")])
         self.set("")
 
     def set(self, reason):

@@ -19,12 +19,16 @@ def has_uncompared_secret(config: JsonObject) -> bool:
     return has_secret_request(config) and get_reconcile_request(config) != handled
 
 
-def has_unsent_secret(config: JsonObject) -> bool:
-    """Return True while an enforced device may still have the former value."""
+def lacks_secret(config: JsonObject) -> bool:
+    """Return True while an enforced device may not have the stored value."""
     status = get_object(config, "status")
     if get_str(config, "spec", "driftPolicy") != "revert" or not has_secret_request(config):
         return False
-    # The secrets of a later commit are part of that change.
-    is_same_spec = get_int(status, "outcome", "generation") == get_int(config, "metadata", "generation")
     differs = any(get_bool(entry, "secret") for entry in get_objects(status, "drift", "entries"))
-    return has_uncompared_secret(config) or (is_same_spec and differs and not is_true(status, "Ready"))
+    return has_uncompared_secret(config) or (differs and not is_true(status, "Ready"))
+
+
+def has_unsent_secret(config: JsonObject) -> bool:
+    """Return True if it lacks the value, and no commit that is on its way will bring it."""
+    is_same_spec = get_int(config, "status", "outcome", "generation") == get_int(config, "metadata", "generation")
+    return lacks_secret(config) and (is_same_spec or has_uncompared_secret(config))

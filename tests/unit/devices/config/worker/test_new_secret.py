@@ -88,3 +88,17 @@ def test_it_does_not_repeat_a_change_that_has_failed(tmp_path):
         assert (rig.count_writes(), (await observe(rig))[0]) == (before, "False")
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_a_value_that_a_commit_has_waited_for_is_pending_until_that_commit_is_written(tmp_path):
+    async def scenario(rig):
+        await rig.declare({**build_vlans(10), **USER}, secretRefs=REFS)
+        await rig.wait_for_reason("SecretMissing")
+        rig.delays["edit-config"] = 4
+        await rotate(rig)
+        for _ in range(50):
+            assert (await observe(rig))[0] == "False" or "tulip-two" in rig.read_xml()
+            await rig.clock.sleep(0.2)
+        assert (await observe(rig))[0] == "True"
+
+    run_with_worker(tmp_path, scenario)
