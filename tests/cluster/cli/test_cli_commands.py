@@ -99,6 +99,8 @@ async def test_status_watch_shows_each_change_and_ends_with_ctrl_c(
             str(control_plane.kubeconfig),
         ),
         stdout=asyncio.subprocess.PIPE,
+        # A test run in the background of a shell ignores SIGINT, and its children would too.
+        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
     )
     assert process.stdout is not None
     try:

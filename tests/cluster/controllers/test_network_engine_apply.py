@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER
+from gitops_ctl.api.base import digest_spec
+from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER, NetworkControllerConfigSpec
 from gitops_ctl.controllers.worker.apply import MAX_FAILURES, MAX_OPEN, ROUND_SIZE
 from gitops_ctl.controllers.worker.leases import SectionLease
 from gitops_ctl.controllers.worker.plan.journal import decode_journal
@@ -275,16 +276,24 @@ async def test_a_hold_between_two_writes_stops_the_second_and_nothing_is_sent_tw
     await engine.put(SYNC, SYNC_NAME, spec=a_sync()["spec"])
     await engine.put_config({"teams": MANY_TEAMS["teams"][:3]}, mode="apply")
     await patch_config(engine, build_owner_patch(engine.namespace))
+    config = await engine.admin.get(NETWORK_CONTROLLER_CONFIG.path(engine.namespace, "main"))
+
+    async def grant(state):
+        entry = {"name": "main", "state": state, "specDigest": digest_spec(NetworkControllerConfigSpec, config)}
+        patch = {"status": {"grants": {"generation": 1, "configs": [entry]}}}
+        await engine.admin.patch_merge(NETWORK_CONTROLLER.path(engine.namespace, "campus"), patch, subresource="status")
 
     async def hold(_request):
         await engine.admin.patch_merge(SYNC.path(engine.namespace, SYNC_NAME), HOLDS[reason])
 
     engine.on_mutation = hold
-    for _ in range(3):
+    for state in ("Granted", "Granted", "Waiting"):  # the manager sees the hold late
+        await grant(state)
         status = await engine.reconcile()
         engine.clock.now_s += 60
         assert (summarize(status), len(list_writes(engine))) == (("Pending", reason), 1)
     engine.on_mutation = None
+    await grant("Granted")
     await engine.admin.patch_merge(SYNC.path(engine.namespace, SYNC_NAME), RELEASED)
     await engine.converge()
     assert (len(list_writes(engine)), engine.list_repeated_mutations()) == (3, [])
