@@ -194,7 +194,12 @@ async def test_syncs_of_different_replicas_wait_for_and_protect_each_other(manag
         await site.add_source(right)
 
         await site.put_sync(right, dependsOn=[left])
-        await until(lambda: get_reason(site, right) == "DependencyNotReady", what="the dependent Sync waits")
+        try:
+            await until(lambda: get_reason(site, right) == "DependencyNotReady", what="the dependent Sync waits")
+        except AssertionError as error:
+            source = await managed.admin.get(GIT_SOURCE.path(site.namespace, right))
+            logs = [process.log.read_text()[-4000:] for process in managed.processes]
+            raise AssertionError(f"{error}; {site.get_status(right)}; {source.get('status')}; {logs}") from None
         await site.put_sync(left)
         await site.until_applied(commits)
         uids = {name: get_uid(site, name) for name in ("settings", "wanted", "moved")}
