@@ -18,6 +18,7 @@ from gitops_ctl.clusters.kube_proxy.maintenance.start import (
 )
 from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus
 from gitops_ctl.clusters.kube_proxy.model import (
+    AWAIT_CNI,
     Action,
     Cluster,
     ClusterAuthorization,
@@ -407,8 +408,9 @@ def _suspend(inputs: MigrationInputs, operation: Operation) -> OperationState:
     kept = _withdraw_unclaimed(inputs, operation)
     if kept.phase is Phase.PAUSED:
         return kept
-    # The time of a pause does not count against a step or the operation.
-    return replace(kept, timers=(), status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
+    # The time of a pause does not count against a step or the operation. A pull request stays open meanwhile.
+    timers = tuple(timer for timer in kept.timers if timer.name == AWAIT_CNI)
+    return replace(kept, timers=timers, status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
 
 
 def _withdraw_unclaimed(inputs: MigrationInputs, operation: Operation) -> OperationState:
