@@ -349,6 +349,7 @@ def test_a_worker_sees_the_talos_kinds_of_its_namespace_and_no_secret():
     assert [(rule["apiGroups"], rule["resources"], rule["verbs"]) for rule in role["rules"]] == [
         (["ichor.maesh.dev"], kinds, ["get", "list", "watch"]),
         (["ichor.maesh.dev"], [f"{kind}/status" for kind in kinds], ["patch"]),
+        (["gitops-ctl.dev"], ["syncs"], ["get"]),
         (["events.k8s.io"], ["events"], ["create"]),
     ]
     assert the(objects, "ConfigMap", "gitops-ctl-admission")["data"]["workers"].split("\n") == [
