@@ -98,6 +98,11 @@ class Site:
             raise AssertionError(f"{name}: {seen}; {await self.harness.condition(sync='site')}") from None
         return seen
 
+    async def until_event(self, reason):
+        """Events are sent after the grant is stored, and a manager that stops drops those that wait."""
+        path = f"/apis/events.k8s.io/v1/namespaces/{self.namespace}/events"
+        await self.until_found(path, lambda events: any(event["reason"] == reason for event in events["items"]))
+
     async def until_found(self, path, holds=lambda _tree: True):
         async def is_there():
             obj = await self.admin.find(path)
@@ -136,12 +141,14 @@ async def test_a_commit_goes_out_canary_first_and_stops_at_a_failure_across_a_re
             await site.until_grant(name, reason="PlanPending")
             await site.report(name, plan=a_plan())
             await site.until_grant(name, reason=reason, commit=first, signer=PLATFORM)
+        await site.until_event("Canary")
     await site.report(a, outcome=an_outcome("Applied"))
     async with site.running():
         await site.until_grant(b, state="Granted", reason="Admitted")
         await site.until_grant(c, state="Waiting", reason="BudgetExhausted")
         await site.report(b, outcome=an_outcome("RolledBack"))
         await site.until_grant(c, state="Halted", reason="CommitFailed")
+        await site.until_event("CommitFailed")
         metrics = Metrics()
         measure_configs(metrics, site.harness.rooms.domains.fleet.loaded.configs)
         assert b'gitops_ctl_iosxe_config_grants{reason="Completed"} 1.0' in metrics.render()
