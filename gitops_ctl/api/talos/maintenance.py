@@ -8,10 +8,7 @@ from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model
 from gitops_ctl.api.fields import UNIQUE, Count, Digest, DnsLabel, DnsName, KeyedList, Uid
 from gitops_ctl.api.talos.fields import ObjectIdText, Role
-
-DEFAULT_MIN_READY_SECONDS = 30
-MAX_PATCHES = 256
-MAX_PATCH_MACHINES = 500
+from gitops_ctl.api.talos.limits import DEFAULT_MIN_READY_SECONDS, MAX_PATCH_MACHINES, MAX_PATCHES
 
 
 class MachineConfigPatch(Model):

@@ -10,7 +10,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from gitops_ctl.api import patterns
-from gitops_ctl.api.talos.maintenance import MAX_PATCH_MACHINES, MAX_PATCHES
+from gitops_ctl.api.talos.limits import MAX_PATCH_MACHINES, MAX_PATCHES
 from gitops_ctl.clusters.kube_proxy.maintenance.spec import ConfigPatch, ConfigRollout, MaintenanceRequest
 from gitops_ctl.core.json_fields import get_strings
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_str

@@ -5,7 +5,7 @@ from typing import ClassVar, Final, Self
 
 import msgspec
 
-from gitops_ctl.api.talos.maintenance import DEFAULT_MIN_READY_SECONDS
+from gitops_ctl.api.talos.limits import DEFAULT_MIN_READY_SECONDS
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_fields import Record, decode_list
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
