@@ -26,8 +26,12 @@ NEW = "17.18.03.0.5496.1776157760"
 MODULES = tuple(f"Cisco-IOS-XE-{name}" for name in (*OPERATIONAL_MODULES, "app-hosting-oper"))
 READS = (
     partial(queries.read_flash_file, path="flash:image.bin"),
-    *(queries.read_connectivity, queries.read_install_state, queries.read_install_history),
-    *(queries.read_platform_info, queries.read_hosted_apps, queries.read_saved_configuration),
+    queries.read_connectivity,
+    queries.read_install_state,
+    queries.read_install_history,
+    queries.read_platform_info,
+    queries.read_hosted_apps,
+    queries.read_saved_configuration,
 )
 
 

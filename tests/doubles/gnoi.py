@@ -29,7 +29,12 @@ Point = Callable[[str, str, Literal["before", "after"]], Awaitable[None]]
 """Hears of each call (serial number, method) before anything happens and when everything has; it may raise."""
 
 _PERMANENT = {
-    *("UNAUTHENTICATED", "PERMISSION_DENIED", "UNIMPLEMENTED", "INVALID_ARGUMENT", "FAILED_PRECONDITION", "NOT_FOUND"),
+    "UNAUTHENTICATED",
+    "PERMISSION_DENIED",
+    "UNIMPLEMENTED",
+    "INVALID_ARGUMENT",
+    "FAILED_PRECONDITION",
+    "NOT_FOUND",
 }
 
 

@@ -21,8 +21,14 @@ from tests.doubles.apiserver.request import Request
 FILE = Path(__file__).with_name("peer_crds.json")
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 KINDS = (
-    *("AdmissionCheck", "ClusterQueue", "LocalQueue", "ResourceFlavor", "Topology", "Workload"),
-    *("NodeFeature", "NodeFeatureRule"),
+    "AdmissionCheck",
+    "ClusterQueue",
+    "LocalQueue",
+    "ResourceFlavor",
+    "Topology",
+    "Workload",
+    "NodeFeature",
+    "NodeFeatureRule",
 )
 
 

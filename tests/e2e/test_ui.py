@@ -334,7 +334,10 @@ async def test_a_team_sees_what_each_token_may_read_and_never_what_the_kubeconfi
                 return response.status, "access-b1" in await response.text()
 
         assert [await read(token) for token in (devices, syncs, "", "wrong")] == [
-            *((200, True), (200, False), (401, False), (401, False))
+            (200, True),
+            (200, False),
+            (401, False),
+            (401, False),
         ]
         assert await read(devices, "POST") == (405, False)
         await demo.client.delete(resources.SERVICE_ACCOUNT.path("campus", "noc"))

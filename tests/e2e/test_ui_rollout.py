@@ -54,8 +54,10 @@ async def test_the_shown_command_approves_a_rollout_and_the_open_page_follows_it
         await check_page(browser, "rollout")
         waves = await browser.read_texts("#waves :is(th, td.id)")
         assert [text.partition(",")[0] for text in waves] == [
-            *("canaries: 1 of 1 succeeded", PAIR[0]),
-            *("wave 1: 0 of 1 succeeded", PAIR[1]),
+            "canaries: 1 of 1 succeeded",
+            PAIR[0],
+            "wave 1: 0 of 1 succeeded",
+            PAIR[1],
         ]
         assert "activates" in [title.partition(":")[0] for title in await browser.read_texts("#waves .bars rect")]
         (target,) = await browser.read_rows("#targets")

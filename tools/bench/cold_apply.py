@@ -82,7 +82,7 @@ async def bare_loop(env: BenchEnvironment, requests: list[dict[str, str]], **job
     }
     (directory / "job.json").write_text(json.dumps(whole))
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "tools.bench.bare_loop", str(directory / "job.json")), stdout=asyncio.subprocess.PIPE
+        sys.executable, "-m", "tools.bench.bare_loop", str(directory / "job.json"), stdout=asyncio.subprocess.PIPE
     )
     output, _ = await process.communicate()
     result: dict[str, float] = json.loads(output)

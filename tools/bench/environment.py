@@ -124,7 +124,12 @@ class BenchEnvironment:
         webhook, metrics = pick_ports(2)
         self.webhook, self.metrics = f"127.0.0.1:{webhook}", f"127.0.0.1:{metrics}"
         argv = (
-            *(sys.executable, "-m", "gitops_ctl", "manager", f"--kubeconfig={kubeconfig}", "--log-level=warning"),
+            sys.executable,
+            "-m",
+            "gitops_ctl",
+            "manager",
+            f"--kubeconfig={kubeconfig}",
+            "--log-level=warning",
             f"--cache-dir={self.directory / 'clones'}",
             # A busy machine must not cost the manager its Lease.
             "--lease-duration=60",

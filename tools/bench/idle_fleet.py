@@ -116,8 +116,15 @@ class MemoryEnvironment:
     async def start_manager(self) -> None:
         metrics = free_address()
         argv = (
-            *(sys.executable, "-m", "gitops_ctl", "manager", f"--kubeconfig={self.directory / 'kubeconfig'}"),
-            *(f"--cache-dir={self.directory / 'clones'}", "--lease-duration=60", "--log-level=warning", *OPTIONS),
+            sys.executable,
+            "-m",
+            "gitops_ctl",
+            "manager",
+            f"--kubeconfig={self.directory / 'kubeconfig'}",
+            f"--cache-dir={self.directory / 'clones'}",
+            "--lease-duration=60",
+            "--log-level=warning",
+            *OPTIONS,
             f"--metrics-address={metrics}",
         )
         self._manager, self._metrics = ProcessGroup(), f"http://{metrics}/metrics"

@@ -81,7 +81,7 @@ def _prepared(directory: Path, count: int) -> Path:
 async def contest(name: str, job: Path) -> dict[str, Any]:
     """Run one planning measurement."""
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "tools.bench.planning", name, str(job)), stdout=asyncio.subprocess.PIPE
+        sys.executable, "-m", "tools.bench.planning", name, str(job), stdout=asyncio.subprocess.PIPE
     )
     output, _ = await process.communicate()
     if process.returncode:

@@ -16,8 +16,18 @@ from gitops_ctl.documents.nac.hcl.parser import Block
 from gitops_ctl.documents.nac.hcl.values import Budget
 
 _WORDS: Final = {
-    **{"==": "equal", "!=": "differ", "&&": "all", "||": "any", "!": "not", ">": "greater"},
-    **{"+": "add", "-": "subtract", "*": "multiply", "tostring": "text", "tonumber": "text", "toset": "concat"},
+    "==": "equal",
+    "!=": "differ",
+    "&&": "all",
+    "||": "any",
+    "!": "not",
+    ">": "greater",
+    "+": "add",
+    "-": "subtract",
+    "*": "multiply",
+    "tostring": "text",
+    "tonumber": "text",
+    "toset": "concat",
 }
 
 

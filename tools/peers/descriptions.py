@@ -61,7 +61,10 @@ async def load_description(description: Description) -> Path:
 
 async def _download(npm: Path, description: Description, temporary: Path) -> Path:
     process = await asyncio.create_subprocess_exec(
-        *(str(npm), "pack", "--silent", f"{description.package}@{description.version}"),
+        str(npm),
+        "pack",
+        "--silent",
+        f"{description.package}@{description.version}",
         cwd=temporary,
         stdin=asyncio.subprocess.DEVNULL,
         stdout=asyncio.subprocess.PIPE,

@@ -53,8 +53,14 @@ from gitops_ctl.trust.checkout import open_checkout
 _NEWEST_RELEASE: Final = "17.18"
 _WAIT_S: Final = 120.0
 _GIT_SETTINGS: Final = (
-    *("user.name", "user.email", "user.signingKey", "commit.gpgSign"),
-    *("gpg.format", "gpg.program", "gpg.ssh.program", "gpg.ssh.defaultKeyCommand"),
+    "user.name",
+    "user.email",
+    "user.signingKey",
+    "commit.gpgSign",
+    "gpg.format",
+    "gpg.program",
+    "gpg.ssh.program",
+    "gpg.ssh.defaultKeyCommand",
 )
 
 

@@ -23,9 +23,15 @@ _ENVIRONMENTS: Final = {
 }
 
 _UNCACHED: Final = (
-    *("endpoints", "podtemplates", "replicationcontrollers", "controllerrevisions.apps"),
-    *("certificatesigningrequests.certificates.k8s.io", "endpointslices.discovery.k8s.io"),
-    *("horizontalpodautoscalers.autoscaling", "runtimeclasses.node.k8s.io", "priorityclasses.scheduling.k8s.io"),
+    "endpoints",
+    "podtemplates",
+    "replicationcontrollers",
+    "controllerrevisions.apps",
+    "certificatesigningrequests.certificates.k8s.io",
+    "endpointslices.discovery.k8s.io",
+    "horizontalpodautoscalers.autoscaling",
+    "runtimeclasses.node.k8s.io",
+    "priorityclasses.scheduling.k8s.io",
     *(f"{name}.networking.k8s.io" for name in ("ingressclasses", "ipaddresses", "servicecidrs")),
     *(f"{name}.storage.k8s.io" for name in ("csidrivers", "csinodes", "csistoragecapacities", "storageclasses")),
     *(f"{name}.storage.k8s.io" for name in ("volumeattachments", "volumeattributesclasses")),

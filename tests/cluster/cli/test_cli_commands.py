@@ -88,16 +88,14 @@ async def test_status_watch_shows_each_change_and_ends_with_ctrl_c(
 ) -> None:
     process = await asyncio.create_subprocess_exec(
         sys.executable,
-        *(
-            "-m",
-            "gitops_ctl",
-            "status",
-            "--watch",
-            "-n",
-            harness.namespace,
-            "--kubeconfig",
-            str(control_plane.kubeconfig),
-        ),
+        "-m",
+        "gitops_ctl",
+        "status",
+        "--watch",
+        "-n",
+        harness.namespace,
+        "--kubeconfig",
+        str(control_plane.kubeconfig),
         stdout=asyncio.subprocess.PIPE,
         # A test run in the background of a shell ignores SIGINT, and its children would too.
         preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),

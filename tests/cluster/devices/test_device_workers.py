@@ -39,8 +39,12 @@ from tools.render_install import chart_objects
 pytestmark = pytest.mark.cluster
 
 QUICK = (
-    *("--worker-poll=1", "--heartbeat-interval=1", "--node-lease-interval=1", "--secret-interval=600"),
-    *("--start-spread=0", "--log-level=warning"),
+    "--worker-poll=1",
+    "--heartbeat-interval=1",
+    "--node-lease-interval=1",
+    "--secret-interval=600",
+    "--start-spread=0",
+    "--log-level=warning",
 )
 
 

@@ -194,11 +194,16 @@ def _a_full_render() -> dict[str, Any]:
         "charts": [chart],
         "remotes": [{"url": "https://git.example.net/base.git", "commit": COMMIT, **secret}],
         "jsonnet": {
-            **{"files": ["main.jsonnet"], "libs": ["vendor"]},
+            "files": ["main.jsonnet"],
+            "libs": ["vendor"],
             **{name: {"a": "1"} for name in ("extVars", "extCode", "tlas", "tlaCode")},
         },
         "remote": {
-            **{"url": "https://git.example.net/base.git", "ref": "v1", "commit": COMMIT, "path": "deploy", **secret},
+            "url": "https://git.example.net/base.git",
+            "ref": "v1",
+            "commit": COMMIT,
+            "path": "deploy",
+            **secret,
             "valuesFiles": ["deploy/small.yaml"],
         },
         "ignore": ["/tests/"],
@@ -256,8 +261,17 @@ def _source_status() -> dict[str, Any]:
 
 def _a_hook_run() -> dict[str, Any]:
     return {
-        **{"number": 1, "revision": COMMIT, "digest": DIGEST, "inputs": DIGEST, "operation": "Install"},
-        **{"phase": "Pre", "step": 0, "steps": 1, "startedAt": MOMENT, "failure": "no", "request": "now"},
+        "number": 1,
+        "revision": COMMIT,
+        "digest": DIGEST,
+        "inputs": DIGEST,
+        "operation": "Install",
+        "phase": "Pre",
+        "step": 0,
+        "steps": 1,
+        "startedAt": MOMENT,
+        "failure": "no",
+        "request": "now",
     }
 
 

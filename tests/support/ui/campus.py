@@ -84,7 +84,10 @@ def _build_device(name: str, neighbors: list[str], number: int) -> dict[str, Any
     ]
     sample = {
         **dict.fromkeys(("collectionStartedAt", "collectionEndedAt", "observedAt"), MOMENT),
-        **{"workerPodUID": "worker", "sampleSequence": 1, "producerRevision": "1", "neighbors": seen},
+        "workerPodUID": "worker",
+        "sampleSequence": 1,
+        "producerRevision": "1",
+        "neighbors": seen,
         **({"complete": True} if len(seen) == len(neighbors) else {"complete": False, "unknownReason": "too many"}),
     }
     return with_status(

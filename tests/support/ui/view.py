@@ -28,7 +28,12 @@ _INSPECT = """
 async def run_view(*arguments: str, kubeconfig: Path | None, cwd: Path) -> AsyncIterator[str]:
     """Yield the address that the command prints, and end it with Ctrl-C. Without `kubeconfig`, the checkout names it."""
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-P", "-m", "gitops_ctl", "ui", *arguments),
+        sys.executable,
+        "-P",
+        "-m",
+        "gitops_ctl",
+        "ui",
+        *arguments,
         cwd=cwd,
         env=os.environ | ({"KUBECONFIG": str(kubeconfig)} if kubeconfig else {}),
         stdout=asyncio.subprocess.PIPE,

@@ -63,7 +63,9 @@ def test_a_consent_names_the_plan_and_changes_nothing_else(consent, tmp_path, mo
         (live(grant=("Granted", "Completed"), ready=("True", "InSync")), "True", "InSync", HealthStatus.CURRENT),
         (
             live(grant=("Granted", "Canary"), ready=("False", "Progressing"), is_reconciling=True),
-            *("Unknown", "Progressing", HealthStatus.IN_PROGRESS),
+            "Unknown",
+            "Progressing",
+            HealthStatus.IN_PROGRESS,
         ),
         (live(grant=("Waiting", "CanaryPending")), "Unknown", "CanaryPending", HealthStatus.IN_PROGRESS),
         (live(grant=("Waiting", "ConsentRequired")), "False", "ConsentRequired", HealthStatus.IN_PROGRESS),
@@ -71,7 +73,9 @@ def test_a_consent_names_the_plan_and_changes_nothing_else(consent, tmp_path, mo
         (live(grant=("Denied", "NotDeclared"), ready=("True", "InSync")), "False", "NotDeclared", HealthStatus.FAILED),
         (
             live("report", ("ReadOnly", "ReportOnly"), ("False", "DriftDetected")),
-            *("False", "DriftDetected", HealthStatus.CURRENT),
+            "False",
+            "DriftDetected",
+            HealthStatus.CURRENT,
         ),
         (live("pause", ("ReadOnly", "Paused")), "Unknown", "Paused", HealthStatus.CURRENT),
     ],

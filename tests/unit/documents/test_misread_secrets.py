@@ -13,16 +13,22 @@ from tests.support.documents.builders import load_text
 from tests.support.sync.builders import state_of
 
 PASSWORDS = (
-    *("!MARK x", "!MARK", "!!MARK x", "!<MARK> x", "!MARK!x y", "!MARK [x]", "*MARK", "&MARK", "&MARK &MARK x"),
+    "!MARK x", "!MARK", "!!MARK x", "!<MARK> x", "!MARK!x y", "!MARK [x]", "*MARK", "&MARK", "&MARK &MARK x",
     "[&a x, &a y, *MARK]",
-    *("@MARK", "%MARK", "`MARK", "|MARK", ">MARK", "#MARK", "x #MARK", "? MARK", "- MARK", "'MARK", '"\\MARK"'),
-    *("MARK: MARK: MARK", "{MARK}", "{MARK: MARK}", "{{MARK}}", "{MARK,MARK}", "{MARK: !x y}", "{MARK: .inf}", "[MARK]"),
-    *("x,MARK", "x,MARK,MARK", "x,4815", "x,!MARK y", "x,[MARK]", "x}MARK", "{4815: x}", "4815", "4815162342481516234"),
+    "@MARK", "%MARK", "`MARK", "|MARK", ">MARK", "#MARK", "x #MARK", "? MARK", "- MARK", "'MARK", '"\\MARK"',
+    "MARK: MARK: MARK", "{MARK}", "{MARK: MARK}", "{{MARK}}", "{MARK,MARK}", "{MARK: !x y}", "{MARK: .inf}", "[MARK]",
+    "x,MARK", "x,MARK,MARK", "x,4815", "x,!MARK y", "x,[MARK]", "x}MARK", "{4815: x}", "4815", "4815162342481516234",
 )  # fmt: skip
 ENTRIES = (
     *(f"{{p: {password}}}" for password in PASSWORDS),
     *(f"\n  p: {password}" for password in PASSWORDS),
-    *("{p:MARK}", "{p=MARK}", "{p MARK}", "\n  p:MARK", "\n  p: MARK\n  p: MARK", "\n  ? MARK", "\n  p: x\n  MARK:"),
+    "{p:MARK}",
+    "{p=MARK}",
+    "{p MARK}",
+    "\n  p:MARK",
+    "\n  p: MARK\n  p: MARK",
+    "\n  ? MARK",
+    "\n  p: x\n  MARK:",
 )
 HEAD = "apiVersion: v1\nkind: Secret\nmetadata: {name: a, namespace: lab}\n"
 SECRETS = [f"{HEAD}{member}: {entry}\n" for member in ("stringData", "data") for entry in ENTRIES]

@@ -50,7 +50,10 @@ def test_a_valid_commit_above_a_rejected_one_waits_and_an_unpushed_one_is_not_li
     commit(scenario, "unpushed")
     history = read(scenario, good, observed=later, rejected={"commit": bad, "reason": "Unsigned"})
     assert list_verdicts(history) == [
-        *(("later", "Waiting", "ann"), ("bad", "Unsigned", ""), ("good", "Accepted", "ann"), ("root", "Root", ""))
+        ("later", "Waiting", "ann"),
+        ("bad", "Unsigned", ""),
+        ("good", "Accepted", "ann"),
+        ("root", "Root", ""),
     ]
     assert history.notice == ""
 
@@ -105,7 +108,11 @@ def test_a_commit_older_than_the_list_is_found_by_its_whole_id(scenario, monkeyp
     reader, source = CommitReader([scenario.repo.path]), build_source(scenario, tip)
     found = [reader.find(source, text, now=NOW) for text in (tip[:8], old, scenario.root.commit, unpushed, ABSENT)]
     assert [row and (row.subject, row.verdict, row.signer) for row in found] == [
-        *(("c", "Accepted", "ann"), ("a", "Accepted", "ann"), ("root", "Root", ""), None, None)
+        ("c", "Accepted", "ann"),
+        ("a", "Accepted", "ann"),
+        ("root", "Root", ""),
+        None,
+        None,
     ]
 
 

@@ -55,13 +55,17 @@ CASES = {
         a_checked_config(
             conditions=[a_condition(reason="ValueUnverified")], drift={"total": 1, "entries": [{"unverified": True}]}
         ),
-        *("False ValueUnverified", "yes", 0),
+        "False ValueUnverified",
+        "yes",
+        0,
     ),
     "drift": (
         a_checked_config(
             conditions=[a_condition(reason="DriftDetected")], drift={"total": 2}, plan=a_plan(counts={"cli": 1})
         ),
-        *("Drifted DriftDetected", "yes", 3),
+        "Drifted DriftDetected",
+        "yes",
+        3,
     ),
     "unreachable": (failing("DeviceUnreachable", lastDeviceCheck=LONG_AGO), "False DeviceUnreachable", "no", None),
     "wrong password": (failing("DeviceCredentialRefused"), "False DeviceCredentialRefused", "login refused", None),
@@ -78,7 +82,9 @@ def test_a_switch_is_green_only_if_all_of_it_was_compared_recently(config, state
     device["metadata"] |= {"namespace": "team-a", "name": "access-1"}
     (row,) = build_device_rows(take_snapshot(config, device)).values()
     assert (f"{row.status['ready']} {row.status['state']}", row.reachability["text"], row.pending) == (
-        *(state, reachable, pending),
+        state,
+        reachable,
+        pending,
     )
 
 

@@ -181,7 +181,7 @@ async def add_history(view, path):
 async def test_a_commit_shows_what_it_changed_and_how_far_it_got(view, tmp_path):
     failed, _ = await add_history(view, tmp_path / "repo")
     page = await view.read(f"commits/{failed[:8]}")
-    assert [read_cells(page, label) for label in ("Device", "Stage")] == [*(["sw1", "sw2"], ["RolledBack", "Halted"])]
+    assert [read_cells(page, label) for label in ("Device", "Stage")] == [["sw1", "sw2"], ["RolledBack", "Halted"]]
     assert [cell.partition(":")[0] for cell in read_cells(page, "Why")] == ["ManagementPathLost", "CommitFailed"]
     assert read_lines(page, "data") == ["~ vlan.vlans[id=30].name: users -> guests"]
     assert read_lines(page, "commands") == ["vlan 30", " name guests"]

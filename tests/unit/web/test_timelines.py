@@ -69,9 +69,13 @@ def test_devices_stand_below_their_wave():
     html = rollouts_html([rollout_summary(a_moving_rollout(), build_upgrades())], generated=NOW)
     words = re.findall(r'<th colspan="3">([^<]+)</th>|<td class="id">([^<]+)</td>', html)
     assert [item or other for item, other in words] == [
-        *("canaries: 2 of 2 succeeded", "switch-1", "switch-2"),
+        "canaries: 2 of 2 succeeded",
+        "switch-1",
+        "switch-2",
         "wave 1: 0 of 3 succeeded, 1 Blocked, 1 Running, 1 WaitingForAdmission",
-        *("switch-3", "switch-4", "switch-5"),
+        "switch-3",
+        "switch-4",
+        "switch-5",
     ]
 
 

@@ -91,8 +91,12 @@ def build_worker_process(  # noqa: PLR0913 - one parameter per option
         directory, f"worker-{namespace}", server=url, user=get_worker_user(namespace), groups=groups, clock=clock
     )
     options = (
-        *(f"--kubeconfig={kubeconfig}", f"--namespace={namespace}", f"--credentials-dir={credentials}"),
-        *("--service-probe=on", f"--service-probe-port={probe_port}", f"--observation-interval={interval_s:g}"),
+        f"--kubeconfig={kubeconfig}",
+        f"--namespace={namespace}",
+        f"--credentials-dir={credentials}",
+        "--service-probe=on",
+        f"--service-probe-port={probe_port}",
+        f"--observation-interval={interval_s:g}",
         f"--observation-write-interval={write_s:g}",
     )
     argv = (sys.executable, "-P", "-m", "gitops_ctl", "worker", "cluster", *options)

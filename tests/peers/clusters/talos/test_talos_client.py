@@ -81,7 +81,11 @@ class TestReading:
         async with control_plane_machine.client() as client:
             services = await client.services()
             assert {name: state.healthy for name, state in services.items()} == {
-                **{"apid": True, "etcd": False, "kubelet": True, "machined": True, "trustd": True}
+                "apid": True,
+                "etcd": False,
+                "kubelet": True,
+                "machined": True,
+                "trustd": True,
             }
             assert await client.kube_prism() == KubePrism("127.0.0.1", 7445, healthy=False)
             assert {pod.ready for pod in await client.static_pods()} == {False}

@@ -90,8 +90,17 @@ def test_our_own_file_of_the_state_service_has_the_published_numbers() -> None:
         "Spec": {"proto_spec": 1, "yaml_spec": 2},
         "Event": {"resource": 1, "event_type": 2, "old": 3, "error": 4, "bookmark": 5},
         "Metadata": {
-            **{"namespace": 1, "type": 2, "id": 3, "version": 4, "owner": 5, "phase": 6},
-            **{"created": 7, "updated": 8, "finalizers": 9, "labels": 10, "annotations": 11},
+            "namespace": 1,
+            "type": 2,
+            "id": 3,
+            "version": 4,
+            "owner": 5,
+            "phase": 6,
+            "created": 7,
+            "updated": 8,
+            "finalizers": 9,
+            "labels": 10,
+            "annotations": 11,
         },
     }
     for name, numbers in fields_of.items():

@@ -242,8 +242,13 @@ class Live:
 def roll_out(count: int, *, ready: bool = True, generation: int = 1) -> Tree:
     done = count if ready else count - 1
     return {
-        **{"generation": generation, "observedGeneration": generation, "desired": count, "current": count},
-        **{"updated": done, "ready": done, "available": done},
+        "generation": generation,
+        "observedGeneration": generation,
+        "desired": count,
+        "current": count,
+        "updated": done,
+        "ready": done,
+        "available": done,
     }
 
 

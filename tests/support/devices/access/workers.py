@@ -164,8 +164,12 @@ class WorkerHarness:
         self._ends.callback(self.journal.close)
         parts = {name: getattr(served, name) for name in DeviceWorkerDependencies.__dataclass_fields__}
         given: Any = {
-            **{"netconf": self.netconf, "gnoi": self.gnoi, "journal": self.journal},
-            **{"spool": ImageSpool(self.directory / "spool"), "sources": self.images, "new_id": lambda: JOURNAL_ID},
+            "netconf": self.netconf,
+            "gnoi": self.gnoi,
+            "journal": self.journal,
+            "spool": ImageSpool(self.directory / "spool"),
+            "sources": self.images,
+            "new_id": lambda: JOURNAL_ID,
             **members,
         }
         self.equipment = NetworkWorkerDependencies(**parts | given)

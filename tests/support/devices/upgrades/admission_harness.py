@@ -78,8 +78,13 @@ _campaign_of = Fact(lambda stored: parse_frozen_rollout(copied(stored)), most=10
 def a_sample(**changes: Any) -> dict[str, Any]:
     """What the worker of `edge-1` saw of the network, 20 s ago."""
     sample: dict[str, Any] = {
-        **{"workerPodUID": "pod-uid", "collectionStartedAt": ago(20), "collectionEndedAt": ago(15)},
-        **{"sampleSequence": 7, "observedAt": ago(15), "complete": True, "producerRevision": REVISION},
+        "workerPodUID": "pod-uid",
+        "collectionStartedAt": ago(20),
+        "collectionEndedAt": ago(15),
+        "sampleSequence": 7,
+        "observedAt": ago(15),
+        "complete": True,
+        "producerRevision": REVISION,
         "deviceIdentityHash": device_identity_hash("foc-edge-1-uid"),
         "interfaces": [{"name": INTERFACE, "operUp": True}],
         "neighbors": [],
@@ -218,8 +223,13 @@ class AdmissionHarness:
         self.put(ROLLOUTS, {**obj, "status": status})
         for target in frozen.targets:
             entry = {
-                **{"rolloutUID": obj["metadata"]["uid"], "planHash": frozen.hash, "observedAt": ago(10)},
-                **{"workerPodUID": "pod-uid", "workerRevision": REVISION, "result": "Passed", "checks": []},
+                "rolloutUID": obj["metadata"]["uid"],
+                "planHash": frozen.hash,
+                "observedAt": ago(10),
+                "workerPodUID": "pod-uid",
+                "workerRevision": REVISION,
+                "result": "Passed",
+                "checks": [],
             }
             self.change(DEVICES, target.device_name, "status", "preflight", to=[entry])
 

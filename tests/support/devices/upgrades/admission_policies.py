@@ -28,7 +28,11 @@ AUTHOR, OPERATOR, BREAKGLASS = "network-author@example.net", "operator@example.n
 _RBAC = "/apis/rbac.authorization.k8s.io/v1"
 _WRITE = ["get", "list", "watch", "create", "update", "patch", "delete"]
 _DELEGATED = (
-    *("topology-author", "rollout-planner", "rollout-approver", "rollout-activator", "rollout-recoverer"),
+    "topology-author",
+    "rollout-planner",
+    "rollout-approver",
+    "rollout-activator",
+    "rollout-recoverer",
     "topology-policy-admin",
 )
 

@@ -66,10 +66,14 @@ class FakeUpgradeWorkers:
         report = device["status"]["workerReport"]
         failed = {"name": "FlashSpace", "status": "Fail", "message": "2048 bytes free, 1000000 needed"}
         entry = {
-            **{"rolloutUID": uid, "planHash": plan_hash, "result": result},
+            "rolloutUID": uid,
+            "planHash": plan_hash,
+            "result": result,
             "observedAt": to_rfc3339(self._client.clock.wall()),
-            **{"workerPodUID": report["podUID"], "workerRevision": report["observedRevision"]},
-            **{"imageSize": self.size, "runningVersion": "17.12.4"},
+            "workerPodUID": report["podUID"],
+            "workerRevision": report["observedRevision"],
+            "imageSize": self.size,
+            "runningVersion": "17.12.4",
             "checks": [failed] if result == "Failed" else [{"name": "Gnoi", "status": "Pass"}],
         }
         await self._patch(f"{self._devices}/{name}", {"preflight": [entry]})

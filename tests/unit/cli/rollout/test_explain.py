@@ -122,8 +122,12 @@ async def test_a_missing_preflight_and_a_failed_one_are_told_apart():
     harness.change(DEVICES, "edge-1", "status", "preflight", to=None)
     assert "has not run yet" in target(await explained(harness), "edge-1").message
     failed = {
-        **{"rolloutUID": "rollout-uid", "planHash": harness.campaign().plan_hash, "observedAt": ago(10)},
-        **{"workerPodUID": "pod-uid", "workerRevision": REVISION, "result": "Failed"},
+        "rolloutUID": "rollout-uid",
+        "planHash": harness.campaign().plan_hash,
+        "observedAt": ago(10),
+        "workerPodUID": "pod-uid",
+        "workerRevision": REVISION,
+        "result": "Failed",
         "checks": [{"name": "FlashSpace", "status": "Fail", "message": "needs 2 GiB, has 1 GiB"}],
     }
     harness.change(DEVICES, "edge-1", "status", "preflight", to=[failed])

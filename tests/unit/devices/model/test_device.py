@@ -342,10 +342,22 @@ def test_an_outcome_is_resolved_by_its_end_its_time_and_proof_for_what_was_claim
 
 
 BOUND_BY = [
-    *(names.MANAGED, names.CAMPAIGN_NAMESPACE, names.CAMPAIGN_NAME, names.CAMPAIGN_UID, names.PLAN_HASH),
-    *(names.LEDGER_UID, names.RESERVATION_ID, names.DEVICE_NAMESPACE, names.DEVICE_NAME, names.DEVICE_UID),
-    *(names.DEVICE_GENERATION, names.NODE_NAME, names.NODE_UID, names.WORKER_USERNAME),
-    *(names.NETWORK_WORKER_USERNAME, names.WORKER_PROTOCOL),
+    names.MANAGED,
+    names.CAMPAIGN_NAMESPACE,
+    names.CAMPAIGN_NAME,
+    names.CAMPAIGN_UID,
+    names.PLAN_HASH,
+    names.LEDGER_UID,
+    names.RESERVATION_ID,
+    names.DEVICE_NAMESPACE,
+    names.DEVICE_NAME,
+    names.DEVICE_UID,
+    names.DEVICE_GENERATION,
+    names.NODE_NAME,
+    names.NODE_UID,
+    names.WORKER_USERNAME,
+    names.NETWORK_WORKER_USERNAME,
+    names.WORKER_PROTOCOL,
 ]
 
 

@@ -224,7 +224,9 @@ def test_guarantee_09_of_a_source_secret_only_what_it_allows_is_taken() -> None:
             "metadata": {"name": "images", "labels": {"cisco.vk/purpose": "software-image-source"}},
             "stringData": {
                 **PLANTED,
-                **{"allowedScheme": "sftp", "allowedHost": "images.example.net", "allowedPort": "22"},
+                "allowedScheme": "sftp",
+                "allowedHost": "images.example.net",
+                "allowedPort": "22",
             },
         }
         await harness.start()
@@ -240,7 +242,9 @@ def test_guarantee_09_of_a_source_secret_only_what_it_allows_is_taken() -> None:
                 "imageFamily": "cat9k",
                 "sources": [
                     {
-                        **{"name": "main", "priority": 10, "url": "sftp://images.example.net/cat9k.bin"},
+                        "name": "main",
+                        "priority": 10,
+                        "url": "sftp://images.example.net/cat9k.bin",
                         "urlSecretRef": {"name": "images"},
                     }
                 ],

@@ -114,12 +114,13 @@ class Site:
         plan = self.status["frozenPlan"]
         for target in plan["targets"]:
             entry = {
-                **{"rolloutUID": "rollout-uid", "planHash": plan["hash"], "result": "Passed", "checks": []},
-                **{
-                    "observedAt": "2026-11-02T11:59:50Z",
-                    "workerPodUID": "pod-uid",
-                    "workerRevision": f"sha256:{'5' * 64}",
-                },
+                "rolloutUID": "rollout-uid",
+                "planHash": plan["hash"],
+                "result": "Passed",
+                "checks": [],
+                "observedAt": "2026-11-02T11:59:50Z",
+                "workerPodUID": "pod-uid",
+                "workerRevision": f"sha256:{'5' * 64}",
             }
             self.harness.change(DEVICES, target["deviceName"], "status", "preflight", to=[entry])
 

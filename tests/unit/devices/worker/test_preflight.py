@@ -137,7 +137,9 @@ def test_a_call_that_a_version_does_not_have_shows_before_anybody_approves_and_i
         obj["metadata"]["annotations"] = {names.DEVICE_UID: device["metadata"]["uid"]}
         await planes.harness.admin.create(LEAVES, obj)
         status = {
-            **{"phase": "Failed", "failureReason": "InstallUnsupported", "completionTime": "2026-02-01T00:00:00Z"},
+            "phase": "Failed",
+            "failureReason": "InstallUnsupported",
+            "completionTime": "2026-02-01T00:00:00Z",
             "previousVersion": switch.read()["running"],
         }
         await planes.harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": status}, subresource="status")

@@ -32,7 +32,8 @@ async def an_open_leaf(planes: WorkerHarness, *, state: str = "Granted") -> Upgr
     node: Any = device.get("status", {}).get("nodeIdentity", {})
     obj = an_upgrade(name="leaf-1", namespace="campus", deviceRef={"name": "access-1"})
     obj["metadata"]["annotations"] = {
-        **{names.DEVICE_UID: device["metadata"]["uid"], names.DEVICE_NAME: "access-1"},
+        names.DEVICE_UID: device["metadata"]["uid"],
+        names.DEVICE_NAME: "access-1",
         names.DEVICE_NAMESPACE: "campus",
         **({names.NODE_NAME: node["nodeName"]} if node else {}),
     }

@@ -51,8 +51,15 @@ def resolve_one(configuration: str, device: str = "") -> tuple[Any, list[Diagnos
 # The text, and how the warning ends that says what Cisco's module makes of it.
 TEXTS = {
     **dict.fromkeys(("0815", "070234184412", "1e3", "12:30", "yes", "off", "2024-01-31", "1.2.3", "9" * 20), ""),
-    **{"010": ": 8", "+4930123456": ": 4930123456", "2.100": ": 2.1", "1.0": ": 1", "0x1F": ": 31", "1_000": ": 1000"},
-    **{"True": ": true", "Null": "no value", "NULL": "no value"},
+    "010": ": 8",
+    "+4930123456": ": 4930123456",
+    "2.100": ": 2.1",
+    "1.0": ": 1",
+    "0x1F": ": 31",
+    "1_000": ": 1000",
+    "True": ": true",
+    "Null": "no value",
+    "NULL": "no value",
 }
 
 

@@ -236,8 +236,10 @@ class Operators:
 
 
 _TIGHTER = {
-    **{"globalMaxConcurrentTransfers": 1, "domainMaxConcurrentTransfers": {CACHE: 1}},
-    **{"globalMaxUnavailable": 1, "domainMaxUnavailable": {ZONE: 1}},
+    "globalMaxConcurrentTransfers": 1,
+    "domainMaxConcurrentTransfers": {CACHE: 1},
+    "globalMaxUnavailable": 1,
+    "domainMaxUnavailable": {ZONE: 1},
 }
 ACTIONS: Mapping[str, Callable[[Operators], Awaitable[None]]] = {
     "pause": Operators.pause,

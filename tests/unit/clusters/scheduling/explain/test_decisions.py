@@ -60,7 +60,10 @@ def test_options_that_act_on_a_node_are_named():
         "kubernetes.io/os": "linux",
         "kubernetes.io/arch": "amd64",
         "feature.gpustack.ai/acceleratable": "true",
-        **{key: "true", f"{key}.count": "4", device: "true", f"{device}.count": "2"},
+        key: "true",
+        f"{key}.count": "4",
+        device: "true",
+        f"{device}.count": "2",
     }
     fabric = replace(source(), levels=tiers)
     acting = told(

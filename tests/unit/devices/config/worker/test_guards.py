@@ -14,7 +14,10 @@ SESSION = {
     "sessionToken": "0" * 32,
     "lease": {**OBJECT, "holder": "software-upgrade/upgrade-uid"},
     "operation": OBJECT,
-    **{"deviceUID": "device-uid", "nodeName": DEVICE, "nodeUID": "node-uid", "controlRevision": 1},
+    "deviceUID": "device-uid",
+    "nodeName": DEVICE,
+    "nodeUID": "node-uid",
+    "controlRevision": 1,
     **dict.fromkeys(("requestedAt", "acknowledgedAt"), "2026-02-01T00:00:00Z"),
 }
 

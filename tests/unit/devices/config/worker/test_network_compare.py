@@ -106,10 +106,19 @@ def passive_except(*numbers):
 def test_every_protocol_is_read_with_full_interface_names():
     up = {entry.label for entry in read() if entry.is_up and not entry.is_edge and entry.type != "Interface"}
     assert up == {
-        *(f"BGP {PEER}", "BGP 2001:db8::2", f"BGP {PEER} in VRF guests", OSPF_ON_UPLINK),
-        *(f"ISIS 0000.0000.000a on {UPLINK}", f"BFD {PEER} on {UPLINK}", "BFD 10.9.0.1"),
-        *(f"LACP Port-channel1 on {SECOND_UPLINK}", f"CDP core-1 on {UPLINK}", f"LLDP core-2 on {SECOND_UPLINK}"),
-        *("Route 0.0.0.0/0", "Route 10.1.0.0/16", "Route 10.2.0.0/16 in VRF guests"),
+        f"BGP {PEER}",
+        "BGP 2001:db8::2",
+        f"BGP {PEER} in VRF guests",
+        OSPF_ON_UPLINK,
+        f"ISIS 0000.0000.000a on {UPLINK}",
+        f"BFD {PEER} on {UPLINK}",
+        "BFD 10.9.0.1",
+        f"LACP Port-channel1 on {SECOND_UPLINK}",
+        f"CDP core-1 on {UPLINK}",
+        f"LLDP core-2 on {SECOND_UPLINK}",
+        "Route 0.0.0.0/0",
+        "Route 10.1.0.0/16",
+        "Route 10.2.0.0/16 in VRF guests",
     }
 
 

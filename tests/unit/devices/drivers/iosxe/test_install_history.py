@@ -93,8 +93,17 @@ class TestProof:
             (inventory(), add(begun=7, ended=5)),
         ],
         ids=[
-            *("no history", "an earlier try", "begun before", "another file", "no source", "failed"),
-            *("not complete", "two", "one failed before", "not over", "backwards"),
+            "no history",
+            "an earlier try",
+            "begun before",
+            "another file",
+            "no source",
+            "failed",
+            "not complete",
+            "two",
+            "one failed before",
+            "not over",
+            "backwards",
         ],
     )
     def test_anything_else_does_not(self, rows):

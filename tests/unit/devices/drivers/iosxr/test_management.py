@@ -38,8 +38,11 @@ RUNNING = a_config(
     an_interface(SECOND_PORT, "10.9.0.1", nest("vrf", "guests")),
     nest("ssh:ssh/server/netconf/vrfs/vrf", nest("vrf-name", "oob") + nest("ipv4/access-list", "NOC")),
     a_bgp_process(a_family(nest("route-policy/in", "OUTER(OWN)"))),
-    *(a_policy("OUTER", "apply INNER"), a_policy("INNER", "if destination in (LOOPBACKS) then pass endif")),
-    *(a_user("admin", "root-lr"), a_user("worker", "operator"), a_user("viewer", "operator")),
+    a_policy("OUTER", "apply INNER"),
+    a_policy("INNER", "if destination in (LOOPBACKS) then pass endif"),
+    a_user("admin", "root-lr"),
+    a_user("worker", "operator"),
+    a_user("viewer", "operator"),
 )
 
 

@@ -104,8 +104,12 @@ class Reader:
 
 
 TAKEN: Any = {
-    **{"planHash": HASH, "valid": True, "reason": "ExactPlanApproved", "person": "change-approver"},
-    **{"commit": "c0ffee" * 6, "validatedAt": "2026-11-02T12:00:00Z"},
+    "planHash": HASH,
+    "valid": True,
+    "reason": "ExactPlanApproved",
+    "person": "change-approver",
+    "commit": "c0ffee" * 6,
+    "validatedAt": "2026-11-02T12:00:00Z",
 }
 RUNNING: Any = {
     "metadata": {"uid": "rollout-uid"},

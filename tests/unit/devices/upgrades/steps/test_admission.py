@@ -258,10 +258,19 @@ async def test_a_full_budget_names_who_has_it_and_gives_the_lock_back() -> None:
 
 async def test_a_device_that_another_rollout_has_is_waited_for_by_name(harness: AdmissionHarness) -> None:
     lock = {
-        **{"state": "Active", "policyEpoch": 1, "acquisitionID": "f" * 32, "campaignNamespace": "prod"},
-        **{"campaignName": "winter", "campaignUID": "winter-uid", "planHash": f"sha256:{'1' * 64}"},
-        **{"reservationID": "1" * 32, "deviceUID": "edge-1-uid", "deviceGeneration": 3},
-        **{"nodeUID": "edge-1-uid-node", "projectionHash": f"sha256:{'2' * 64}", "acquiredAt": ago(60)},
+        "state": "Active",
+        "policyEpoch": 1,
+        "acquisitionID": "f" * 32,
+        "campaignNamespace": "prod",
+        "campaignName": "winter",
+        "campaignUID": "winter-uid",
+        "planHash": f"sha256:{'1' * 64}",
+        "reservationID": "1" * 32,
+        "deviceUID": "edge-1-uid",
+        "deviceGeneration": 3,
+        "nodeUID": "edge-1-uid-node",
+        "projectionHash": f"sha256:{'2' * 64}",
+        "acquiredAt": ago(60),
     }
     harness.change(DEVICES, "edge-1", "status", "topologyLock", to=lock)
     refusal = refused(await admitting(harness), BlockReason.DEVICE_LOCKED)

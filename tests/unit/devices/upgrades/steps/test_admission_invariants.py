@@ -140,8 +140,11 @@ class Walk:
             claims = status.get("managedMutationClaims", [])
             if admission["state"] == "Granted" and not claims and not status.get("phase"):
                 claim = {
-                    **{"stage": "PrimaryInstall", "reservationID": admission["reservationID"]},
-                    **{"policyEpoch": admission["policyEpoch"], "controlRevision": 0, "claimedAt": ago(0)},
+                    "stage": "PrimaryInstall",
+                    "reservationID": admission["reservationID"],
+                    "policyEpoch": admission["policyEpoch"],
+                    "controlRevision": 0,
+                    "claimedAt": ago(0),
                 }
                 self.write(upgrade, managedMutationClaims=[claim])
                 self.seen.add("claimed")
@@ -152,9 +155,12 @@ class Walk:
 
     def _acknowledge(self, upgrade: Any, admission: Any, control: Any) -> None:
         seen = {
-            **{"observedAdmissionState": "Pending", "observedPolicyEpoch": admission["policyEpoch"]},
-            **{"observedControlRevision": control["revision"], "observedWorkerConfigRevision": REVISION},
-            **{"effectiveState": "Ready", "updatedAt": ago(0)},
+            "observedAdmissionState": "Pending",
+            "observedPolicyEpoch": admission["policyEpoch"],
+            "observedControlRevision": control["revision"],
+            "observedWorkerConfigRevision": REVISION,
+            "effectiveState": "Ready",
+            "updatedAt": ago(0),
         }
         if upgrade["status"].get("workerControl") != seen:
             self.write(upgrade, workerControl=seen)

@@ -95,9 +95,16 @@ async def test_what_two_people_say_is_written_once_and_stops_the_worker(harness:
 
 async def test_a_retired_device_releases_what_it_held_and_is_marked_first(harness: AdmissionHarness) -> None:
     session = {
-        **{"phase": "Active", "protocolVersion": "rollout-v1", "purpose": "SoftwareMutation"},
-        **{"sessionToken": "0123456789abcdef", "deviceUID": "edge-1-uid", "nodeName": "edge-1"},
-        **{"nodeUID": "edge-1-uid-node", "requestedAt": ago(60), "acknowledgedAt": ago(50), "controlRevision": 0},
+        "phase": "Active",
+        "protocolVersion": "rollout-v1",
+        "purpose": "SoftwareMutation",
+        "sessionToken": "0123456789abcdef",
+        "deviceUID": "edge-1-uid",
+        "nodeName": "edge-1",
+        "nodeUID": "edge-1-uid-node",
+        "requestedAt": ago(60),
+        "acknowledgedAt": ago(50),
+        "controlRevision": 0,
         "lease": {"namespace": "prod", "name": "lease", "uid": "lease-uid", "holder": "software-upgrade/leaf"},
         "operation": {"namespace": "prod", "name": "leaf", "uid": harness.upgrade()["metadata"]["uid"]},
     }
@@ -250,7 +257,9 @@ def test_the_checks_stand_in_the_order_of_the_contract(harness: AdmissionHarness
 
 def test_the_block_is_read_with_each_person_once(harness: AdmissionHarness) -> None:
     block = {
-        **{"leafUID": "leaf", "outcome": "DeviceRetired", "reason": "burned"},
+        "leafUID": "leaf",
+        "outcome": "DeviceRetired",
+        "reason": "burned",
         "claims": [{"stage": "PrimaryInstall", "claimedAt": ago(0)}],
     }
     assert parse_recovery(harness.get_object(ROLLOUTS, "spring"), people=PERSONS, commit="c") is None

@@ -294,8 +294,11 @@ def _attest(harness: AdmissionHarness, **changes: Any) -> None:
         {"stage": item["stage"], "claimedAt": item["claimedAt"]} for item in upgrade["status"]["managedMutationClaims"]
     ]
     recovery = {
-        **{"outcome": "DeviceRetired", "claims": claims, "persons": ["network-author", "change-approver"]},
-        **{"commit": "c" * 40, "recordedAt": ago(0)},
+        "outcome": "DeviceRetired",
+        "claims": claims,
+        "persons": ["network-author", "change-approver"],
+        "commit": "c" * 40,
+        "recordedAt": ago(0),
     }
     admission = {**harness.admission(), "state": "Revoked", "revocationReason": "RecoveryAttested"}
     status = {**upgrade["status"], "managerRecovery": {**recovery, **changes}, "managerAdmission": admission}

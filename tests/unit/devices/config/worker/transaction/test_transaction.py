@@ -370,7 +370,10 @@ async def test_eight_thousand_entries_are_one_edit_and_one_confirmed_commit(devi
     change = PreparedChange(edit, lambda tree: len(tree.findall(".//{*}sequence")) == 8000)
     assert (await device.apply(change, filter=native())).result is TransactionResult.APPLIED
     assert [request for request in device.server.requests if request in WRITES] == [
-        *("edit-config", "commit", "commit", "save-config")
+        "edit-config",
+        "commit",
+        "commit",
+        "save-config",
     ]
 
 

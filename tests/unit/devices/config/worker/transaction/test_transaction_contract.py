@@ -149,9 +149,23 @@ class TestTransaction:
         assert list_vlans(outcome.running) == device.list_vlans() == NEW
         steps = [point.removeprefix("before ") for point in trace.points if point.startswith("before ")]
         assert [step for step in steps if step != "get-config"] == [
-            *("connect", "is-syncing", "lock", "lock", "is-syncing", "record Editing", "edit-config"),
-            *("record Committing", "commit confirmed", "connect", "record Confirming", "commit"),
-            *("record Saving", "unlock", "unlock", "is-syncing", "save-config"),
+            "connect",
+            "is-syncing",
+            "lock",
+            "lock",
+            "is-syncing",
+            "record Editing",
+            "edit-config",
+            "record Committing",
+            "commit confirmed",
+            "connect",
+            "record Confirming",
+            "commit",
+            "record Saving",
+            "unlock",
+            "unlock",
+            "is-syncing",
+            "save-config",
         ]
 
     @pytest.mark.parametrize("mode", [TransactionMode.CONFIRMED_COMMIT, TransactionMode.WRITABLE_RUNNING])
