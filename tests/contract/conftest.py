@@ -58,7 +58,7 @@ def _encoded(text: str) -> str:
 
 
 @pytest.fixture
-async def place(api: Api) -> str:
+async def namespace_path(api: Api) -> str:
     """The path of a namespace of this test alone; it goes with its server."""
     path = f"/api/v1/namespaces/{random_name('contract')}"
     made = await api.create("/api/v1/namespaces", {"metadata": {"name": path.rpartition("/")[2]}})
@@ -67,9 +67,9 @@ async def place(api: Api) -> str:
 
 
 @pytest.fixture
-def maps(place: str) -> str:
+def config_maps_path(namespace_path: str) -> str:
     """The path of the ConfigMaps of this test."""
-    return f"{place}/configmaps"
+    return f"{namespace_path}/configmaps"
 
 
 @pytest.fixture(scope="session")
@@ -79,7 +79,7 @@ def known_groups() -> dict[str, str]:
 
 
 @pytest.fixture
-async def widgets(api: Api, place: str, real_server: Any, known_groups: dict[str, str]) -> Widgets:
+async def widgets(api: Api, namespace_path: str, real_server: Any, known_groups: dict[str, str]) -> Widgets:
     """A custom kind with a rule of every sort, served in the namespace of this test."""
     group = known_groups.get("real") if real_server is not None else None
     if group is None:
@@ -88,7 +88,7 @@ async def widgets(api: Api, place: str, real_server: Any, known_groups: dict[str
         assert made.status == 201, made.body
         if real_server is not None:
             known_groups["real"] = group
-    result = Widgets(group, place.rpartition("/")[2])
+    result = Widgets(group, namespace_path.rpartition("/")[2])
 
     async def served() -> bool:
         return (await api.get(result.path)).status == 200

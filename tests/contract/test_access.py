@@ -18,8 +18,13 @@ async def test_a_group_that_is_not_served_is_plain_text(api: Api) -> None:
     assert (reply.status, reply.media_type, reply.body.strip()) == (404, "text/plain", "404 page not found")
 
 
-async def test_a_resource_that_a_built_in_group_lacks_is_a_status(api: Api, place: str) -> None:
-    for path in (f"{place}/things", "/apis/apps/v9/deployments", f"{place}/nodes", f"{place}/configmaps/a/status"):
+async def test_a_resource_that_a_built_in_group_lacks_is_a_status(api: Api, namespace_path: str) -> None:
+    for path in (
+        f"{namespace_path}/things",
+        "/apis/apps/v9/deployments",
+        f"{namespace_path}/nodes",
+        f"{namespace_path}/configmaps/a/status",
+    ):
         reply = await api.get(path)
         assert (reply.status, reply.body["reason"], reply.body["details"]) == (404, "NotFound", {})
         assert reply.body["message"] == "the server could not find the requested resource"
@@ -31,8 +36,8 @@ async def test_a_resource_that_a_custom_group_lacks_is_plain_text(api: Api, widg
         assert (reply.status, reply.media_type) == (404, "text/plain")
 
 
-async def test_a_missing_object_is_named(api: Api, maps: str, widgets: Widgets) -> None:
-    reply = await api.get(f"{maps}/one")
+async def test_a_missing_object_is_named(api: Api, config_maps_path: str, widgets: Widgets) -> None:
+    reply = await api.get(f"{config_maps_path}/one")
     assert (reply.body["message"], reply.body["details"]) == (
         'configmaps "one" not found',
         {"name": "one", "kind": "configmaps"},
@@ -42,10 +47,10 @@ async def test_a_missing_object_is_named(api: Api, maps: str, widgets: Widgets) 
     assert reply.body["details"] == {"name": "one", "group": widgets.group, "kind": "widgets"}
 
 
-async def test_methods_that_do_not_fit_are_refused(api: Api, maps: str) -> None:
+async def test_methods_that_do_not_fit_are_refused(api: Api, config_maps_path: str) -> None:
     for reply in (
-        await api.create(f"{maps}/one", {}),
-        await api.replace(maps, {}),
+        await api.create(f"{config_maps_path}/one", {}),
+        await api.replace(config_maps_path, {}),
         await api.create("/api/v1/configmaps", {}),
     ):
         assert (reply.status, reply.body["reason"]) == (405, "MethodNotAllowed")
@@ -97,11 +102,11 @@ async def test_built_in_definitions_are_found_by_group_document(api: Api) -> Non
     assert (await api.get(DEFINITIONS)).body["kind"] == "CustomResourceDefinitionList"
 
 
-async def test_somebody_without_rights_is_told_what_is_missing(api: Api, maps: str) -> None:
-    namespace = maps.split("/")[-2]
+async def test_somebody_without_rights_is_told_what_is_missing(api: Api, config_maps_path: str) -> None:
+    namespace = config_maps_path.split("/")[-2]
     user = f"system:serviceaccount:{namespace}:robot"
     acting = {"Impersonate-User": user}
-    reply = await api.call("GET", maps, headers=acting)
+    reply = await api.call("GET", config_maps_path, headers=acting)
     assert (reply.status, reply.body["reason"], reply.body["details"]) == (403, "Forbidden", {"kind": "configmaps"})
     assert reply.body["message"] == (
         f'configmaps is forbidden: User "{user}" cannot list resource "configmaps" in API group "" in the namespace '
@@ -113,8 +118,8 @@ async def test_somebody_without_rights_is_told_what_is_missing(api: Api, maps: s
     )
 
 
-async def test_a_binding_gives_the_rights_of_its_role_and_no_more(api: Api, maps: str) -> None:
-    namespace = maps.split("/")[-2]
+async def test_a_binding_gives_the_rights_of_its_role_and_no_more(api: Api, config_maps_path: str) -> None:
+    namespace = config_maps_path.split("/")[-2]
     acting = {"Impersonate-User": f"system:serviceaccount:{namespace}:robot"}
     rule = {"verbs": ["get", "patch", "create"], "apiGroups": [""], "resources": ["configmaps"]}
     await api.create(f"{RBAC}/namespaces/{namespace}/roles", {"metadata": {"name": "writer"}, "rules": [rule]})
@@ -129,7 +134,7 @@ async def test_a_binding_gives_the_rights_of_its_role_and_no_more(api: Api, maps
     async def allowed() -> bool:
         reply = await api.call(
             "PATCH",
-            f"{maps}/one",
+            f"{config_maps_path}/one",
             config_map("one", {"a": "1"}),
             media_type="application/apply-patch+yaml",
             headers=acting,
@@ -138,7 +143,11 @@ async def test_a_binding_gives_the_rights_of_its_role_and_no_more(api: Api, maps
         return reply.status in (200, 201)
 
     await api.until(allowed)
-    made = await api.get(f"{maps}/one")
+    made = await api.get(f"{config_maps_path}/one")
     assert [key[0] for key in made.managers()] == ["author"]
-    for method, path in (("DELETE", f"{maps}/one"), ("GET", maps), ("GET", f"{maps.rpartition('/')[0]}/secrets/one")):
+    for method, path in (
+        ("DELETE", f"{config_maps_path}/one"),
+        ("GET", config_maps_path),
+        ("GET", f"{config_maps_path.rpartition('/')[0]}/secrets/one"),
+    ):
         assert (await api.call(method, path, headers=acting)).status == 403

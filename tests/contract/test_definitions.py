@@ -247,9 +247,9 @@ async def established(api: Api, group: str) -> dict[str, Any]:
     return result
 
 
-async def test_a_definition_is_accepted_served_changed_and_removed(api: Api, place: str) -> None:
+async def test_a_definition_is_accepted_served_changed_and_removed(api: Api, namespace_path: str) -> None:
     group = f"w{secrets.token_hex(4)}.example.net"
-    kind = Widgets(group, place.rpartition("/")[2])
+    kind = Widgets(group, namespace_path.rpartition("/")[2])
     before = await api.get(kind.path)
     assert (before.status, before.media_type, before.body.strip()) == (404, "text/plain", "404 page not found")
     made = await api.create(DEFINITIONS, definition(group), fieldValidation="Strict")
@@ -297,14 +297,14 @@ async def test_a_definition_must_have_the_name_of_its_group(api: Api) -> None:
     assert (reply.status, [cause[1] for cause in reply.causes]) == (422, ["metadata.name"])
 
 
-async def test_a_version_that_is_no_longer_served_loses_its_owners(api: Api, place: str) -> None:
+async def test_a_version_that_is_no_longer_served_loses_its_owners(api: Api, namespace_path: str) -> None:
     group = f"w{secrets.token_hex(4)}.example.net"
     body = definition(group)
     old = body["spec"]["versions"][0]
     body["spec"]["versions"] = [{**old, "name": "v1", "storage": False}, {**copy.deepcopy(old), "name": "v2"}]
     await api.create(DEFINITIONS, body)
     await established(api, group)
-    namespace = place.rpartition("/")[2]
+    namespace = namespace_path.rpartition("/")[2]
     first, second = (f"/apis/{group}/{version}/namespaces/{namespace}/widgets" for version in ("v1", "v2"))
 
     async def served() -> bool:

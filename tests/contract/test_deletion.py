@@ -23,57 +23,59 @@ def owner(reply_body: dict[str, object], *, blocks: bool = False) -> dict[str, o
     }
 
 
-async def test_a_deletion_answers_with_the_uid(api: Api, maps: str) -> None:
-    made = await api.create(maps, config_map("one"))
-    reply = await api.delete(f"{maps}/one")
+async def test_a_deletion_answers_with_the_uid(api: Api, config_maps_path: str) -> None:
+    made = await api.create(config_maps_path, config_map("one"))
+    reply = await api.delete(f"{config_maps_path}/one")
     assert (reply.status, reply.body["kind"], reply.body["status"]) == (200, "Status", "Success")
     assert reply.body["details"] == {"name": "one", "kind": "configmaps", "uid": made.metadata["uid"]}
-    again = await api.delete(f"{maps}/one")
+    again = await api.delete(f"{config_maps_path}/one")
     assert (again.status, again.body["reason"]) == (404, "NotFound")
 
 
-async def test_some_kinds_answer_with_the_object(api: Api, place: str) -> None:
-    made = await api.create(f"{place}/serviceaccounts", {"metadata": {"name": "one"}})
-    reply = await api.delete(f"{place}/serviceaccounts/one")
+async def test_some_kinds_answer_with_the_object(api: Api, namespace_path: str) -> None:
+    made = await api.create(f"{namespace_path}/serviceaccounts", {"metadata": {"name": "one"}})
+    reply = await api.delete(f"{namespace_path}/serviceaccounts/one")
     assert (reply.status, reply.body["kind"]) == (200, "ServiceAccount")
     assert reply.metadata["uid"] == made.metadata["uid"]
 
 
-async def test_preconditions_hold_or_nothing_goes(api: Api, maps: str) -> None:
-    made = await api.create(maps, config_map("one"))
+async def test_preconditions_hold_or_nothing_goes(api: Api, config_maps_path: str) -> None:
+    made = await api.create(config_maps_path, config_map("one"))
     for wrong, text in (
         ({"uid": ZERO}, f"the UID in the precondition ({ZERO}) does not match the UID in record"),
         ({"resourceVersion": "1"}, "the ResourceVersion in the precondition (1) does not match the ResourceVersion"),
     ):
-        reply = await api.delete(f"{maps}/one", {"preconditions": wrong})
+        reply = await api.delete(f"{config_maps_path}/one", {"preconditions": wrong})
         assert (reply.status, reply.body["reason"]) == (409, "Conflict")
         assert text in reply.body["message"]
     right = {"uid": made.metadata["uid"], "resourceVersion": made.version}
-    assert (await api.delete(f"{maps}/one", {"preconditions": right})).status == 200
+    assert (await api.delete(f"{config_maps_path}/one", {"preconditions": right})).status == 200
 
 
-async def test_a_dry_run_of_a_deletion_deletes_nothing(api: Api, maps: str) -> None:
-    await api.create(maps, config_map("one"))
-    assert (await api.delete(f"{maps}/one", dryRun="All")).status == 200
-    assert (await api.get(f"{maps}/one")).status == 200
+async def test_a_dry_run_of_a_deletion_deletes_nothing(api: Api, config_maps_path: str) -> None:
+    await api.create(config_maps_path, config_map("one"))
+    assert (await api.delete(f"{config_maps_path}/one", dryRun="All")).status == 200
+    assert (await api.get(f"{config_maps_path}/one")).status == 200
 
 
-async def test_a_finalizer_keeps_the_object_until_it_is_taken_away(api: Api, maps: str) -> None:
-    made = await api.create(maps, config_map("one", finalizers=["example.net/hold"]))
-    reply = await api.delete(f"{maps}/one")
+async def test_a_finalizer_keeps_the_object_until_it_is_taken_away(api: Api, config_maps_path: str) -> None:
+    made = await api.create(config_maps_path, config_map("one", finalizers=["example.net/hold"]))
+    reply = await api.delete(f"{config_maps_path}/one")
     assert (reply.status, reply.body["kind"]) == (200, "ConfigMap")
     assert reply.metadata["deletionTimestamp"]
     assert reply.version != made.version
-    again = await api.delete(f"{maps}/one")
+    again = await api.delete(f"{config_maps_path}/one")
     assert again.body == reply.body
-    extra = await api.merge(f"{maps}/one", {"metadata": {"finalizers": ["example.net/hold", "example.net/more"]}})
+    extra = await api.merge(
+        f"{config_maps_path}/one", {"metadata": {"finalizers": ["example.net/hold", "example.net/more"]}}
+    )
     assert (extra.status, {cause[:2] for cause in extra.causes}) == (
         422,
         {("FieldValueForbidden", "metadata.finalizers")},
     )
-    last = await api.merge(f"{maps}/one", {"metadata": {"finalizers": None}})
+    last = await api.merge(f"{config_maps_path}/one", {"metadata": {"finalizers": None}})
     assert last.status == 200
-    assert await api.is_gone(f"{maps}/one")
+    assert await api.is_gone(f"{config_maps_path}/one")
 
 
 async def test_deletion_of_a_custom_resource_with_a_finalizer_counts_in_generation(api: Api, widgets: Widgets) -> None:
@@ -86,55 +88,55 @@ async def test_deletion_of_a_custom_resource_with_a_finalizer_counts_in_generati
     assert await api.is_gone(widgets.at("one"))
 
 
-async def test_what_is_owned_goes_with_its_last_owner(api: Api, maps: str) -> None:
-    first = await api.create(maps, config_map("first"))
-    second = await api.create(maps, config_map("second"))
-    await api.create(maps, config_map("child", ownerReferences=[owner(first.body), owner(second.body)]))
-    await api.create(maps, config_map("stranger"))
-    await api.delete(f"{maps}/first", {"propagationPolicy": "Background"})
-    await api.delete(f"{maps}/second", {"propagationPolicy": "Background"})
-    await api.until(lambda: api.is_gone(f"{maps}/child"))
-    assert (await api.get(f"{maps}/stranger")).status == 200
+async def test_what_is_owned_goes_with_its_last_owner(api: Api, config_maps_path: str) -> None:
+    first = await api.create(config_maps_path, config_map("first"))
+    second = await api.create(config_maps_path, config_map("second"))
+    await api.create(config_maps_path, config_map("child", ownerReferences=[owner(first.body), owner(second.body)]))
+    await api.create(config_maps_path, config_map("stranger"))
+    await api.delete(f"{config_maps_path}/first", {"propagationPolicy": "Background"})
+    await api.delete(f"{config_maps_path}/second", {"propagationPolicy": "Background"})
+    await api.until(lambda: api.is_gone(f"{config_maps_path}/child"))
+    assert (await api.get(f"{config_maps_path}/stranger")).status == 200
 
 
-async def test_an_owner_with_another_uid_does_not_count(api: Api, maps: str) -> None:
-    first = await api.create(maps, config_map("owner"))
-    await api.create(maps, config_map("child", ownerReferences=[{**owner(first.body), "uid": ZERO}]))
-    await api.until(lambda: api.is_gone(f"{maps}/child"))
-    assert (await api.get(f"{maps}/owner")).status == 200
+async def test_an_owner_with_another_uid_does_not_count(api: Api, config_maps_path: str) -> None:
+    first = await api.create(config_maps_path, config_map("owner"))
+    await api.create(config_maps_path, config_map("child", ownerReferences=[{**owner(first.body), "uid": ZERO}]))
+    await api.until(lambda: api.is_gone(f"{config_maps_path}/child"))
+    assert (await api.get(f"{config_maps_path}/owner")).status == 200
 
 
-async def test_foreground_deletion_waits_for_what_blocks_it(api: Api, maps: str) -> None:
-    made = await api.create(maps, config_map("owner"))
+async def test_foreground_deletion_waits_for_what_blocks_it(api: Api, config_maps_path: str) -> None:
+    made = await api.create(config_maps_path, config_map("owner"))
     child = config_map("child", ownerReferences=[owner(made.body, blocks=True)], finalizers=["example.net/hold"])
-    await api.create(maps, child)
-    reply = await api.delete(f"{maps}/owner", {"propagationPolicy": "Foreground"})
+    await api.create(config_maps_path, child)
+    reply = await api.delete(f"{config_maps_path}/owner", {"propagationPolicy": "Foreground"})
     assert reply.metadata["finalizers"] == ["foregroundDeletion"]
 
     async def child_is_leaving() -> bool:
-        return "deletionTimestamp" in (await api.get(f"{maps}/child")).metadata
+        return "deletionTimestamp" in (await api.get(f"{config_maps_path}/child")).metadata
 
     await api.until(child_is_leaving)
-    assert (await api.get(f"{maps}/owner")).status == 200
-    await api.merge(f"{maps}/child", {"metadata": {"finalizers": None}})
-    await api.until(lambda: api.is_gone(f"{maps}/owner"))
+    assert (await api.get(f"{config_maps_path}/owner")).status == 200
+    await api.merge(f"{config_maps_path}/child", {"metadata": {"finalizers": None}})
+    await api.until(lambda: api.is_gone(f"{config_maps_path}/owner"))
 
 
-async def test_orphans_stay_without_their_owner(api: Api, maps: str) -> None:
-    made = await api.create(maps, config_map("owner"))
-    await api.create(maps, config_map("child", ownerReferences=[owner(made.body)]))
-    reply = await api.delete(f"{maps}/owner", {"propagationPolicy": "Orphan"})
+async def test_orphans_stay_without_their_owner(api: Api, config_maps_path: str) -> None:
+    made = await api.create(config_maps_path, config_map("owner"))
+    await api.create(config_maps_path, config_map("child", ownerReferences=[owner(made.body)]))
+    reply = await api.delete(f"{config_maps_path}/owner", {"propagationPolicy": "Orphan"})
     assert reply.metadata["finalizers"] == ["orphan"]
-    await api.until(lambda: api.is_gone(f"{maps}/owner"))
-    assert "ownerReferences" not in (await api.get(f"{maps}/child")).metadata
+    await api.until(lambda: api.is_gone(f"{config_maps_path}/owner"))
+    assert "ownerReferences" not in (await api.get(f"{config_maps_path}/child")).metadata
 
 
-async def test_a_collection_is_deleted_by_selector(api: Api, maps: str) -> None:
-    await api.create(maps, config_map("one", labels={"a": "b"}))
-    await api.create(maps, config_map("two"))
-    assert (await api.delete(maps, labelSelector="a=b")).status == 200
-    assert await api.is_gone(f"{maps}/one")
-    assert (await api.get(f"{maps}/two")).status == 200
+async def test_a_collection_is_deleted_by_selector(api: Api, config_maps_path: str) -> None:
+    await api.create(config_maps_path, config_map("one", labels={"a": "b"}))
+    await api.create(config_maps_path, config_map("two"))
+    assert (await api.delete(config_maps_path, labelSelector="a=b")).status == 200
+    assert await api.is_gone(f"{config_maps_path}/one")
+    assert (await api.get(f"{config_maps_path}/two")).status == 200
 
 
 async def test_a_missing_namespace_is_named(api: Api) -> None:

@@ -30,9 +30,9 @@ def token(version: int, start: str) -> str:
     return base64.urlsafe_b64encode(content).decode().rstrip("=")
 
 
-async def test_items_of_built_in_kinds_have_no_kind(api: Api, maps: str) -> None:
-    await some(api, maps, "b", "a")
-    reply = await api.get(maps, labelSelector="mine=yes")
+async def test_items_of_built_in_kinds_have_no_kind(api: Api, config_maps_path: str) -> None:
+    await some(api, config_maps_path, "b", "a")
+    reply = await api.get(config_maps_path, labelSelector="mine=yes")
     assert (reply.body["kind"], reply.body["apiVersion"]) == ("ConfigMapList", "v1")
     assert names_of(reply.body) == ["a", "b"]
     assert all(not {"kind", "apiVersion"} & item.keys() for item in reply.body["items"])
@@ -45,17 +45,17 @@ async def test_items_of_custom_kinds_have_their_kind(api: Api, widgets: Widgets)
     assert [(item["kind"], item["apiVersion"]) for item in reply.body["items"]] == [("Widget", f"{widgets.group}/v1")]
 
 
-async def test_pages_show_one_snapshot(api: Api, maps: str) -> None:
-    await some(api, maps, "a", "b", "c", "d", "e")
-    first = await api.get(maps, limit="2")
-    await api.delete(f"{maps}/d")
-    await some(api, maps, "cc")
-    await api.merge(f"{maps}/e", {"data": {"a": "2"}})
+async def test_pages_show_one_snapshot(api: Api, config_maps_path: str) -> None:
+    await some(api, config_maps_path, "a", "b", "c", "d", "e")
+    first = await api.get(config_maps_path, limit="2")
+    await api.delete(f"{config_maps_path}/d")
+    await some(api, config_maps_path, "cc")
+    await api.merge(f"{config_maps_path}/e", {"data": {"a": "2"}})
     result, page = names_of(first.body), first
     rest = [first.metadata.get("remainingItemCount")]
     values = {}
     while page.metadata.get("continue"):
-        page = await api.get(maps, limit="2", **{"continue": page.metadata["continue"]})
+        page = await api.get(config_maps_path, limit="2", **{"continue": page.metadata["continue"]})
         assert page.version == first.version
         result += names_of(page.body)
         rest.append(page.metadata.get("remainingItemCount"))
@@ -67,20 +67,22 @@ async def test_pages_show_one_snapshot(api: Api, maps: str) -> None:
     assert rest[-1] is None
 
 
-async def test_with_a_selector_nobody_counts_the_rest(api: Api, maps: str) -> None:
-    await some(api, maps, "a", "b", "c")
-    reply = await api.get(maps, limit="2", labelSelector="mine=yes")
+async def test_with_a_selector_nobody_counts_the_rest(api: Api, config_maps_path: str) -> None:
+    await some(api, config_maps_path, "a", "b", "c")
+    reply = await api.get(config_maps_path, limit="2", labelSelector="mine=yes")
     assert names_of(reply.body) == ["a", "b"]
     assert reply.metadata["continue"]
     assert "remainingItemCount" not in reply.metadata
 
 
-async def test_version_zero_ignores_the_limit(api: Api, maps: str) -> None:
-    await some(api, maps, "a", "b", "c")
-    reply = await api.get(maps, limit="1", resourceVersion="0", labelSelector="mine=yes")
+async def test_version_zero_ignores_the_limit(api: Api, config_maps_path: str) -> None:
+    await some(api, config_maps_path, "a", "b", "c")
+    reply = await api.get(config_maps_path, limit="1", resourceVersion="0", labelSelector="mine=yes")
 
     async def all_there() -> bool:
-        return names_of((await api.get(maps, limit="1", resourceVersion="0", labelSelector="mine=yes")).body) == [
+        return names_of(
+            (await api.get(config_maps_path, limit="1", resourceVersion="0", labelSelector="mine=yes")).body
+        ) == [
             "a",
             "b",
             "c",
@@ -90,47 +92,47 @@ async def test_version_zero_ignores_the_limit(api: Api, maps: str) -> None:
     assert not reply.metadata.get("continue")
 
 
-async def test_a_broken_token_is_a_bad_request(api: Api, maps: str) -> None:
-    reply = await api.get(maps, limit="1", **{"continue": "zzz"})
+async def test_a_broken_token_is_a_bad_request(api: Api, config_maps_path: str) -> None:
+    reply = await api.get(config_maps_path, limit="1", **{"continue": "zzz"})
     assert (reply.status, reply.body["reason"]) == (400, "BadRequest")
     assert reply.body["message"].startswith("invalid continue token: continue key is not valid")
 
 
-async def test_a_token_and_a_version_do_not_go_together(api: Api, maps: str) -> None:
-    await some(api, maps, "a", "b")
-    first = await api.get(maps, limit="1")
-    reply = await api.get(maps, limit="1", resourceVersion="1", **{"continue": first.metadata["continue"]})
+async def test_a_token_and_a_version_do_not_go_together(api: Api, config_maps_path: str) -> None:
+    await some(api, config_maps_path, "a", "b")
+    first = await api.get(config_maps_path, limit="1")
+    reply = await api.get(config_maps_path, limit="1", resourceVersion="1", **{"continue": first.metadata["continue"]})
     assert (reply.status, reply.body["reason"]) == (400, "BadRequest")
 
 
 @WITH_NEWEST
-async def test_a_token_from_before_the_compaction_is_expired(api: Api, maps: str) -> None:
-    await some(api, maps, "a", "b")
+async def test_a_token_from_before_the_compaction_is_expired(api: Api, config_maps_path: str) -> None:
+    await some(api, config_maps_path, "a", "b")
     await api.compact()
     replies = []
 
     async def expired() -> bool:
-        replies.append(await api.get(maps, limit="1", **{"continue": token(2, "/a")}))
+        replies.append(await api.get(config_maps_path, limit="1", **{"continue": token(2, "/a")}))
         return replies[-1].status == 410
 
     await api.until(expired)
     assert replies[-1].body["reason"] == "Expired"
-    rest = await api.get(maps, labelSelector="mine=yes", **{"continue": replies[-1].metadata["continue"]})
+    rest = await api.get(config_maps_path, labelSelector="mine=yes", **{"continue": replies[-1].metadata["continue"]})
     assert (rest.status, names_of(rest.body)) == (200, ["b"])
 
 
-async def test_a_version_of_the_future_is_a_timeout(api: Api, maps: str) -> None:
-    reply = await api.get(maps, resourceVersion="99999999", resourceVersionMatch="NotOlderThan")
+async def test_a_version_of_the_future_is_a_timeout(api: Api, config_maps_path: str) -> None:
+    reply = await api.get(config_maps_path, resourceVersion="99999999", resourceVersionMatch="NotOlderThan")
     assert (reply.status, reply.body["reason"]) == (504, "Timeout")
     assert reply.body["details"]["retryAfterSeconds"] == 1
     assert [cause[0] for cause in reply.causes] == ["ResourceVersionTooLarge"]
 
 
-async def test_an_exact_version_shows_what_was(api: Api, maps: str) -> None:
-    made = await api.create(maps, config_map("one", {"a": "1"}))
-    await api.merge(f"{maps}/one", {"data": {"a": "2"}})
+async def test_an_exact_version_shows_what_was(api: Api, config_maps_path: str) -> None:
+    made = await api.create(config_maps_path, config_map("one", {"a": "1"}))
+    await api.merge(f"{config_maps_path}/one", {"data": {"a": "2"}})
     reply = await api.get(
-        maps, resourceVersion=made.version, resourceVersionMatch="Exact", fieldSelector="metadata.name=one"
+        config_maps_path, resourceVersion=made.version, resourceVersionMatch="Exact", fieldSelector="metadata.name=one"
     )
     assert reply.version == made.version
     assert [item["data"] for item in reply.body["items"]] == [{"a": "1"}]
@@ -148,31 +150,35 @@ async def test_an_exact_version_shows_what_was(api: Api, maps: str) -> None:
         ("none", []),
     ],
 )
-async def test_label_selectors(api: Api, maps: str, selector: str, expected: list[str]) -> None:
-    await some(api, maps, "a", "b", "c")
-    assert names_of((await api.get(maps, labelSelector=selector)).body) == expected
+async def test_label_selectors(api: Api, config_maps_path: str, selector: str, expected: list[str]) -> None:
+    await some(api, config_maps_path, "a", "b", "c")
+    assert names_of((await api.get(config_maps_path, labelSelector=selector)).body) == expected
 
 
-async def test_field_selectors_know_the_name_and_no_other_field(api: Api, maps: str) -> None:
-    await some(api, maps, "a", "b")
-    assert names_of((await api.get(maps, fieldSelector="metadata.name=b")).body) == ["b"]
-    everywhere = await api.get("/api/v1/configmaps", fieldSelector=f"metadata.namespace={maps.split('/')[-2]}")
+async def test_field_selectors_know_the_name_and_no_other_field(api: Api, config_maps_path: str) -> None:
+    await some(api, config_maps_path, "a", "b")
+    assert names_of((await api.get(config_maps_path, fieldSelector="metadata.name=b")).body) == ["b"]
+    everywhere = await api.get(
+        "/api/v1/configmaps", fieldSelector=f"metadata.namespace={config_maps_path.split('/')[-2]}"
+    )
     assert {"a", "b"} <= set(names_of(everywhere.body))
-    reply = await api.get(maps, fieldSelector="data.a=1")
+    reply = await api.get(config_maps_path, fieldSelector="data.a=1")
     assert (reply.status, reply.body["reason"]) == (400, "BadRequest")
 
 
-async def test_pods_and_only_pods_are_chosen_by_their_node(api: Api, place: str, maps: str) -> None:
-    nobody = await api.get(f"{place}/pods", fieldSelector="spec.nodeName=no-such-node")
+async def test_pods_and_only_pods_are_chosen_by_their_node(
+    api: Api, namespace_path: str, config_maps_path: str
+) -> None:
+    nobody = await api.get(f"{namespace_path}/pods", fieldSelector="spec.nodeName=no-such-node")
     assert (nobody.status, nobody.body["items"]) == (200, [])
-    for path, field in ((maps, "spec.nodeName"), (f"{place}/pods", "spec.nothing")):
+    for path, field in ((config_maps_path, "spec.nodeName"), (f"{namespace_path}/pods", "spec.nothing")):
         reply = await api.get(path, fieldSelector=f"{field}=a")
         assert (reply.status, reply.body["reason"]) == (400, "BadRequest")
 
 
-async def test_a_list_over_all_namespaces_is_ordered_by_namespace(api: Api, maps: str) -> None:
-    await some(api, maps, "z", "a")
+async def test_a_list_over_all_namespaces_is_ordered_by_namespace(api: Api, config_maps_path: str) -> None:
+    await some(api, config_maps_path, "z", "a")
     reply = await api.get("/api/v1/configmaps", labelSelector="mine=yes")
     result = [(item["metadata"]["namespace"], item["metadata"]["name"]) for item in reply.body["items"]]
     assert result == sorted(result)
-    assert {(maps.split("/")[-2], "a"), (maps.split("/")[-2], "z")} <= set(result)
+    assert {(config_maps_path.split("/")[-2], "a"), (config_maps_path.split("/")[-2], "z")} <= set(result)

@@ -21,16 +21,16 @@ STEPS_OF_ONE_NAME = 20
 
 
 @pytest.fixture
-def handle(request: pytest.FixtureRequest) -> Any:
+def real_plane(request: pytest.FixtureRequest) -> Any:
     """Asked for before a loop runs: the control plane is started by one of its own."""
     return request.getfixturevalue("newest_control_plane")
 
 
 @pytest.fixture
-async def both(handle: Any) -> AsyncIterator[tuple[Api, Api]]:
+async def double_and_real(real_plane: Any) -> AsyncIterator[tuple[Api, Api]]:
     """The double and the real server."""
     async with FakeApiServer() as fake, aiohttp.ClientSession(headers={"User-Agent": "random/1"}) as session:
-        yield Api(session, fake.url, fake=fake), Api(session, handle.url, tls=handle.ssl_context)
+        yield Api(session, fake.url, fake=fake), Api(session, real_plane.url, tls=real_plane.ssl_context)
 
 
 async def prepared(both: tuple[Api, Api], kind: str) -> tuple[str, str]:
@@ -54,14 +54,14 @@ async def prepared(both: tuple[Api, Api], kind: str) -> tuple[str, str]:
 
 @pytest.mark.parametrize("seed", [1, 2, 3])
 @pytest.mark.parametrize("kind", ["Widget", "ConfigMap", "Secret", "Service"])
-async def test_both_servers_answer_alike(both: tuple[Api, Api], kind: str, seed: int) -> None:
-    api_version, collection = await prepared(both, kind)
+async def test_both_servers_answer_alike(double_and_real: tuple[Api, Api], kind: str, seed: int) -> None:
+    api_version, collection = await prepared(double_and_real, kind)
     draw = Draw(seed)
     for step in range(STEPS):
         write = draw.write(api_version, kind, collection, f"one-{step // STEPS_OF_ONE_NAME}")
         replies = [
             await api.call(write.method, write.path, write.body, media_type=write.media_type, **(write.query or {}))
-            for api in both
+            for api in double_and_real
         ]
         shown = [(reply.status, comparable(reply.body)) for reply in replies]
         assert shown[0] == shown[1], (step, write)

@@ -47,17 +47,17 @@ REAL = [pytest.mark.peers, pytest.mark.needs("nfd", "kueue")]
 
 
 @pytest.fixture(params=["stand-in", pytest.param("real", marks=REAL)])
-def real(request: pytest.FixtureRequest) -> TopologyPlane | None:
+def real_plane(request: pytest.FixtureRequest) -> TopologyPlane | None:
     """The real components on their control plane, or None for the fakes."""
     return request.getfixturevalue("peer_plane") if request.param == "real" else None
 
 
 @pytest.fixture
-async def bench(real: TopologyPlane | None) -> AsyncIterator[ContractHarness]:
+async def bench(real_plane: TopologyPlane | None) -> AsyncIterator[ContractHarness]:
     """Both components on one server, once as fakes and once real."""
     async with aiohttp.ClientSession(headers={"User-Agent": "contract/1"}) as session:
-        if real is not None:
-            yield ContractHarness(Api(session, real.plane.url, tls=real.plane.ssl_context), real=real)
+        if real_plane is not None:
+            yield ContractHarness(Api(session, real_plane.plane.url, tls=real_plane.plane.ssl_context), real=real_plane)
             return
         async with FakeApiServer() as server:
             server.api.lag = 0

@@ -56,7 +56,7 @@ STORY = (
 
 
 @dataclass
-class Told:
+class WatchedDemo:
     """A demo that has finished its scenario and is still running, with the connections observed so far."""
 
     demo: Demo
@@ -64,40 +64,42 @@ class Told:
 
 
 @pytest.fixture(scope="module")
-def told(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Told]:
+def finished_demo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[WatchedDemo]:
     with kept_demo(tmp_path_factory.mktemp("cni"), "--separate", name="cni") as demo:
         with Watch(demo) as watch:
             demo.until_over(timeout_s=700)
-        yield Told(demo, watch)
+        yield WatchedDemo(demo, watch)
 
 
-def test_the_migration_is_shown_both_ways_with_real_components(told: Told) -> None:
-    assert_printed(told.demo.told, STORY)
+def test_the_migration_is_shown_both_ways_with_real_components(finished_demo: WatchedDemo) -> None:
+    assert_printed(finished_demo.demo.printed, STORY)
 
 
-def test_no_machine_reboots_and_each_control_plane_takes_one_configuration_a_way(told: Told) -> None:
+def test_no_machine_reboots_and_each_control_plane_takes_one_configuration_a_way(finished_demo: WatchedDemo) -> None:
     for name in ("north-cp-1", "north-cp-2", "north-cp-3", "north-w-1", "north-w-2"):
-        kept = told.demo.machine(name)
+        kept = finished_demo.demo.machine(name)
         assert kept["boots"] == 1
         # In the document form, only control planes have kube-proxy settings.
         assert len(kept["applies"]) == (2 if kept["type"] == "controlplane" else 0)
 
 
-def test_kube_proxy_is_whole_again_after_the_way_back(told: Told) -> None:
-    named = told.demo.kubectl(
+def test_kube_proxy_is_whole_again_after_the_way_back(finished_demo: WatchedDemo) -> None:
+    named = finished_demo.demo.kubectl(
         "target", "get", "daemonset/kube-proxy", "serviceaccount/kube-proxy", "-n", "kube-system", "-o", "name"
     )
     assert named.split() == ["daemonset.apps/kube-proxy", "serviceaccount/kube-proxy"]
-    assert "kube-proxy" in told.demo.kubectl("target", "get", "clusterrolebindings", "-o", "name")
-    assert "configmap/kube-proxy" in told.demo.kubectl("target", "get", "configmaps", "-n", "kube-system", "-o", "name")
+    assert "kube-proxy" in finished_demo.demo.kubectl("target", "get", "clusterrolebindings", "-o", "name")
+    assert "configmap/kube-proxy" in finished_demo.demo.kubectl(
+        "target", "get", "configmaps", "-n", "kube-system", "-o", "name"
+    )
 
 
-def test_guarantee_05_the_manager_connects_to_no_machine_and_not_to_the_target(told: Told) -> None:
-    machines = told.demo.home / "checkout" / "clusters" / "north" / "machines.yaml"
+def test_guarantee_05_the_manager_connects_to_no_machine_and_not_to_the_target(finished_demo: WatchedDemo) -> None:
+    machines = finished_demo.demo.home / "checkout" / "clusters" / "north" / "machines.yaml"
     talos = {line.split()[1] for line in machines.read_text().splitlines() if "address:" in line}
-    target = told.demo.system("target")["url"].removeprefix("https://")
-    own = told.demo.system("management")["url"].removeprefix("https://")
-    watch = told.watch
+    target = finished_demo.demo.system("target")["url"].removeprefix("https://")
+    own = finished_demo.demo.system("management")["url"].removeprefix("https://")
+    watch = finished_demo.watch
     assert watch.samples > 200
     assert own in watch.manager, "the samples see the connections of the manager"
     assert not watch.manager & {target, *talos}
@@ -106,20 +108,22 @@ def test_guarantee_05_the_manager_connects_to_no_machine_and_not_to_the_target(t
     assert watch.worker & talos
 
 
-def test_guarantee_05_the_worker_may_read_no_secret_and_the_manager_none_of_a_machine(told: Told) -> None:
+def test_guarantee_05_the_worker_may_read_no_secret_and_the_manager_none_of_a_machine(
+    finished_demo: WatchedDemo,
+) -> None:
     worker = "system:serviceaccount:network:gitops-ctl-worker"
     verbs = ("get", "list", "watch", "create", "patch", "delete")
     spaces = ("network", "gitops-ctl-system", "kube-system")
     secrets = [{"verb": verb, "resource": "secrets", "namespace": space} for verb in verbs for space in spaces]
     operations = {"verb": "get", "group": "ichor.maesh.dev", "resource": "talosoperations", "namespace": "network"}
-    assert allowed(told.demo, "management", worker, *secrets, operations) == [operations]
-    assert allowed(told.demo, "target", "cluster-worker", *secrets) == []
+    assert allowed(finished_demo.demo, "management", worker, *secrets, operations) == [operations]
+    assert allowed(finished_demo.demo, "target", "cluster-worker", *secrets) == []
     manager = "system:serviceaccount:gitops-ctl-system:gitops-ctl-manager"
     forge, talos = (
         {"verb": "get", "resource": "secrets", "namespace": "network", "name": name}
         for name in ("network-forge", "north-talosconfig")
     )
-    assert allowed(told.demo, "management", manager, forge, talos) == [forge]
+    assert allowed(finished_demo.demo, "management", manager, forge, talos) == [forge]
 
 
 def allowed(demo: Demo, system: str, user: str, *asked: Mapping[str, str]) -> list[Mapping[str, str]]:
@@ -131,11 +135,11 @@ def allowed(demo: Demo, system: str, user: str, *asked: Mapping[str, str]) -> li
     return [item for item, response in zip(asked, responses, strict=True) if json.loads(response)]
 
 
-def test_no_configuration_key_or_kubeconfig_is_in_anything_that_is_written(told: Told) -> None:
-    demo = told.demo
+def test_no_configuration_key_or_kubeconfig_is_in_anything_that_is_written(finished_demo: WatchedDemo) -> None:
+    demo = finished_demo.demo
     kinds = "talosclusters,talosmachines,talosoperations,proposals,gitsources,syncs,inventories,events,configmaps"
     output = {
-        "the story": demo.told,
+        "the story": demo.printed,
         "objects and events": demo.kubectl("management", "get", kinds, "-A", "-o", "yaml", "--show-managed-fields"),
         "objects of the target": demo.kubectl("target", "get", "events,configmaps,daemonsets", "-A", "-o", "yaml"),
         "metrics": scrape(int(demo.system("management")["manager"])),
@@ -153,16 +157,16 @@ def test_no_configuration_key_or_kubeconfig_is_in_anything_that_is_written(told:
         assert [place for place, text in output.items() if secret in text] == [], name
 
 
-def test_the_demo_of_the_migration_ends_with_ctrl_c_and_leaves_nothing(told: Told) -> None:
-    assert told.demo.interrupt() == 130
-    assert not processes_of(str(told.demo.directory))
-    assert not told.demo.home.exists()
+def test_the_demo_of_the_migration_ends_with_ctrl_c_and_leaves_nothing(finished_demo: WatchedDemo) -> None:
+    assert finished_demo.demo.interrupt() == 130
+    assert not processes_of(str(finished_demo.demo.directory))
+    assert not finished_demo.demo.home.exists()
 
 
 @pytest.mark.soak
 def test_a_demo_of_the_migration_that_is_killed_takes_everything_with_it(tmp_path: Path) -> None:
     demo = start_demo(tmp_path, "--separate")
-    until(lambda: "AwaitingCNIChange" in demo.told, timeout_s=300, what="a switch that runs")
+    until(lambda: "AwaitingCNIChange" in demo.printed, timeout_s=300, what="a switch that runs")
     assert len(processes_of(str(tmp_path))) > 10
     demo.kill()
 
@@ -170,8 +174,8 @@ def test_a_demo_of_the_migration_that_is_killed_takes_everything_with_it(tmp_pat
 @pytest.mark.soak
 def test_the_demo_of_the_migration_is_told_on_one_api_server_too(tmp_path: Path) -> None:
     demo = start_demo(tmp_path)
-    assert demo.process.wait(700) == 0, demo.told[-6000:]
-    assert "All steps passed." in demo.told
+    assert demo.process.wait(700) == 0, demo.printed[-6000:]
+    assert "All steps passed." in demo.printed
     assert not processes_of(str(tmp_path))
 
 
@@ -180,4 +184,4 @@ def test_helm_jobs_migrate_both_ways_from_signed_commits(tmp_path: Path) -> None
     with kept_demo(tmp_path, "--helm-job", name="cni") as demo:
         demo.until_over(timeout_s=700)
     modes = [f"live kube-proxy-replacement is {value}" for value in ("false", "false", "true", "true")]
-    assert_printed(demo.told, ("REVISION: 1", *modes, "REVISION: 4", "All steps passed."))
+    assert_printed(demo.printed, ("REVISION: 1", *modes, "REVISION: 4", "All steps passed."))

@@ -34,6 +34,6 @@ STORY = (
 def test_a_report_is_approved_and_applied_and_the_demo_leaves_nothing(tmp_path: Path) -> None:
     with kept_demo(tmp_path, name="controllers") as demo:
         demo.until_over(timeout_s=480)
-        assert_printed(demo.told, STORY)
+        assert_printed(demo.printed, STORY)
         assert demo.interrupt() == 130
     assert (processes_of(str(tmp_path)), demo.home.exists()) == ([], False)

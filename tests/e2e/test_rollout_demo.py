@@ -77,20 +77,22 @@ def fleet(request: pytest.FixtureRequest) -> Fleet:
 
 
 @pytest.fixture(scope="module")
-def told(tmp_path_factory: pytest.TempPathFactory, fleet: Fleet) -> Iterator[Demo]:
+def finished_demo(tmp_path_factory: pytest.TempPathFactory, fleet: Fleet) -> Iterator[Demo]:
     with kept_demo(tmp_path_factory.mktemp("rollout"), *fleet.options, name="rollout") as demo:
         demo.until_over(timeout_s=800)
         yield demo
 
 
-def test_switches_are_upgraded_by_signed_commits_and_a_failure_stops_the_rest(told: Demo, fleet: Fleet) -> None:
+def test_switches_are_upgraded_by_signed_commits_and_a_failure_stops_the_rest(
+    finished_demo: Demo, fleet: Fleet
+) -> None:
     count, voice = len(fleet.switches.split()), ", ".join(f"access-{name}" for name in fleet.voice.split())
     scenario = (line.format(called=fleet.called, count=count, rest=count - 2, voice=voice) for line in STORY)
-    assert_printed(told.told, scenario)
+    assert_printed(finished_demo.printed, scenario)
 
 
-def test_by_the_records_of_the_switches_nothing_came_twice_and_budgets_held(told: Demo, fleet: Fleet) -> None:
-    files = (told.home / "switches").glob("access-*.json")
+def test_by_the_records_of_the_switches_nothing_came_twice_and_budgets_held(finished_demo: Demo, fleet: Fleet) -> None:
+    files = (finished_demo.home / "switches").glob("access-*.json")
     kept = {file.stem.removeprefix("access-"): json.loads(file.read_bytes()) for file in files}
     assert {name: item["gnoi"]["violations"] for name, item in kept.items()} == {
         name: [] for name in fleet.switches.split()
@@ -103,7 +105,7 @@ def test_by_the_records_of_the_switches_nothing_came_twice_and_budgets_held(told
         assert all(end < begin for (_, end), (begin, _) in pairwise(spans)), one_at_a_time
 
 
-def test_sigterm_ends_it_and_leaves_nothing(told: Demo) -> None:
-    assert told.interrupt(signal.SIGTERM) == 130
-    assert processes_of(str(told.directory)) == []
-    assert not told.home.exists()
+def test_sigterm_ends_it_and_leaves_nothing(finished_demo: Demo) -> None:
+    assert finished_demo.interrupt(signal.SIGTERM) == 130
+    assert processes_of(str(finished_demo.directory)) == []
+    assert not finished_demo.home.exists()

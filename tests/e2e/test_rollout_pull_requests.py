@@ -25,7 +25,7 @@ RELOADING = replace(PREPARING, plan={**PREPARING.plan, "strategy": "Reload"})
 
 
 @pytest.fixture
-async def prepared(tmp_path: Path) -> AsyncIterator[Site]:
+async def prepared_site(tmp_path: Path) -> AsyncIterator[Site]:
     async with planned_site(tmp_path, PREPARING, PAIR) as site:
         await site.prepare()
         yield site
@@ -46,8 +46,8 @@ def first_call(site: Site, method: str) -> float:
     return min(float(call["at"]) for call in calls if call["method"] == method)
 
 
-async def test_an_activation_that_is_merged_with_a_later_window_waits_for_it(prepared: Site) -> None:
-    site, git = prepared, prepared.harness.git.run
+async def test_an_activation_that_is_merged_with_a_later_window_waits_for_it(prepared_site: Site) -> None:
+    site, git = prepared_site, prepared_site.harness.git.run
     branch = get_str(await site.harness.wait_for_pull_request(site.purpose(ACTIVATION)), "status", "branch")
     git("fetch", "--quiet", "origin", branch)
     git("checkout", "--quiet", "--detach", "FETCH_HEAD")
@@ -62,8 +62,8 @@ async def test_an_activation_that_is_merged_with_a_later_window_waits_for_it(pre
     assert 0 <= first_call(site, "Activate") - begin.timestamp() < 30
 
 
-async def test_an_activation_that_is_merged_without_a_window_is_held_until_one_is_signed(prepared: Site) -> None:
-    site, harness = prepared, prepared.harness
+async def test_an_activation_that_is_merged_without_a_window_is_held_until_one_is_signed(prepared_site: Site) -> None:
+    site, harness = prepared_site, prepared_site.harness
     branch = get_str(await harness.wait_for_pull_request(site.purpose(ACTIVATION)), "status", "branch")
     harness.git.run("fetch", "--quiet", "origin", branch)
     harness.git.run("merge", "--quiet", "--no-ff", "-S", "-m", "Merge", "FETCH_HEAD", author=APPROVER)
@@ -83,8 +83,8 @@ async def test_an_activation_that_is_merged_without_a_window_is_held_until_one_i
     await site.assert_each_is_upgraded_once(is_prepared=True)
 
 
-async def test_an_invalidation_is_merged_after_a_second_person_agreed_to_its_content(prepared: Site) -> None:
-    site = prepared
+async def test_an_invalidation_is_merged_after_a_second_person_agreed_to_its_content(prepared_site: Site) -> None:
+    site = prepared_site
     await site.sign("cancel", "--reason", "another image", author=NETWORK)
     branch = get_str(await site.harness.wait_for_pull_request(site.purpose(INVALIDATION)), "status", "branch")
     site.harness.git.run("fetch", "--quiet", "origin", branch)

@@ -48,17 +48,17 @@ STORY = (
 
 
 @pytest.fixture(scope="module")
-def told(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
+def finished_demo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
     with kept_demo(tmp_path_factory.mktemp("topology"), name="topology") as demo:
         demo.until_over(timeout_s=420)
         yield demo
 
 
-def test_racks_come_into_an_inventory_with_real_components(told: Demo) -> None:
-    assert_printed(told.told, STORY)
+def test_racks_come_into_an_inventory_with_real_components(finished_demo: Demo) -> None:
+    assert_printed(finished_demo.printed, STORY)
 
 
-def test_ctrl_c_ends_it_and_leaves_nothing(told: Demo) -> None:
-    assert told.interrupt() == 130
-    assert processes_of(str(told.directory)) == []
-    assert not told.home.exists()
+def test_ctrl_c_ends_it_and_leaves_nothing(finished_demo: Demo) -> None:
+    assert finished_demo.interrupt() == 130
+    assert processes_of(str(finished_demo.directory)) == []
+    assert not finished_demo.home.exists()

@@ -7,24 +7,26 @@ import structlog
 
 from tests.support.logs import configured_logs
 from tests.support.simulation.explorer import Explorer
-from tests.support.simulation.git import Book
-from tests.support.simulation.scenarios import Scenario, make_book
+from tests.support.simulation.git import SignedCommits
+from tests.support.simulation.scenarios import Scenario, make_signed_commits
 
 
 @pytest.fixture(scope="session")
-def book(tmp_path_factory: pytest.TempPathFactory) -> Book:
+def signed_commits(tmp_path_factory: pytest.TempPathFactory) -> SignedCommits:
     """Commits that real git signs, made once."""
-    return make_book(tmp_path_factory.mktemp("book"))
+    return make_signed_commits(tmp_path_factory.mktemp("commits"))
 
 
 @pytest.fixture(scope="session")
-def explorers(book: Book, tmp_path_factory: pytest.TempPathFactory) -> Callable[[Scenario], Explorer]:
+def explorers(
+    signed_commits: SignedCommits, tmp_path_factory: pytest.TempPathFactory
+) -> Callable[[Scenario], Explorer]:
     """The explorer of a story; each has one reference run."""
     known: dict[str, Explorer] = {}
 
     def of(scenario: Scenario) -> Explorer:
         if scenario.name not in known:
-            known[scenario.name] = Explorer(book, scenario, tmp_path_factory.mktemp("worlds"))
+            known[scenario.name] = Explorer(signed_commits, scenario, tmp_path_factory.mktemp("worlds"))
         return known[scenario.name]
 
     return of

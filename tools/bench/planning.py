@@ -158,7 +158,7 @@ class Planner:
             for tree in msgspec.json.decode(line):
                 self._keep(tree)
         inventory = _Loaded(self.caches, ManagedTopologyOptions())
-        self.book = FleetView(inventory, clock=_At(objects.NOW), on_ready=self._written.set)
+        self.fleet_view = FleetView(inventory, clock=_At(objects.NOW), on_ready=self._written.set)
         self.rollout = objects.rollout(
             first=(device_name(0),),
             selector={"matchLabels": MARK},
@@ -172,7 +172,7 @@ class Planner:
         async def no_secrets(_rollout: object) -> Any:
             return {}
 
-        self.ports = PlanningDependencies(client, _At(objects.NOW), policy, self.book.for_planning, no_secrets)
+        self.ports = PlanningDependencies(client, _At(objects.NOW), policy, self.fleet_view.for_planning, no_secrets)
 
     def _keep(self, tree: Tree) -> None:
         meta = tree["metadata"]

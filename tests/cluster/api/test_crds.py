@@ -15,7 +15,7 @@ from gitops_ctl.api.base import parse
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.schemas.crd import build_crd, get_custom_kind
 from gitops_ctl.api.schemas.generate import SCHEMAS
-from tests.support.api.case import Case, answers, born
+from tests.support.api.case import Case, has_status_responses, strip_to_creation
 from tests.support.api.documents import a_condition, a_source, a_sync, an_inventory
 from tests.support.api.rules import CASES
 from tests.support.api.talos import a_cluster, a_machine
@@ -52,7 +52,7 @@ def place_of(obj: dict[str, Any]) -> str:
     return f"/apis/{obj['apiVersion']}{place}/{kind.plural}"
 
 
-class Judge:
+class ServerValidator:
     """Says what the server thinks of an object, without leaving anything behind."""
 
     def __init__(self, server: PlainApi) -> None:
@@ -60,20 +60,20 @@ class Judge:
 
     def says(self, obj: dict[str, Any]) -> str:
         """Empty when the server accepts the object, else its message."""
-        if "status" in obj or answers(obj):
+        if "status" in obj or has_status_responses(obj):
             return self._says_of_status(obj)
         return self.server.post(f"{place_of(obj)}?dryRun=All&fieldValidation=Strict", obj).message
 
     def _says_of_status(self, obj: dict[str, Any]) -> str:
         """A status counts only at its own address, and only for an object that is there; what answers to it comes last."""
         named = f"{place_of(obj)}/{obj['metadata']['name']}"
-        made = self.server.post(place_of(obj), born(obj))
+        made = self.server.post(place_of(obj), strip_to_creation(obj))
         assert made.status in (201, 409), made.body
         try:
             written = {"status": obj.get("status", FULL[obj["kind"]]["status"])}
-            dry = "" if answers(obj) else "&dryRun=All"
+            dry = "" if has_status_responses(obj) else "&dryRun=All"
             output = self.server.merge(f"{named}/status?fieldValidation=Strict{dry}", written).message
-            if output or not answers(obj):
+            if output or not has_status_responses(obj):
                 return output
             return self.server.merge(f"{named}?dryRun=All&fieldValidation=Strict", {"spec": obj["spec"]}).message
         finally:
@@ -81,8 +81,8 @@ class Judge:
 
 
 @pytest.fixture(scope="module")
-def judge(server: PlainApi) -> Judge:
-    return Judge(server)
+def validator(server: PlainApi) -> ServerValidator:
+    return ServerValidator(server)
 
 
 @pytest.mark.parametrize("kind", CRDS)
@@ -104,17 +104,17 @@ def test_the_committed_file_is_accepted_without_a_warning(server: PlainApi, path
 
 
 @pytest.mark.parametrize("case", CASES, ids=[case.name for case in CASES])
-def test_the_server_accepts_the_good_and_refuses_the_bad(judge: Judge, case: Case):
-    assert judge.says(case.good) == ""
-    assert case.told in judge.says(case.bad)
+def test_the_server_accepts_the_good_and_refuses_the_bad(validator: ServerValidator, case: Case):
+    assert validator.says(case.good) == ""
+    assert case.error in validator.says(case.bad)
     for bad in case.extra_bad:
-        assert judge.says(bad).startswith("422"), bad
+        assert validator.says(bad).startswith("422"), bad
 
 
 @pytest.mark.parametrize("kind", FULL)
-def test_an_object_with_every_member_is_accepted(judge: Judge, kind: str):
-    assert judge.says({key: value for key, value in FULL[kind].items() if key != "status"}) == ""
-    assert judge.says(FULL[kind]) == ""
+def test_an_object_with_every_member_is_accepted(validator: ServerValidator, kind: str):
+    assert validator.says({key: value for key, value in FULL[kind].items() if key != "status"}) == ""
+    assert validator.says(FULL[kind]) == ""
 
 
 def sampled_violations() -> Iterator[Any]:
@@ -131,9 +131,9 @@ def sampled_violations() -> Iterator[Any]:
 
 
 @pytest.mark.parametrize(("kind", "broken"), list(sampled_violations()))
-def test_every_keyword_holds_on_the_server(judge: Judge, kind: str, broken: Violation):
+def test_every_keyword_holds_on_the_server(validator: ServerValidator, kind: str, broken: Violation):
     obj = broken.tree if broken.path.startswith("status") else {k: v for k, v in broken.tree.items() if k != "status"}
-    response = judge.says(obj)
+    response = validator.says(obj)
     assert response.startswith(("422", "400")), response or "accepted"
     assert broken.path.split("[")[0] in response
 
@@ -166,8 +166,8 @@ def test_a_null_counts_as_absent(server: PlainApi):
     assert parse(MODELS["Sync"], obj).to_dict()["spec"]["interval"] == "10m"  # type: ignore[index,call-overload]
 
 
-def test_a_misspelt_member_is_refused_when_the_caller_is_strict(judge: Judge):
-    assert 'unknown field "spec.pathh"' in judge.says(a_sync(pathh="a"))
+def test_a_misspelt_member_is_refused_when_the_caller_is_strict(validator: ServerValidator):
+    assert 'unknown field "spec.pathh"' in validator.says(a_sync(pathh="a"))
 
 
 def test_a_status_in_a_written_object_is_ignored_and_changes_no_generation(server: PlainApi, namespace: str):

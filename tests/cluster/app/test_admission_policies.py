@@ -63,7 +63,7 @@ Identity = Callable[[str], PlainApi]
 
 
 @pytest.fixture
-def who(admin: PlainApi, chart: Installation) -> Iterator[Identity]:
+def client_of(admin: PlainApi, chart: Installation) -> Iterator[Identity]:
     """Clients by role: the manager, a Sync's account, another account, a person, the restorer."""
     names = {
         "manager": chart.manager,
@@ -95,37 +95,41 @@ def refused(reply: Reply, policy: str) -> bool:
 
 
 @pytest.mark.parametrize("role", ["person", "other account", "manager", "restorer"])
-def test_a_consent_is_not_written_by_anybody_but_the_account_of_a_sync(who: Identity, namespace: str, role: str):
-    created = who(role).post(syncs(namespace), annotated(a_sync(namespace=namespace), allow_prune=DIGEST))
+def test_a_consent_is_not_written_by_anybody_but_the_account_of_a_sync(client_of: Identity, namespace: str, role: str):
+    created = client_of(role).post(syncs(namespace), annotated(a_sync(namespace=namespace), allow_prune=DIGEST))
     assert refused(created, "authorising-annotations")
-    assert who(role).post(syncs(namespace), a_sync(namespace=namespace)).status == 201
-    changed = who(role).merge(syncs(namespace, "fabric"), {"metadata": {"annotations": {ALLOW: DIGEST}}})
+    assert client_of(role).post(syncs(namespace), a_sync(namespace=namespace)).status == 201
+    changed = client_of(role).merge(syncs(namespace, "fabric"), {"metadata": {"annotations": {ALLOW: DIGEST}}})
     assert refused(changed, "authorising-annotations")
     assert "sign the consent into Git" in changed.message
 
 
-def test_the_account_of_a_sync_writes_a_consent(who: Identity, namespace: str):
-    created = who("applier").post(syncs(namespace), annotated(a_sync(namespace=namespace), allow_prune=DIGEST))
+def test_the_account_of_a_sync_writes_a_consent(client_of: Identity, namespace: str):
+    created = client_of("applier").post(syncs(namespace), annotated(a_sync(namespace=namespace), allow_prune=DIGEST))
     assert created.status == 201
     other = DIGEST.replace("0a", "0b")
-    changed = who("applier").apply(
+    changed = client_of("applier").apply(
         syncs(namespace, "fabric"), annotated(a_sync(namespace=namespace), allow_prune=other)
     )
     assert changed.body["metadata"]["annotations"][ALLOW] == other
 
 
-def test_a_person_may_change_a_sync_that_carries_a_consent_and_may_take_the_consent_away(who: Identity, namespace: str):
-    who("applier").post(syncs(namespace), annotated(a_sync(namespace=namespace), allow_prune=DIGEST))
-    kept = who("person").merge(syncs(namespace, "fabric"), {"spec": {"suspend": True}})
+def test_a_person_may_change_a_sync_that_carries_a_consent_and_may_take_the_consent_away(
+    client_of: Identity, namespace: str
+):
+    client_of("applier").post(syncs(namespace), annotated(a_sync(namespace=namespace), allow_prune=DIGEST))
+    kept = client_of("person").merge(syncs(namespace, "fabric"), {"spec": {"suspend": True}})
     assert (kept.status, kept.body["metadata"]["annotations"]) == (200, {ALLOW: DIGEST})
-    other = who("person").merge(syncs(namespace, "fabric"), {"metadata": {"annotations": {ALLOW: DIGEST[:-1] + "b"}}})
+    other = client_of("person").merge(
+        syncs(namespace, "fabric"), {"metadata": {"annotations": {ALLOW: DIGEST[:-1] + "b"}}}
+    )
     assert refused(other, "authorising-annotations")
-    gone = who("person").merge(syncs(namespace, "fabric"), {"metadata": {"annotations": {ALLOW: None}}})
+    gone = client_of("person").merge(syncs(namespace, "fabric"), {"metadata": {"annotations": {ALLOW: None}}})
     assert (gone.status, "annotations" in gone.body["metadata"]) == (200, False)
 
 
 def test_an_account_that_has_the_name_of_a_listed_one_elsewhere_is_not_listed(
-    who: Identity, admin: PlainApi, namespace: str
+    client_of: Identity, admin: PlainApi, namespace: str
 ):
     stranger = admin.acting_as(f"system:serviceaccount:{namespace}-b:applier", "system:masters")
     written = stranger.post(syncs(namespace), annotated(a_sync(namespace=namespace), allow_prune=DIGEST))
@@ -145,29 +149,29 @@ MARKS = [
 
 @pytest.mark.parametrize("mark", MARKS, ids=lambda mark: next(iter(next(iter(mark.values())))))
 def test_a_mark_is_written_changed_and_removed_by_the_controller_only(
-    who: Identity, namespace: str, mark: dict[str, Any]
+    client_of: Identity, namespace: str, mark: dict[str, Any]
 ):
     (place, values), *_ = mark.items()
     (name, value), *_ = values.items()
     obj = a_sync(namespace=namespace)
     marked = {**obj, "metadata": {**obj["metadata"], **mark}}
     for role in ("person", "other account", "restorer"):
-        reply = who(role).post(syncs(namespace), marked)
+        reply = client_of(role).post(syncs(namespace), marked)
         # The restorer is one of the writers, and may bring objects back as they were.
         assert reply.status == 201 if role == "restorer" else refused(reply, "owner-marks"), role
     for changed in (f"{value}x"[1:], None):
-        reply = who("person").merge(syncs(namespace, "fabric"), {"metadata": {place: {name: changed}}})
+        reply = client_of("person").merge(syncs(namespace, "fabric"), {"metadata": {place: {name: changed}}})
         assert refused(reply, "owner-marks")
     for role, changed in (("applier", value.upper()), ("manager", None)):
-        reply = who(role).merge(syncs(namespace, "fabric"), {"metadata": {place: {name: changed}}})
+        reply = client_of(role).merge(syncs(namespace, "fabric"), {"metadata": {place: {name: changed}}})
         assert reply.status == 200, reply.message
 
 
-def test_a_marked_object_may_be_changed_in_other_ways_by_anybody(who: Identity, namespace: str):
+def test_a_marked_object_may_be_changed_in_other_ways_by_anybody(client_of: Identity, namespace: str):
     obj = a_sync(namespace=namespace)
-    who("applier").post(syncs(namespace), {**obj, "metadata": {**obj["metadata"], **MARKS[0]}})
-    labelled = who("person").merge(syncs(namespace, "fabric"), {"metadata": {"labels": {"team": "net"}}})
-    asked = who("person").merge(
+    client_of("applier").post(syncs(namespace), {**obj, "metadata": {**obj["metadata"], **MARKS[0]}})
+    labelled = client_of("person").merge(syncs(namespace, "fabric"), {"metadata": {"labels": {"team": "net"}}})
+    asked = client_of("person").merge(
         syncs(namespace, "fabric"), {"metadata": {"annotations": {"gitops-ctl.dev/requested-at": "now"}}}
     )
     assert (labelled.status, asked.status) == (200, 200)
@@ -177,33 +181,33 @@ def test_a_marked_object_may_be_changed_in_other_ways_by_anybody(who: Identity, 
 
 
 @pytest.mark.parametrize(("plural", "tree"), [("gitsources", a_source), ("syncs", a_sync)], ids=["GitSource", "Sync"])
-def test_a_status_is_written_by_the_manager_only(who: Identity, namespace: str, plural: str, tree: Any):
+def test_a_status_is_written_by_the_manager_only(client_of: Identity, namespace: str, plural: str, tree: Any):
     made = tree(namespace=namespace)
     place = f"{GROUP}/{namespace}/{plural}"
-    assert who("person").post(place, made).status == 201
+    assert client_of("person").post(place, made).status == 201
     status = f"{place}/{made['metadata']['name']}/status"
     for role in ("person", "applier", "other account"):
-        assert refused(who(role).merge(status, {"status": {"observedGeneration": 1}}), "status-writers")
+        assert refused(client_of(role).merge(status, {"status": {"observedGeneration": 1}}), "status-writers")
     for number, role in enumerate(("manager", "restorer")):
-        assert who(role).merge(status, {"status": {"observedGeneration": number}}).status == 200
+        assert client_of(role).merge(status, {"status": {"observedGeneration": number}}).status == 200
 
 
-def test_a_record_is_written_by_the_manager_only(who: Identity, namespace: str):
+def test_a_record_is_written_by_the_manager_only(client_of: Identity, namespace: str):
     place = f"{GROUP}/{namespace}/inventories"
     obj = an_inventory(namespace=namespace)
     for role in ("person", "applier", "other account"):
-        assert refused(who(role).post(place, obj), "status-writers")
-    assert who("manager").post(place, obj).status == 201
+        assert refused(client_of(role).post(place, obj), "status-writers")
+    assert client_of("manager").post(place, obj).status == 201
     shorter = {"spec": {"entries": []}}
     for role in ("person", "applier", "other account"):
-        assert refused(who(role).merge(f"{place}/fabric-0", shorter), "status-writers")
+        assert refused(client_of(role).merge(f"{place}/fabric-0", shorter), "status-writers")
     longer = {"spec": {"entries": [an_entry(), an_entry(name="second")]}}
-    assert who("manager").merge(f"{place}/fabric-0", longer).status == 200
+    assert client_of("manager").merge(f"{place}/fabric-0", longer).status == 200
 
 
-def test_the_garbage_collector_may_release_and_remove_a_record(who: Identity, admin: PlainApi, namespace: str):
+def test_the_garbage_collector_may_release_and_remove_a_record(client_of: Identity, admin: PlainApi, namespace: str):
     place = f"{GROUP}/{namespace}/inventories"
-    who("manager").post(place, an_inventory(namespace=namespace))
+    client_of("manager").post(place, an_inventory(namespace=namespace))
     collector = admin.acting_as("system:serviceaccount:kube-system:generic-garbage-collector", "system:masters")
     released = collector.merge(f"{place}/fabric-0", {"metadata": {"finalizers": ["example.net/hold"]}})
     again = collector.merge(f"{place}/fabric-0", {"metadata": {"finalizers": None}})
@@ -238,18 +242,20 @@ def listing(admin: PlainApi, chart: Installation) -> Iterator[str]:
     applier.close()
 
 
-def test_an_account_counts_from_the_moment_it_is_listed(who: Identity, admin: PlainApi, namespace: str, listing: str):
+def test_an_account_counts_from_the_moment_it_is_listed(
+    client_of: Identity, admin: PlainApi, namespace: str, listing: str
+):
     listed = f"system:serviceaccount:{namespace}:other\nsystem:serviceaccount:{namespace}:default"
     assert admin.merge(listing, {"data": {"syncAccounts": listed}}).status == 200
     obj = annotated(a_sync(namespace=namespace), allow_prune=DIGEST)
-    eventually(lambda: who("other account").post(f"{syncs(namespace)}?dryRun=All", obj).status == 201)
+    eventually(lambda: client_of("other account").post(f"{syncs(namespace)}?dryRun=All", obj).status == 201)
 
 
 def test_without_the_list_nothing_of_ours_is_written_at_all(
-    who: Identity, admin: PlainApi, namespace: str, listing: str
+    client_of: Identity, admin: PlainApi, namespace: str, listing: str
 ):
     admin.delete(listing)
     obj = annotated(a_sync(namespace=namespace), allow_prune=DIGEST)
-    eventually(lambda: "no params found" in who("applier").post(f"{syncs(namespace)}?dryRun=All", obj).message)
+    eventually(lambda: "no params found" in client_of("applier").post(f"{syncs(namespace)}?dryRun=All", obj).message)
     for role in ("person", "manager"):
-        assert "no params found" in who(role).post(syncs(namespace), a_sync(namespace=namespace)).message
+        assert "no params found" in client_of(role).post(syncs(namespace), a_sync(namespace=namespace)).message

@@ -59,7 +59,7 @@ class Local:
 
 
 @pytest.fixture(scope="module")
-def local(control_plane: ControlPlaneHandle, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Local]:
+def local_system(control_plane: ControlPlaneHandle, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Local]:
     """A shared system. Each test begins with `up`, which reuses it if it is still running."""
     assets = tmp_path_factory.mktemp("assets")
     binaries = control_plane.binaries
@@ -73,36 +73,36 @@ def local(control_plane: ControlPlaneHandle, tmp_path_factory: pytest.TempPathFa
     assert system.nothing_runs()
 
 
-async def test_up_installs_the_product_and_runs_its_manager_until_down(local: Local) -> None:
-    state = await local.up()
+async def test_up_installs_the_product_and_runs_its_manager_until_down(local_system: Local) -> None:
+    state = await local_system.up()
     assert is_running(state["manager"])
-    leader = await until(local.holder, what="the manager leads")
+    leader = await until(local_system.holder, what="the manager leads")
     done = await run_cli("status", "-o", "json", kubeconfig=Path(state["kubeconfig"]))
     assert (done.code, done.json["items"], done.err) == (0, [], "")
 
-    assert (await local.run("down")).err == "stopped\n"
-    await until(local.nothing_runs)
+    assert (await local_system.run("down")).err == "stopped\n"
+    await until(local_system.nothing_runs)
     assert not is_running(state["manager"])
 
-    again = await local.up()
+    again = await local_system.up()
 
     async def leads() -> bool:
-        return await local.holder() not in ("", leader)
+        return await local_system.holder() not in ("", leader)
 
-    assert await local.holder() != leader, "the Lease was not released"
+    assert await local_system.holder() != leader, "the Lease was not released"
     await until(leads, what="the next manager leads")
     assert is_running(again["manager"])
 
 
 async def test_up_and_bootstrap_take_a_repository_of_this_machine_to_applied_objects(
-    local: Local, tmp_path: Path
+    local_system: Local, tmp_path: Path
 ) -> None:
     keys = make_keys(tmp_path, (PLATFORM, ADMIN))
     repo = RepoBuilder(tmp_path / "repo")
     document = config_map("base").replace("name: base", "name: base\n  namespace: team")
     files = {POLICY_PATH: policy_text(keys, people=(PLATFORM, ADMIN)), "site/base.yaml": document}
     repo.commit(files, author=f"{ADMIN} <{ADMIN}@example.net>", signer=keys[ADMIN])
-    state = await local.up()
+    state = await local_system.up()
     kubeconfig = Path(state["kubeconfig"])
     arguments = ["bootstrap", repo.url, "--allow-file-url", "-n", "team", "--path", "site", "--no-install"]
     done = await run_cli(*arguments, kubeconfig=kubeconfig, typed="y\n")
@@ -123,17 +123,19 @@ async def test_up_and_bootstrap_take_a_repository_of_this_machine_to_applied_obj
 
 
 async def test_kill_9_of_the_supervisor_takes_the_manager_along_and_one_that_ends_is_started_again(
-    local: Local,
+    local_system: Local,
 ) -> None:
-    state = await local.up()
+    state = await local_system.up()
     os.kill(state["manager"], signal.SIGKILL)
-    second = await until(lambda: local.manager() != state["manager"] and local.manager(), what="another manager")
+    second = await until(
+        lambda: local_system.manager() != state["manager"] and local_system.manager(), what="another manager"
+    )
     assert is_running(second)
     assert is_running(state["processes"]["kube-apiserver"])
-    log = (local.directory / "logs" / "supervisor.log").read_text()
+    log = (local_system.directory / "logs" / "supervisor.log").read_text()
     assert "the manager was killed by SIGKILL and was restarted" in log
 
     os.kill(state["supervisor"], signal.SIGKILL)
-    await until(local.nothing_runs, timeout_s=10)
+    await until(local_system.nothing_runs, timeout_s=10)
     # A process that is being killed has an empty command line.
     await until(lambda: not is_running(second), timeout_s=10, what="the manager is gone")

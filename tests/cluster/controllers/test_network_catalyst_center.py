@@ -87,7 +87,7 @@ async def engine(start_engine: StartEngine) -> EngineHarness:
 
 
 @pytest.fixture
-async def applied(engine: EngineHarness) -> EngineHarness:
+async def applied_engine(engine: EngineHarness) -> EngineHarness:
     await engine.put_config(mode="apply")
     await engine.converge(most=1)
     return engine
@@ -115,8 +115,8 @@ async def test_the_example_project_is_resolved_reported_and_applied_once(start_e
     assert len(engine.simulator.mutations) == 8
 
 
-async def test_the_sdk_reads_what_was_written_and_accepts_every_body(applied: EngineHarness):
-    simulator = applied.simulator
+async def test_the_sdk_reads_what_was_written_and_accepts_every_body(applied_engine: EngineHarness):
+    simulator = applied_engine.simulator
     changes = {
         f"{BUILDING}/latitude": None,
         f"{BUILDING}/address": "2 Example Street",
@@ -127,8 +127,8 @@ async def test_the_sdk_reads_what_was_written_and_accepts_every_body(applied: En
         f"{USERS}/gateway": None,
         f"{USERS}/dns_servers": ["192.0.2.54"],
     }
-    await applied.put_config(edit(build_sections(), changes), mode="apply")
-    await applied.converge(most=1)
+    await applied_engine.put_config(edit(build_sections(), changes), mode="apply")
+    await applied_engine.converge(most=1)
 
     sites, pools, reservations = await asyncio.to_thread(read_with_sdk, simulator)
 
@@ -174,13 +174,13 @@ def write_settings(simulator: Any) -> None:
     )
 
 
-async def test_settings_are_compared_with_inheritance(applied: EngineHarness):
-    simulator, sections = applied.simulator, build_sections()
+async def test_settings_are_compared_with_inheritance(applied_engine: EngineHarness):
+    simulator, sections = applied_engine.simulator, build_sections()
     sections["network_settings"] |= PROFILES
-    await applied.put_config(edit(sections, {f"{BUILDING}/network_settings": dict.fromkeys(PROFILES, "all")}))
+    await applied_engine.put_config(edit(sections, {f"{BUILDING}/network_settings": dict.fromkeys(PROFILES, "all")}))
     simulator.requests.clear()
 
-    status = await applied.reconcile()
+    status = await applied_engine.reconcile()
 
     kinds = ("dns", "dhcp", "ntp", "timezone", "banner", "telemetry", "aaa")
     assert list_drift(status) == {("Add", f"{kind} {HEADQUARTERS}", "") for kind in kinds}
@@ -188,68 +188,68 @@ async def test_settings_are_compared_with_inheritance(applied: EngineHarness):
 
     simulator.on_request = None
     await asyncio.to_thread(write_settings, simulator)
-    assert (await applied.reconcile())["phase"] == "InSync"
+    assert (await applied_engine.reconcile())["phase"] == "InSync"
 
     overrides = {"ntp": {}, "banner": {"type": "Builtin", "message": "Authorized use\nonly"}}
     simulator.design.settings[simulator.design.get_site(HEADQUARTERS)["id"]] = overrides
-    assert list_drift(await applied.reconcile()) == {
+    assert list_drift(await applied_engine.reconcile()) == {
         ("Add", f"ntp {HEADQUARTERS}", ""),
         ("Update", f"banner {HEADQUARTERS}", "banner"),
     }
 
     simulator.inject(Fault.FORBIDDEN, lambda request: request.path.endswith("dnsSettings"))
-    assert summarize(await applied.reconcile()) == ("Failed", "ObserveFailed")
+    assert summarize(await applied_engine.reconcile()) == ("Failed", "ObserveFailed")
 
 
-async def test_another_spelling_on_the_controller_is_not_drift_and_another_value_is(applied: EngineHarness):
-    design = applied.simulator.design
+async def test_another_spelling_on_the_controller_is_not_drift_and_another_value_is(applied_engine: EngineHarness):
+    design = applied_engine.simulator.design
     building, (users, voice) = design.get_site(HEADQUARTERS), design.reservations.values()
     building |= {"latitude": "52.0907", "longitude": 5.121420383}
     design.get_site(f"{HEADQUARTERS}/1")["floorNumber"] = "1"
     users["ipV6AddressSpace"] |= {"subnet": "2001:0DB8:0:1:0:0:0:0", "prefixLength": 64.0}
     voice["ipV4AddressSpace"]["dhcpServers"].reverse()
-    await applied.put_config()
-    assert (await applied.reconcile())["phase"] == "InSync"
+    await applied_engine.put_config()
+    assert (await applied_engine.reconcile())["phase"] == "InSync"
 
     building["longitude"] = 5.1215
     design.get_site(f"{HEADQUARTERS}/Café")["width"] += 0.01
     del users["ipV4AddressSpace"]["gatewayIpAddress"]
 
-    assert list_drift(await applied.reconcile()) == {
+    assert list_drift(await applied_engine.reconcile()) == {
         ("Update", f"building {HEADQUARTERS}", "longitude"),
         ("Update", f"floor {HEADQUARTERS}/Café", "width"),
         ("Update", "ip_pool_reservation users", "gateway"),
     }
 
 
-async def test_an_address_space_can_be_added_but_not_changed(applied: EngineHarness):
+async def test_an_address_space_can_be_added_but_not_changed(applied_engine: EngineHarness):
     voice_v6 = {"name": "voice", "subnet": "2001:db8:0:2::", "prefix_length": 64}
     sections = edit(build_sections(), {f"{USERS}/prefix_length": 23})
     sections["network_settings"]["ip_pools"][1]["ip_pools_reservations"].append(voice_v6)
-    await applied.put_config(sections, mode="apply")
-    applied.simulator.requests.clear()
+    await applied_engine.put_config(sections, mode="apply")
+    applied_engine.simulator.requests.clear()
 
-    status = await applied.reconcile()
+    status = await applied_engine.reconcile()
 
     assert list_drift(status) == {("Update", "ip_pool_reservation users", "prefix_length")}
-    (body,) = (json.loads(request.body) for request in applied.simulator.mutations)
+    (body,) = (json.loads(request.body) for request in applied_engine.simulator.mutations)
     assert (body["name"], body["ipV6AddressSpace"]["subnet"]) == ("voice", "2001:db8:0:2::")
 
 
-async def test_prune_goes_from_the_leaves_up_and_spares_what_others_use(applied: EngineHarness):
-    design = applied.simulator.design
+async def test_prune_goes_from_the_leaves_up_and_spares_what_others_use(applied_engine: EngineHarness):
+    design = applied_engine.simulator.design
     campus, europe = next(iter(design.pools)), design.get_site("Global/Europe")["id"]
     space = {"subnet": "10.40.9.0", "prefixLength": 24, "globalPoolId": campus}
     design.save("reservation", {"name": "users", "poolType": "LAN", "siteId": europe, "ipV4AddressSpace": space})
-    assert (await applied.reconcile())["phase"] == "InSync"
-    await applied.put_config({"sites": {}, "network_settings": {}}, mode="apply", prunePolicy="Delete")
+    assert (await applied_engine.reconcile())["phase"] == "InSync"
+    await applied_engine.put_config({"sites": {}, "network_settings": {}}, mode="apply", prunePolicy="Delete")
 
-    status = await applied.reconcile()
+    status = await applied_engine.reconcile()
 
     assert (design.list_paths(), list(design.pools)) == (["Global", "Global/Europe"], [campus])
     assert [item["siteId"] for item in design.reservations.values()] == [europe]
     assert list_drift(status) == {("Delete", "area Global/Europe", ""), ("Delete", "ip_pool campus", "")}
-    assert not any(task["isError"] for task in applied.simulator.tasks.values())
+    assert not any(task["isError"] for task in applied_engine.simulator.tasks.values())
 
 
 async def test_a_failed_task_shows_its_code_and_not_its_text(engine: EngineHarness):
@@ -294,20 +294,20 @@ async def test_tacacs_that_reads_as_radius_is_not_drift_while_clients_have_a_ser
     assert list_drift(await engine.reconcile()) == {("Update", "aaa Global", "protocol")}
 
 
-async def test_a_building_without_a_location_is_updated_but_not_created(applied: EngineHarness):
-    applied.simulator.quirks = {Quirk.BUILDING_NEEDS_LOCATION}
+async def test_a_building_without_a_location_is_updated_but_not_created(applied_engine: EngineHarness):
+    applied_engine.simulator.quirks = {Quirk.BUILDING_NEEDS_LOCATION}
     sections = edit(build_sections(), {f"{BUILDING}/latitude": None, f"{BUILDING}/country": "Belgium"})
     sections["sites"]["buildings"].append({"name": "Depot", "parent_name": "Global/Europe", "country": "Belgium"})
-    await applied.put_config(sections, mode="apply")
-    applied.simulator.requests.clear()
+    await applied_engine.put_config(sections, mode="apply")
+    applied_engine.simulator.requests.clear()
 
-    status = await applied.reconcile()
+    status = await applied_engine.reconcile()
 
     assert (summarize(status), list_drift(status)) == (
         ("Failed", "ApplyFailed"),
         {("Add", "building Global/Europe/Depot", "")},
     )
-    assert [request.method for request in applied.simulator.mutations] == ["PUT"]
+    assert [request.method for request in applied_engine.simulator.mutations] == ["PUT"]
 
 
 async def test_nothing_is_written_to_a_release_before_2_3_7_9(engine: EngineHarness):

@@ -69,12 +69,12 @@ async def controller(start_engine: StartEngine) -> ObjectMeta:
 
 
 @pytest.fixture
-def first(kube_admin: KubeClient, controller: ObjectMeta) -> Contender:
+def first_worker(kube_admin: KubeClient, controller: ObjectMeta) -> Contender:
     return Contender(kube_admin, controller, "ns/main#1")
 
 
 @pytest.fixture
-def second(kube_admin: KubeClient, controller: ObjectMeta) -> Contender:
+def restarted_worker(kube_admin: KubeClient, controller: ObjectMeta) -> Contender:
     """The same config after a restart."""
     return Contender(kube_admin, controller, "ns/main#2")
 
@@ -96,56 +96,66 @@ async def test_one_of_many_contenders_gets_a_new_or_released_lease(
         assert not await winner.may_write()
 
 
-async def test_other_scopes_and_sections_are_independent(first: Contender, second: Contender) -> None:
-    assert await first.acquire()
-    assert await second.leaser.acquire(SectionLease("global", first.lease.section, second.holder))
-    assert await second.leaser.acquire(SectionLease(first.lease.scope, "sites", second.holder))
+async def test_other_scopes_and_sections_are_independent(first_worker: Contender, restarted_worker: Contender) -> None:
+    assert await first_worker.acquire()
+    assert await restarted_worker.leaser.acquire(
+        SectionLease("global", first_worker.lease.section, restarted_worker.holder)
+    )
+    assert await restarted_worker.leaser.acquire(
+        SectionLease(first_worker.lease.scope, "sites", restarted_worker.holder)
+    )
 
 
-async def test_a_renewed_lease_never_expires(first: Contender, second: Contender) -> None:
-    assert await first.acquire()
+async def test_a_renewed_lease_never_expires(first_worker: Contender, restarted_worker: Contender) -> None:
+    assert await first_worker.acquire()
     for _ in range(6):
-        assert not await second.acquire()
-        first.clock.now_s += 30
-        second.clock.now_s += 30
-        assert await first.may_write()
-    assert (await first.read_spec())["leaseTransitions"] == 0
+        assert not await restarted_worker.acquire()
+        first_worker.clock.now_s += 30
+        restarted_worker.clock.now_s += 30
+        assert await first_worker.may_write()
+    assert (await first_worker.read_spec())["leaseTransitions"] == 0
 
 
 @pytest.mark.parametrize("skew_s", [-3600, 3600])
-async def test_a_lease_is_taken_over_only_after_its_duration(first: Contender, second: Contender, skew_s: int) -> None:
-    second.clock.wall_offset = timedelta(seconds=skew_s)
-    assert await first.acquire()
+async def test_a_lease_is_taken_over_only_after_its_duration(
+    first_worker: Contender, restarted_worker: Contender, skew_s: int
+) -> None:
+    restarted_worker.clock.wall_offset = timedelta(seconds=skew_s)
+    assert await first_worker.acquire()
     for seconds, is_acquired in ((0, False), (DURATION_S - 1, False), (1, True)):
-        second.clock.now_s += seconds
-        assert await second.acquire() == is_acquired
-    spec = await second.read_spec()
-    assert (spec["holderIdentity"], spec["leaseTransitions"], await first.may_write()) == (second.holder, 1, False)
+        restarted_worker.clock.now_s += seconds
+        assert await restarted_worker.acquire() == is_acquired
+    spec = await restarted_worker.read_spec()
+    assert (spec["holderIdentity"], spec["leaseTransitions"], await first_worker.may_write()) == (
+        restarted_worker.holder,
+        1,
+        False,
+    )
 
 
-async def test_a_conflict_on_renewal_loses_the_lease(first: Contender, second: Contender) -> None:
-    assert await first.acquire()
-    assert not await second.acquire()
-    first.clock.now_s += DURATION_S
-    second.clock.now_s += DURATION_S
-    first.before_write = second.acquire
-    assert (await first.may_write(), await second.may_write()) == (False, True)
+async def test_a_conflict_on_renewal_loses_the_lease(first_worker: Contender, restarted_worker: Contender) -> None:
+    assert await first_worker.acquire()
+    assert not await restarted_worker.acquire()
+    first_worker.clock.now_s += DURATION_S
+    restarted_worker.clock.now_s += DURATION_S
+    first_worker.before_write = restarted_worker.acquire
+    assert (await first_worker.may_write(), await restarted_worker.may_write()) == (False, True)
 
 
-async def test_a_slow_renewal_that_leaves_no_time_for_a_request_does_not_count(first: Contender) -> None:
-    assert await first.acquire()
-    first.clock.now_s += 30
-    first.before_write = lambda: first.clock.sleep(36)
-    assert not await first.may_write()
+async def test_a_slow_renewal_that_leaves_no_time_for_a_request_does_not_count(first_worker: Contender) -> None:
+    assert await first_worker.acquire()
+    first_worker.clock.now_s += 30
+    first_worker.before_write = lambda: first_worker.clock.sleep(36)
+    assert not await first_worker.may_write()
 
 
-async def test_a_release_by_another_holder_has_no_effect(first: Contender, second: Contender) -> None:
-    assert await first.acquire()
-    await second.leaser.release(second.lease)
-    assert (await first.may_write(), await second.acquire()) == (True, False)
+async def test_a_release_by_another_holder_has_no_effect(first_worker: Contender, restarted_worker: Contender) -> None:
+    assert await first_worker.acquire()
+    await restarted_worker.leaser.release(restarted_worker.lease)
+    assert (await first_worker.may_write(), await restarted_worker.acquire()) == (True, False)
 
 
-async def test_a_deleted_lease_is_lost(first: Contender) -> None:
-    assert await first.acquire()
-    await first.client.delete(first.path)
-    assert not await first.may_write()
+async def test_a_deleted_lease_is_lost(first_worker: Contender) -> None:
+    assert await first_worker.acquire()
+    await first_worker.client.delete(first_worker.path)
+    assert not await first_worker.may_write()

@@ -25,8 +25,8 @@ from gitops_ctl.devices.worker.secret_reader import SecretReader
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.lab.simulators.iosxe.state import new_device
-from tests.cluster.devices.test_device_workers import WorkedHall
-from tests.cluster.devices.test_managed_topology import CRDS, Hall, _is_served
+from tests.cluster.devices.test_device_workers import FleetWithWorkers
+from tests.cluster.devices.test_managed_topology import CRDS, OneDeviceFleet, _is_served
 from tests.doubles.netconf import DirectNetconf, MemoryDevice
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.devices.access.apps import (
@@ -48,11 +48,11 @@ pytestmark = pytest.mark.cluster
 INTERVALS = DeviceWorkerIntervals(worker_poll_s=1, heartbeat_s=5, lease_s=5, spread_s=0)
 
 
-class HostingFleet(WorkedHall):
+class HostingFleet(FleetWithWorkers):
     """Two switches in two zones. Both host the Pods of the test's namespace."""
 
     def __init__(self, admin: KubeClient, namespace: str) -> None:
-        Hall.__init__(self, admin, namespace)
+        OneDeviceFleet.__init__(self, admin, namespace)
         self.switches = {name: MemoryDevice(new_device(f"FOC-{name}")) for name in (self.name, f"{self.name}-b")}
         self.pods = f"/api/v1/namespaces/{namespace}/pods"
 

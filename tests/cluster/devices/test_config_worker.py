@@ -20,7 +20,7 @@ from gitops_ctl.devices.nodes.controller import ManagedTopologyController
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
-from tests.cluster.devices.test_device_workers import WorkedHall
+from tests.cluster.devices.test_device_workers import FleetWithWorkers
 from tests.cluster.devices.test_managed_topology import CRDS, _is_served
 from tests.support.devices.config.worker import COMMIT
 from tests.support.devices.nodes.objects import APP_ACCOUNT, NETWORK_ACCOUNT
@@ -42,7 +42,7 @@ SPEC = {
 VLAN_BY_HAND = '<vlan><vlan-list xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-vlan"><id>10</id><name>by-hand</name></vlan-list></vlan>'
 
 
-class ConfigHall(WorkedHall):
+class ConfigHall(FleetWithWorkers):
     """A hall with one simulated switch and one IOSXEConfig."""
 
     def __init__(self, admin, namespace, server):
@@ -98,7 +98,7 @@ def build_controller(*arguments, **options):
 
 
 @pytest.fixture
-async def hall(kube_admin, control_plane, namespace, monkeypatch):
+async def one_device(kube_admin, control_plane, namespace, monkeypatch):
     monkeypatch.setattr("tests.cluster.devices.test_managed_topology.ManagedTopologyController", build_controller)
     for kind in (CiscoDevice, IOSXESoftwareRollout, IOSXESoftwareUpgrade, IOSXEConfig):
         obj = json.loads(json.dumps(build_crd(kind)))
@@ -119,30 +119,38 @@ async def hall(kube_admin, control_plane, namespace, monkeypatch):
 
 
 async def test_the_worker_configures_a_switch_and_repairs_drift_with_the_rights_it_is_given(
-    hall, control_plane, tmp_path, audit_log
+    one_device, control_plane, tmp_path, audit_log
 ):
     audit_log.mark()
     judged = PolicyCheckedDevice(
-        namespace=hall.namespace, device=hall.name, manager=hall.name, app=APP_ACCOUNT, network=NETWORK_ACCOUNT
+        namespace=one_device.namespace,
+        device=one_device.name,
+        manager=one_device.name,
+        app=APP_ACCOUNT,
+        network=NETWORK_ACCOUNT,
     )
     async with (
-        hall.worker("network", NETWORK_ACCOUNT, control_plane.kubeconfig, tmp_path),
+        one_device.worker("network", NETWORK_ACCOUNT, control_plane.kubeconfig, tmp_path),
         policing(control_plane, judged),
     ):
-        await hall.declare()
-        await hall.wait_for_sync("Change")
-        hall.simulator.edit(VLAN_BY_HAND)
-        await hall.admin.patch_merge(hall.config, {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "now"}}})
-        await hall.wait_for_sync("Drift", "Change")
-        await until(partial(hall.has_events, "Applied", "DriftDetected", "DriftRepaired"), what="the Events exist")
-    startup = hall.simulator.read(source="startup")
+        await one_device.declare()
+        await one_device.wait_for_sync("Change")
+        one_device.simulator.edit(VLAN_BY_HAND)
+        await one_device.admin.patch_merge(
+            one_device.config, {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "now"}}}
+        )
+        await one_device.wait_for_sync("Drift", "Change")
+        await until(
+            partial(one_device.has_events, "Applied", "DriftDetected", "DriftRepaired"), what="the Events exist"
+        )
+    startup = one_device.simulator.read(source="startup")
     assert startup.findtext("{*}vlan/{*}vlan-list/{*}name") == "users"
     assert startup.findtext("{*}username/{*}secret/{*}secret") == "tulip-one"
-    assert (await hall.status("workerReport"))["materialValid"]
-    (lease,) = (await hall.admin.list_all(hall.leases)).items
+    assert (await one_device.status("workerReport"))["materialValid"]
+    (lease,) = (await one_device.admin.list_all(one_device.leases)).items
     assert "holderIdentity" not in lease["spec"]
-    assert "tulip" not in f"{await hall.admin.get(hall.config)} {(tmp_path / 'network.log').read_text()}"
-    requests = audit_log.entries(user=f"system:serviceaccount:{hall.namespace}:{NETWORK_ACCOUNT}")
+    assert "tulip" not in f"{await one_device.admin.get(one_device.config)} {(tmp_path / 'network.log').read_text()}"
+    requests = audit_log.entries(user=f"system:serviceaccount:{one_device.namespace}:{NETWORK_ACCOUNT}")
     refused = [entry["requestURI"] for entry in requests if entry.get("responseStatus", {}).get("code") in (403, 422)]
     assert requests
     assert [uri for uri in refused if "/secrets/" not in uri] == []

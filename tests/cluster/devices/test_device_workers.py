@@ -25,7 +25,7 @@ from gitops_ctl.api.cisco.upgrade import IOSXESoftwareUpgrade
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.devices.model import names
 from gitops_ctl.kube.client import KubeClient
-from tests.cluster.devices.test_managed_topology import CRDS, POLICY_NAME, Hall, _is_served
+from tests.cluster.devices.test_managed_topology import CRDS, POLICY_NAME, OneDeviceFleet, _is_served
 from tests.support.api.rollouts import HEX, a_frozen_plan, a_planned_target, a_rollout
 from tests.support.cluster.control_plane import AuditLog, ControlPlaneHandle
 from tests.support.devices.access.gnoi_peer import Switch, a_switch
@@ -58,8 +58,8 @@ class OnlyKubelet(FakeDeviceWorkers):
         return None
 
 
-class WorkedHall(Hall):
-    """A hall whose one switch answers, and whose workers are the product's."""
+class FleetWithWorkers(OneDeviceFleet):
+    """A fleet whose one switch answers, and whose workers are the product's."""
 
     WORKERS = OnlyKubelet
 
@@ -182,15 +182,15 @@ class WorkedHall(Hall):
 
 
 @pytest.fixture
-async def hall(
+async def one_device(
     kube_admin: KubeClient, control_plane: ControlPlaneHandle, namespace: str, tmp_path: Path
-) -> AsyncIterator[WorkedHall]:
+) -> AsyncIterator[FleetWithWorkers]:
     for kind in (CiscoDevice, IOSXESoftwareRollout, IOSXESoftwareUpgrade):
         obj: Any = json.loads(json.dumps(build_crd(kind)))
         await kube_admin.apply(f"{CRDS}/{obj['metadata']['name']}", obj, manager="tests", force=True)
     async with a_switch(tmp_path, None) as switch:
         with NetconfDevice(tmp_path / "netconf", state_file=switch.side.file.path) as netconf:
-            result = WorkedHall(kube_admin, namespace, switch=switch, netconf=netconf)
+            result = FleetWithWorkers(kube_admin, namespace, switch=switch, netconf=netconf)
             for path in (result.devices, result.leaves):
                 await until(partial(_is_served, kube_admin, path), what=path)
             await result.prepare()
@@ -201,29 +201,33 @@ async def hall(
 
 
 async def test_both_planes_serve_a_real_switch_with_the_rights_that_the_manager_gave_them(
-    hall: WorkedHall, control_plane: ControlPlaneHandle, tmp_path: Path, audit_log: AuditLog
+    one_device: FleetWithWorkers, control_plane: ControlPlaneHandle, tmp_path: Path, audit_log: AuditLog
 ) -> None:
     audit_log.mark()
     async with (
-        hall.worker("node", APP_ACCOUNT, control_plane.kubeconfig, tmp_path),
-        hall.worker("network", NETWORK_ACCOUNT, control_plane.kubeconfig, tmp_path),
+        one_device.worker("node", APP_ACCOUNT, control_plane.kubeconfig, tmp_path),
+        one_device.worker("network", NETWORK_ACCOUNT, control_plane.kubeconfig, tmp_path),
     ):
         await until(lambda: _logged(tmp_path / "node.log", "GC2132"), what="the policy is missed", timeout_s=120)
-        assert not await hall.is_healthy()
+        assert not await one_device.is_healthy()
         # From here on the admission policies judge the planes and their manager, too.
         judged = PolicyCheckedDevice(
-            namespace=hall.namespace, device=hall.name, manager=hall.name, app=APP_ACCOUNT, network=NETWORK_ACCOUNT
+            namespace=one_device.namespace,
+            device=one_device.name,
+            manager=one_device.name,
+            app=APP_ACCOUNT,
+            network=NETWORK_ACCOUNT,
         )
         async with policing(control_plane, judged):
-            await _is_healthy_and_sampled(hall)
-            await _is_preflighted(hall)
-            await _takes_up_a_rotated_secret(hall)
-    users = [f"system:serviceaccount:{hall.namespace}:{account}" for account in (APP_ACCOUNT, NETWORK_ACCOUNT)]
+            await _is_healthy_and_sampled(one_device)
+            await _is_preflighted(one_device)
+            await _takes_up_a_rotated_secret(one_device)
+    users = [f"system:serviceaccount:{one_device.namespace}:{account}" for account in (APP_ACCOUNT, NETWORK_ACCOUNT)]
     seen = [entry for user in users for entry in audit_log.entries(user=user)]
     refused = [entry for entry in seen if entry.get("responseStatus", {}).get("code") == 403]
     assert seen
     (probe,) = [entry["requestURI"] for entry in refused if "/secrets/" not in entry["requestURI"]]
-    assert probe.startswith(f"/api/v1/nodes/{hall.name}/status?")
+    assert probe.startswith(f"/api/v1/nodes/{one_device.name}/status?")
     assert "dryRun=All" in probe
 
 
@@ -231,20 +235,22 @@ async def _logged(log: Path, text: str) -> bool:
     return text in await asyncio.to_thread(log.read_text)
 
 
-async def _is_healthy_and_sampled(hall: WorkedHall) -> None:
-    await until(hall.is_healthy, what="healthy by the gate's own reading", timeout_s=120)
-    node = await hall.node()
-    assert node["status"]["nodeInfo"]["machineID"] == hall.serial
+async def _is_healthy_and_sampled(one_device: FleetWithWorkers) -> None:
+    await until(one_device.is_healthy, what="healthy by the gate's own reading", timeout_s=120)
+    node = await one_device.node()
+    assert node["status"]["nodeInfo"]["machineID"] == one_device.serial
     assert node["status"]["allocatable"]["pods"] == "0"
-    await until(lambda: _is(hall, "healthObservation", "acceptedNetwork"), what="a sample is accepted", timeout_s=60)
-    sample = await hall.status("healthObservation", "acceptedNetwork")
+    await until(
+        lambda: _is(one_device, "healthObservation", "acceptedNetwork"), what="a sample is accepted", timeout_s=60
+    )
+    sample = await one_device.status("healthObservation", "acceptedNetwork")
     assert sample["complete"], sample
 
 
-async def _is_preflighted(hall: WorkedHall) -> None:
-    await hall.rollout()
-    await until(lambda: _is(hall, "preflight"), what="the checks are made", timeout_s=120)
-    (entry,) = await hall.status("preflight")
+async def _is_preflighted(one_device: FleetWithWorkers) -> None:
+    await one_device.rollout()
+    await until(lambda: _is(one_device, "preflight"), what="the checks are made", timeout_s=120)
+    (entry,) = await one_device.status("preflight")
     status = {check["name"]: check["status"] for check in entry["checks"]}
     assert status.pop("Source") == "Fail", "nobody serves the image"
     assert {status.pop("Spool"), status.pop("FlashSpace")} == {"Unknown"}
@@ -252,21 +258,21 @@ async def _is_preflighted(hall: WorkedHall) -> None:
     assert len(status) == 5
 
 
-async def _takes_up_a_rotated_secret(hall: WorkedHall) -> None:
-    before = await hall.status("workerReport")
-    path = f"/api/v1/namespaces/{hall.namespace}/secrets/login"
-    await hall.admin.patch_merge(path, {"stringData": {"comment": "rotated"}})
+async def _takes_up_a_rotated_secret(one_device: FleetWithWorkers) -> None:
+    before = await one_device.status("workerReport")
+    path = f"/api/v1/namespaces/{one_device.namespace}/secrets/login"
+    await one_device.admin.patch_merge(path, {"stringData": {"comment": "rotated"}})
 
     async def is_proved() -> bool:
-        report = await hall.status("workerReport")
-        network, app = await hall.status("networkWorkerRevision"), await hall.status("workerRevision")
+        report = await one_device.status("workerReport")
+        network, app = await one_device.status("networkWorkerRevision"), await one_device.status("workerRevision")
         is_new = report["observedRevision"] != before["observedRevision"]
         proved = [item.get("desiredRevision") == item.get("observedRevision") for item in (network, app)]
         return is_new and all(proved) and network.get("observedRevision") == report["observedRevision"]
 
     await until(is_proved, what="both planes proved the new version", timeout_s=120)
-    await until(hall.is_healthy, what="healthy again", timeout_s=60)
+    await until(one_device.is_healthy, what="healthy again", timeout_s=60)
 
 
-async def _is(hall: WorkedHall, *path: str) -> bool:
-    return bool(await hall.status(*path))
+async def _is(one_device: FleetWithWorkers, *path: str) -> bool:
+    return bool(await one_device.status(*path))

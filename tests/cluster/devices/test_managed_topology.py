@@ -56,7 +56,7 @@ CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 AGENT = "topology-room"
 
 
-class Hall:
+class OneDeviceFleet:
     """One device in a dedicated fleet and namespace, with the controller and its workers running."""
 
     ENTITLED = ("gitops-ctl-managed-topology", "gitops-ctl-device-workers")
@@ -105,7 +105,7 @@ class Hall:
             await self.admin.delete(f"{root}/namespaces/kube-node-lease/{plural}/heartbeats-{self.name}")
 
     @contextlib.asynccontextmanager
-    async def working(self, control_plane: ControlPlaneHandle) -> AsyncIterator["Hall"]:
+    async def working(self, control_plane: ControlPlaneHandle) -> AsyncIterator["OneDeviceFleet"]:
         config = await load_cluster(control_plane.kubeconfig, allow_exec=False)
         limited = await load_cluster(control_plane.kubeconfig_for(self.name), allow_exec=False)
         async with contextlib.AsyncExitStack() as stack:
@@ -201,11 +201,13 @@ class Hall:
 
 
 @pytest.fixture
-async def hall(kube_admin: KubeClient, control_plane: ControlPlaneHandle, namespace: str) -> AsyncIterator[Hall]:
+async def one_device(
+    kube_admin: KubeClient, control_plane: ControlPlaneHandle, namespace: str
+) -> AsyncIterator[OneDeviceFleet]:
     for kind in (CiscoDevice, IOSXESoftwareRollout, IOSXESoftwareUpgrade):
         obj: Any = json.loads(json.dumps(build_crd(kind)))
         await kube_admin.apply(f"{CRDS}/{obj['metadata']['name']}", obj, manager="tests", force=True)
-    result = Hall(kube_admin, namespace)
+    result = OneDeviceFleet(kube_admin, namespace)
     for path in (result.devices, result.leaves):
         await until(partial(_is_served, kube_admin, path), what=path)
     await result.prepare()
@@ -223,27 +225,27 @@ async def _is_served(client: KubeClient, path: str) -> bool:
     return True
 
 
-async def test_a_device_lives_from_its_guard_to_its_last_lease(hall: Hall, audit_log: AuditLog) -> None:
-    await until(hall.is_healthy, what="healthy by the gate's own reading")
-    assert "example.net/lab" in await hall.taints()
-    assert names.UNINITIALIZED not in await hall.taints()
-    assert (await hall.node())["metadata"]["annotations"][names.MANAGED_TAINTS] == "example.net/lab|NoSchedule"
-    await _is_at_rest(hall, audit_log)
+async def test_a_device_lives_from_its_guard_to_its_last_lease(one_device: OneDeviceFleet, audit_log: AuditLog) -> None:
+    await until(one_device.is_healthy, what="healthy by the gate's own reading")
+    assert "example.net/lab" in await one_device.taints()
+    assert names.UNINITIALIZED not in await one_device.taints()
+    assert (await one_device.node())["metadata"]["annotations"][names.MANAGED_TAINTS] == "example.net/lab|NoSchedule"
+    await _is_at_rest(one_device, audit_log)
 
-    lease = await hall.ask()
-    await until(lambda: _has(hall.session, "Acknowledged"), what="acknowledged")
-    assert names.DEVICE_MAINTENANCE in await hall.taints()
+    lease = await one_device.ask()
+    await until(lambda: _has(one_device.session, "Acknowledged"), what="acknowledged")
+    assert names.DEVICE_MAINTENANCE in await one_device.taints()
     end = {"phase": "Failed", "completionTime": "2026-02-01T00:30:00Z"}
-    await hall.admin.patch_merge(f"{hall.leaves}/leaf-1", {"status": end}, subresource="status")
-    await hall.admin.patch_merge(lease, {"spec": {"holderIdentity": None}})
-    await until(lambda: _has(hall.session, "Settled"), what="settled")
-    await until(lambda: _lacks(hall.taints, names.DEVICE_MAINTENANCE), what="the guard is gone")
+    await one_device.admin.patch_merge(f"{one_device.leaves}/leaf-1", {"status": end}, subresource="status")
+    await one_device.admin.patch_merge(lease, {"spec": {"holderIdentity": None}})
+    await until(lambda: _has(one_device.session, "Settled"), what="settled")
+    await until(lambda: _lacks(one_device.taints, names.DEVICE_MAINTENANCE), what="the guard is gone")
 
-    await hall.admin.delete(f"{hall.devices}/{hall.name}")
-    await until(lambda: _is_gone(hall), what="device, Node, Leases, accounts and cluster bindings are gone")
+    await one_device.admin.delete(f"{one_device.devices}/{one_device.name}")
+    await until(lambda: _is_gone(one_device), what="device, Node, Leases, accounts and cluster bindings are gone")
 
 
-async def _is_at_rest(hall: Hall, audit_log: AuditLog) -> None:
+async def _is_at_rest(one_device: OneDeviceFleet, audit_log: AuditLog) -> None:
     """During two seconds of heartbeats, the controller sends no requests."""
 
     async def is_silent() -> bool:
@@ -262,15 +264,15 @@ async def _lacks(read: Any, key: str) -> bool:
     return key not in await read()
 
 
-async def _is_gone(hall: Hall) -> bool:
-    accounts = f"/api/v1/namespaces/{hall.namespace}/serviceaccounts"
+async def _is_gone(one_device: OneDeviceFleet) -> bool:
+    accounts = f"/api/v1/namespaces/{one_device.namespace}/serviceaccounts"
     bindings = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
     left = [
-        await hall.seen(),
-        await hall.node(),
-        *(await hall.admin.list_all(hall.leases)).items,
-        *[await hall.admin.find(f"{accounts}/{name}") for name in (APP_ACCOUNT, NETWORK_ACCOUNT)],
-        await hall.admin.find(f"{bindings}/{hall.namespace}-{APP_ACCOUNT}"),
-        await hall.admin.find(f"{bindings}/{hall.namespace}-{NETWORK_ACCOUNT}-read"),
+        await one_device.seen(),
+        await one_device.node(),
+        *(await one_device.admin.list_all(one_device.leases)).items,
+        *[await one_device.admin.find(f"{accounts}/{name}") for name in (APP_ACCOUNT, NETWORK_ACCOUNT)],
+        await one_device.admin.find(f"{bindings}/{one_device.namespace}-{APP_ACCOUNT}"),
+        await one_device.admin.find(f"{bindings}/{one_device.namespace}-{NETWORK_ACCOUNT}-read"),
     ]
     return not any(left)

@@ -64,7 +64,7 @@ def test_only_what_the_contract_allows_follows(call: Call, step: Transition) -> 
     with Stage(call, step.old) as stage:
         assert stage.says(step.good, part=step.part) == ""
         for bad in step.bad:
-            assert step.told in stage.says(bad, part=step.part), bad.get(step.part, "gone")
+            assert step.error in stage.says(bad, part=step.part), bad.get(step.part, "gone")
 
 
 def path_of(obj: dict[str, Any]) -> str:
@@ -73,8 +73,8 @@ def path_of(obj: dict[str, Any]) -> str:
 
 def test_defaults_of_a_plan_are_stored_because_they_are_hashed(server: PlainApi):
     stored = server.post(f"{path_of(a_rollout())}?dryRun=All", a_rollout()).body["spec"]["plan"]
-    told = {name: stored[name] for name in stored if name not in a_rollout()["spec"]["plan"]}
-    assert told == {
+    error = {name: stored[name] for name in stored if name not in a_rollout()["spec"]["plan"]}
+    assert error == {
         "strategy": "Reload",
         "rollbackOnFailure": True,
         "installTimeoutSeconds": 3600,

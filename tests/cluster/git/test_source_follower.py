@@ -55,7 +55,7 @@ class OtherReplica:
 
 
 @pytest.fixture
-async def other(harness: RunningControllers, tmp_path: Path) -> AsyncIterator[OtherReplica]:
+async def other_replica(harness: RunningControllers, tmp_path: Path) -> AsyncIterator[OtherReplica]:
     assert harness.connect is not None
     client = await harness.connect(None)
     events = EventRecorder(client, instance="other")
@@ -82,41 +82,41 @@ async def other(harness: RunningControllers, tmp_path: Path) -> AsyncIterator[Ot
         await running
 
 
-async def test_only_the_commit_in_the_status_authorizes_and_never_an_older_one(harness, other):
+async def test_only_the_commit_in_the_status_authorizes_and_never_an_older_one(harness, other_replica):
     harness.commit({"site/base.yaml": config_map("base", "not polled yet")})
-    assert not (await other.read()).is_known
-    await until(lambda: other.authorizing)
-    assert (await other.read()).document.tree["data"] == {"value": "1"}
+    assert not (await other_replica.read()).is_known
+    await until(lambda: other_replica.authorizing)
+    assert (await other_replica.read()).document.tree["data"] == {"value": "1"}
 
     commit = harness.push({"site/base.yaml": config_map("base", "2")})
-    await until(lambda: commit in other.authorizing)
-    assert other.authorizing == [harness.root, "", commit]
-    assert (await other.read()).document.tree["data"] == {"value": "2"}
-    held = harness.rooms.rendering.deps.revisions.get(other.source)
-    assert other.revisions.get(other.source).provenance == held.provenance
-    assert {verb for verb, _ in other.client.calls} == {"get", "list", "watch"}
+    await until(lambda: commit in other_replica.authorizing)
+    assert other_replica.authorizing == [harness.root, "", commit]
+    assert (await other_replica.read()).document.tree["data"] == {"value": "2"}
+    held = harness.rooms.rendering.deps.revisions.get(other_replica.source)
+    assert other_replica.revisions.get(other_replica.source).provenance == held.provenance
+    assert {verb for verb, _ in other_replica.client.calls} == {"get", "list", "watch"}
 
 
-async def test_a_revision_that_its_holder_rejects_afterwards_authorizes_nothing(harness, other):
+async def test_a_revision_that_its_holder_rejects_afterwards_authorizes_nothing(harness, other_replica):
     commit = harness.push({"site/base.yaml": config_map("base", "2")})
     await harness.until_applied(commit)
-    await other.read()
-    await until(lambda: commit in other.authorizing)
+    await other_replica.read()
+    await until(lambda: commit in other_replica.authorizing)
     revoked = [{"fingerprint": harness.keys[PLATFORM].fingerprint, "from": "2026-01-01T00:00:00Z"}]
     harness.push({POLICY_PATH: policy_text(harness.keys, revoked=revoked)}, by=ADMIN)
     await harness.until_reason("SourceNotAccepted", sync="site")
-    await until(lambda: len(other.authorizing) > 1 and other.follower.is_read(other.source))
-    declaration = await other.read()
-    assert (declaration.is_known, declaration.document, other.authorizing[-1]) == (True, None, "")
+    await until(lambda: len(other_replica.authorizing) > 1 and other_replica.follower.is_read(other_replica.source))
+    declaration = await other_replica.read()
+    assert (declaration.is_known, declaration.document, other_replica.authorizing[-1]) == (True, None, "")
 
 
-async def test_a_commit_that_cannot_be_fetched_is_reported_and_authorizes_nothing(harness, other):
+async def test_a_commit_that_cannot_be_fetched_is_reported_and_authorizes_nothing(harness, other_replica):
     shutil.rmtree(harness.repo.git_dir)
     harness.repo = type(harness.repo)(harness.repo.path)
     harness.commit(by=ADMIN, message="another history")
-    await other.read()
-    await until(lambda: other.follower.is_read(other.source))
-    assert not (await other.read()).is_known
-    await other.events.flush()
+    await other_replica.read()
+    await until(lambda: other_replica.follower.is_read(other_replica.source))
+    assert not (await other_replica.read()).is_known
+    await other_replica.events.flush()
     events = await harness.admin.list_all(f"/apis/events.k8s.io/v1/namespaces/{harness.namespace}/events")
     assert [event["reason"] for event in events.items] == [ErrorCode.SOURCE_NOT_FOLLOWED.reason]

@@ -24,8 +24,8 @@ MOST_WRITES = 40
 """More writes than any step has; a step that needs more is a finding by itself."""
 
 
-class Lives:
-    """Lives of the manager on one tenant: each has a client, a memory and a fuse of its own."""
+class ManagerRuns:
+    """Runs of the manager on one tenant: each has a client, a memory and a fuse of its own."""
 
     def __init__(self, harness: RunningControllers, stack: AsyncExitStack, kubeconfig: Any) -> None:
         self.harness = harness
@@ -76,9 +76,9 @@ class Lives:
 
 
 @pytest.fixture
-async def lives(harness: RunningControllers, control_plane: Any) -> AsyncIterator[Lives]:
+async def manager_runs(harness: RunningControllers, control_plane: Any) -> AsyncIterator[ManagerRuns]:
     async with AsyncExitStack() as stack:
-        made = Lives(harness, stack, control_plane.kubeconfig)
+        made = ManagerRuns(harness, stack, control_plane.kubeconfig)
         yield made
         await harness.kill()
 
@@ -125,9 +125,9 @@ async def ready(harness: RunningControllers, commit: str) -> bool:
 @pytest.mark.parametrize("stride", [3, pytest.param(1, marks=pytest.mark.soak)], ids=["each third", "each"])
 @pytest.mark.parametrize("after", [False, True], ids=["before it is sent", "before its answer is read"])
 async def test_guarantee_07_at_every_write_of_accepting_applying_and_pruning(
-    lives: Lives, after: bool, stride: int
+    manager_runs: ManagerRuns, after: bool, stride: int
 ) -> None:
-    harness = lives.harness
+    harness = manager_runs.harness
     outsider = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "outsider"}, "data": {"value": "own"}}
     await harness.admin.create(f"/api/v1/namespaces/{harness.namespace}/configmaps", outsider)
     for number, k in enumerate(range(1, MOST_WRITES, stride), start=1):
@@ -138,7 +138,7 @@ async def test_guarantee_07_at_every_write_of_accepting_applying_and_pruning(
         async def act() -> None:
             """The repository has moved already."""
 
-        if not await lives.step(act, lambda commit=commit: ready(harness, commit), k, after=after):
+        if not await manager_runs.step(act, lambda commit=commit: ready(harness, commit), k, after=after):
             assert k > 8, "a revision of six objects has more writes than that"
             break
         desired = {f"n{index}": str(number) for index in range(4)} | {
@@ -157,8 +157,8 @@ async def test_guarantee_07_at_every_write_of_accepting_applying_and_pruning(
 
 
 @pytest.mark.parametrize("after", [False, True], ids=["before it is sent", "before its answer is read"])
-async def test_guarantee_07_at_every_write_of_a_repair(lives: Lives, after: bool) -> None:
-    harness = lives.harness
+async def test_guarantee_07_at_every_write_of_a_repair(manager_runs: ManagerRuns, after: bool) -> None:
+    harness = manager_runs.harness
     for k in range(1, MOST_WRITES):
 
         async def act() -> None:
@@ -168,7 +168,7 @@ async def test_guarantee_07_at_every_write_of_a_repair(lives: Lives, after: bool
         async def repaired() -> bool:
             return (await in_cluster(harness)).get("base") == "1" and await ready(harness, harness.root)
 
-        if not await lives.step(act, repaired, k, after=after):
+        if not await manager_runs.step(act, repaired, k, after=after):
             break
         assert await inventory(harness) == {"base": (await uids(harness))["base"]}
     else:
@@ -177,8 +177,8 @@ async def test_guarantee_07_at_every_write_of_a_repair(lives: Lives, after: bool
 
 
 @pytest.mark.parametrize("after", [False, True], ids=["before it is sent", "before its answer is read"])
-async def test_guarantee_07_at_every_write_of_deleting_the_sync(lives: Lives, after: bool) -> None:
-    harness = lives.harness
+async def test_guarantee_07_at_every_write_of_deleting_the_sync(manager_runs: ManagerRuns, after: bool) -> None:
+    harness = manager_runs.harness
     outsider = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "outsider"}, "data": {"value": "own"}}
     await harness.admin.create(f"/api/v1/namespaces/{harness.namespace}/configmaps", outsider)
     commit = harness.commit({f"site/n{index}.yaml": config_map(f"n{index}") for index in range(3)})
@@ -194,7 +194,7 @@ async def test_guarantee_07_at_every_write_of_deleting_the_sync(lives: Lives, af
         async def gone() -> bool:
             return await harness.admin.find(harness.sync_path()) is None
 
-        died = await lives.step(act, gone, k, after=after)
+        died = await manager_runs.step(act, gone, k, after=after)
         assert await in_cluster(harness) == {"outsider": "own"}, "what the Sync owned is gone, and nothing else"
         assert await inventory(harness) == {}
         if not died:

@@ -43,20 +43,24 @@ async def neighbour(harness: RunningControllers, name: str, **spec: Any) -> str:
 
 
 @pytest.fixture
-async def alone_s(harness: RunningControllers) -> float:
+async def undisturbed_push_s(harness: RunningControllers) -> float:
     return await push_s(harness)
 
 
-async def no_slower(harness: RunningControllers, alone_s: float) -> None:
+async def no_slower(harness: RunningControllers, undisturbed_push_s: float) -> None:
     taken = [await push_s(harness) for _ in range(3)]
-    assert min(taken) <= 2 * alone_s + ALLOWANCE_S, f"alone {alone_s:.2f} s, beside a broken one {taken}"
+    assert min(taken) <= 2 * undisturbed_push_s + ALLOWANCE_S, (
+        f"alone {undisturbed_push_s:.2f} s, beside a broken one {taken}"
+    )
 
 
-async def test_guarantee_10_a_source_whose_server_never_answers(harness: RunningControllers, alone_s: float) -> None:
+async def test_guarantee_10_a_source_whose_server_never_answers(
+    harness: RunningControllers, undisturbed_push_s: float
+) -> None:
     with silent_port() as port:
         for number in range(3):
             await neighbour(harness, f"hangs-{number}", url=f"https://127.0.0.1:{port}/x{number}.git", timeout="60s")
-        await no_slower(harness, alone_s)
+        await no_slower(harness, undisturbed_push_s)
     status = await harness.admin.list_all(harness.source_path.rpartition("/")[0])
     assert len(status.items) == 4
 
@@ -64,7 +68,7 @@ async def test_guarantee_10_a_source_whose_server_never_answers(harness: Running
 @pytest.mark.slow
 @pytest.mark.parametrize("count", [2000, pytest.param(5000, marks=pytest.mark.soak)])
 async def test_guarantee_10_a_source_with_thousands_of_commits_to_verify(
-    harness: RunningControllers, alone_s: float, count: int
+    harness: RunningControllers, undisturbed_push_s: float, count: int
 ) -> None:
     harness.repo.git("checkout", "--quiet", "-b", "long")
     harness.repo.line(count)
@@ -72,7 +76,7 @@ async def test_guarantee_10_a_source_with_thousands_of_commits_to_verify(
     harness.repo.commit({"x": "y"}, author=author, signer=harness.keys[PLATFORM])
     harness.repo.switch("main")
     path = await neighbour(harness, "long", ref={"branch": "long"}, limits={"commitsPerPass": 200})
-    await no_slower(harness, alone_s)
+    await no_slower(harness, undisturbed_push_s)
 
     async def judged() -> bool:
         obj: Any = await harness.admin.get(path)
@@ -83,7 +87,7 @@ async def test_guarantee_10_a_source_with_thousands_of_commits_to_verify(
 
 
 async def test_guarantee_10_a_sync_that_fails_and_one_that_waits_for_it(
-    harness: RunningControllers, alone_s: float
+    harness: RunningControllers, undisturbed_push_s: float
 ) -> None:
     await harness.sync("failing", path="other", serviceAccountName="nobody")
     await harness.sync("waiting", path="elsewhere", dependsOn=["failing"])
@@ -95,11 +99,11 @@ async def test_guarantee_10_a_sync_that_fails_and_one_that_waits_for_it(
 
     harness.push({"other/x.yaml": config_map("x")})
     await until(all_fail, what="all three fail")
-    await no_slower(harness, alone_s)
+    await no_slower(harness, undisturbed_push_s)
 
 
 async def test_guarantee_10_a_broken_document_and_a_refused_object_beside_good_ones(
-    harness: RunningControllers, alone_s: float
+    harness: RunningControllers, undisturbed_push_s: float
 ) -> None:
     broken = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: broken\n"
     refused = "apiVersion: v1\nkind: Service\nmetadata:\n  name: refused\nspec:\n  ports: [{port: 99999}]\n"
@@ -113,7 +117,7 @@ async def test_guarantee_10_a_broken_document_and_a_refused_object_beside_good_o
         return await harness.config_map("good") == "1"
 
     await until(applied, what="the good one is applied")
-    assert time.monotonic() - begun_s <= 2 * alone_s + ALLOWANCE_S
+    assert time.monotonic() - begun_s <= 2 * undisturbed_push_s + ALLOWANCE_S
 
     async def shown() -> Any:
         status = await harness.sync_status()
@@ -124,7 +128,9 @@ async def test_guarantee_10_a_broken_document_and_a_refused_object_beside_good_o
     assert "refused" in str(status)
 
 
-async def test_guarantee_10_a_tenant_with_many_failing_sources(harness: RunningControllers, alone_s: float) -> None:
+async def test_guarantee_10_a_tenant_with_many_failing_sources(
+    harness: RunningControllers, undisturbed_push_s: float
+) -> None:
     for number in range(12):
         await neighbour(harness, f"bad-{number}", url=f"https://127.0.0.1:1/x{number}.git")
-    await no_slower(harness, alone_s)
+    await no_slower(harness, undisturbed_push_s)

@@ -78,7 +78,7 @@ def system(assets: Path, tmp_path: Path) -> Iterator[LocalSystem]:
 
 
 @pytest.fixture(scope="module")
-def kept(
+def shared_system(
     assets: Path, control_plane: ControlPlaneHandle, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[LocalSystem]:
     """A shared system. Each test begins with `up`, which reuses it if it is still running.
@@ -98,9 +98,9 @@ def _until_purged(system: LocalSystem) -> Iterator[LocalSystem]:
 
 
 def test_up_gives_a_working_kubeconfig_and_a_second_up_keeps_data_and_address(
-    kept: LocalSystem, control_plane: ControlPlaneHandle
+    shared_system: LocalSystem, control_plane: ControlPlaneHandle
 ) -> None:
-    system = kept
+    system = shared_system
     first = system.up()
     kubectl = [control_plane.kubectl, "--kubeconfig", first["kubeconfig"]]
     subprocess.run([*kubectl, "create", "namespace", "kept"], check=True, capture_output=True)
@@ -120,8 +120,8 @@ def test_up_gives_a_working_kubeconfig_and_a_second_up_keeps_data_and_address(
     assert result.stdout == "namespace/kept\n"
 
 
-def test_kill_9_of_the_supervisor_leaves_no_process_and_the_next_up_works(kept: LocalSystem) -> None:
-    system = kept
+def test_kill_9_of_the_supervisor_leaves_no_process_and_the_next_up_works(shared_system: LocalSystem) -> None:
+    system = shared_system
     state = system.up()
     assert sorted(state["processes"]) == sorted(COMPONENTS)
     os.kill(state["supervisor"], signal.SIGKILL)
@@ -141,8 +141,8 @@ def test_kill_9_of_a_supervisor_that_is_still_starting_leaves_no_process(system:
 @pytest.mark.parametrize(
     "component", [name if name == "etcd" else pytest.param(name, marks=pytest.mark.soak) for name in COMPONENTS]
 )
-def test_kill_9_of_a_component_restarts_it_alone_and_reports_which(kept: LocalSystem, component: str) -> None:
-    system = kept
+def test_kill_9_of_a_component_restarts_it_alone_and_reports_which(shared_system: LocalSystem, component: str) -> None:
+    system = shared_system
     state = system.up()
     os.kill(state["processes"][component], signal.SIGKILL)
     directory = SystemDirectory(system.directory)
@@ -185,9 +185,9 @@ def test_an_up_beside_another_up_waits_and_gets_the_same_system_which_ctrl_c_sto
 
 
 def test_two_systems_immediately_find_their_own_ports_and_one_without_a_manager_leaves_the_product_out(
-    kept: LocalSystem, control_plane: ControlPlaneHandle
+    shared_system: LocalSystem, control_plane: ControlPlaneHandle
 ) -> None:
-    second = kept.up()
+    second = shared_system.up()
     assert second["server"] != control_plane.url
     assert control_plane.request("GET", "/readyz").status == 200
     assert second["manager"] == 0

@@ -100,5 +100,5 @@ class DriverOnNetconfd(contract.DriverUnderTest):
 
 
 @pytest.fixture
-def subject(request, tmp_path):
+def tested_driver(request, tmp_path):
     return DriverOnNetconfd(request, tmp_path)

@@ -30,7 +30,7 @@ FAULTS = (
 
 
 @pytest.fixture(scope="module")
-def real(tmp_path_factory):
+def real_device(tmp_path_factory):
     with NetconfDevice(tmp_path_factory.mktemp("device")) as device:
         yield device
 
@@ -59,13 +59,13 @@ async def everything(session, switch) -> list[object]:
     return result
 
 
-async def test_both_give_the_same_readings_and_outcomes(real):
+async def test_both_give_the_same_readings_and_outcomes(real_device):
     memory = MemoryDevice(a_switch())
-    async with DirectNetconf({"FOC1234": memory}).session(real.endpoint()) as session:
+    async with DirectNetconf({"FOC1234": memory}).session(real_device.endpoint()) as session:
         direct = await everything(session, memory)
-    real.renew(a_switch())
-    async with NetconfClient(limits=QUICK).session(real.endpoint()) as session:
-        behind_sshd = await everything(session, real)
+    real_device.renew(a_switch())
+    async with NetconfClient(limits=QUICK).session(real_device.endpoint()) as session:
+        behind_sshd = await everything(session, real_device)
     assert direct == behind_sshd
     assert behind_sshd[len(READS) :].count(CallUnknown) == 2
-    assert len(memory.read()["commits"]) == len(real.commits)
+    assert len(memory.read()["commits"]) == len(real_device.commits)

@@ -19,19 +19,19 @@ NEW = "17.18.03.0.5496.1776157760"
 
 
 @pytest.fixture(scope="module")
-def started(tmp_path_factory):
+def shared_device(tmp_path_factory):
     with NetconfDevice(tmp_path_factory.mktemp("device")) as device:
         yield device
 
 
 @pytest.fixture
-def device(started):
+def device(shared_device):
     """A switch that runs an activated version and will leave it in two hours."""
     state = new_device("FOC1234")
     state["packages"].append({"version": NEW, "state": "added", "file": "", "addedAt": 0})
     activate(state, NEW, now=time.time())
-    started.renew(state)
-    return started
+    shared_device.renew(state)
+    return shared_device
 
 
 async def look(device) -> CommitState:

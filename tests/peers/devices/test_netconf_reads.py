@@ -19,15 +19,15 @@ OLD, NEW = "17.18.02.0.4112.1766116039", "17.18.03.0.5496.1776157760"
 
 
 @pytest.fixture(scope="module")
-def started(tmp_path_factory):
+def shared_device(tmp_path_factory):
     with NetconfDevice(tmp_path_factory.mktemp("device")) as device:
         yield device
 
 
 @pytest.fixture
-def device(started):
-    started.renew(new_device("FOC1234"))
-    return started
+def device(shared_device):
+    shared_device.renew(new_device("FOC1234"))
+    return shared_device
 
 
 @pytest.fixture

@@ -25,15 +25,15 @@ IMPATIENT = replace(QUICK, rpc_s=0.5, read_s=0.5)
 
 
 @pytest.fixture(scope="module")
-def started(tmp_path_factory):
+def shared_device(tmp_path_factory):
     with NetconfDevice(tmp_path_factory.mktemp("device")) as device:
         yield device
 
 
 @pytest.fixture
-def device(started):
-    started.renew(new_device("FOC1234"))
-    return started
+def device(shared_device):
+    shared_device.renew(new_device("FOC1234"))
+    return shared_device
 
 
 @pytest.fixture

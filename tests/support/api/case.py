@@ -14,7 +14,7 @@ class Case:
     name: str
     good: dict[str, Any]
     bad: dict[str, Any]
-    told: str
+    error: str
     cel: bool = False
     extra_bad: tuple[dict[str, Any], ...] = field(default=())
 
@@ -26,12 +26,12 @@ class Case:
 _ANSWERS = ("approval", "activationApproval", "preparationInvalidation", "recovery")
 
 
-def born(obj: dict[str, Any]) -> dict[str, Any]:
-    """The object as it is created: without status, and without the blocks that answer to a status."""
+def strip_to_creation(obj: dict[str, Any]) -> dict[str, Any]:
+    """Return the object as it is created: without status, and without the blocks that respond to a status."""
     spec = {key: value for key, value in obj["spec"].items() if key not in _ANSWERS}
     return {**{key: value for key, value in obj.items() if key != "status"}, "spec": spec}
 
 
-def answers(obj: dict[str, Any]) -> bool:
+def has_status_responses(obj: dict[str, Any]) -> bool:
     """Whether the object has blocks that answer to a status."""
     return any(name in obj["spec"] for name in _ANSWERS)

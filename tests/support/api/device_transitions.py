@@ -8,20 +8,20 @@ from tests.support.api.rollouts import LATER, LEAF_UID, OTHER_DIGEST, OTHER_LOCK
 from tests.support.api.transition import Transition
 
 
-def _device(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], told: str) -> Transition:
+def _device(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], error: str) -> Transition:
     obj = a_device()
     return Transition(
         f"device {name}",
         with_status(obj, **old),
         with_status(obj, **good),
         tuple(with_status(obj, **item) for item in bad),
-        told,
+        error,
     )
 
 
-def _spec(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], told: str) -> Transition:
+def _spec(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], error: str) -> Transition:
     return Transition(
-        f"device {name}", a_device(**old), a_device(**good), tuple(a_device(**item) for item in bad), told, "spec"
+        f"device {name}", a_device(**old), a_device(**good), tuple(a_device(**item) for item in bad), error, "spec"
     )
 
 
@@ -65,7 +65,7 @@ DEVICE_STEPS = (
         {"appHosting": _HOSTING},
         {"appHosting": {**_HOSTING, "namespaces": []}},
         {},
-        told="set appHosting.namespaces to [] first",
+        error="set appHosting.namespaces to [] first",
     ),
     _spec(
         "identity is written once",
@@ -73,21 +73,21 @@ DEVICE_STEPS = (
         {"physicalIdentity": "FOC0000A1B2", "port": 443},
         {"physicalIdentity": "FOC9999Z9Z9"},
         {},
-        told="physicalIdentity is written once",
+        error="physicalIdentity is written once",
     ),
     _spec(
         "identity is declared later",
         {},
         {"physicalIdentity": "FOC0000A1B2"},
         {"physicalIdentity": ""},
-        told="at least 1",
+        error="at least 1",
     ),
     _spec(
         "name of the Node",
         {},
         {"nodeName": "switch-1"},
         {"nodeName": "other"},
-        told="nodeName must not change: another Node is another CiscoDevice",
+        error="nodeName must not change: another Node is another CiscoDevice",
     ),
     Transition(
         "device status stays",
@@ -102,7 +102,7 @@ DEVICE_STEPS = (
         {"nodeIdentity": a_node_identity(), **_READY},
         _READY,
         {"nodeIdentity": a_node_identity(nodeUID="other")},
-        told="nodeIdentity must not change or go away once it is set",
+        error="nodeIdentity must not change or go away once it is set",
     ),
     _device(
         "retirement",
@@ -110,14 +110,20 @@ DEVICE_STEPS = (
         {"retired": a_retirement(), **_READY},
         _READY,
         {"retired": a_retirement(leafUID="other")},
-        told="retired must not change or go away once it is set",
+        error="retired must not change or go away once it is set",
     ),
-    _device("lock is released", _locked(), _locked("Releasing"), _READY, told="a lock is cleared only after Releasing"),
-    _device("lock is cleared", _locked("Releasing"), _READY, _locked(), told="a lock goes from Active to Releasing"),
-    _device("lock is new", _READY, _locked(), _locked("Releasing"), told="a new lock is Active"),
+    _device(
+        "lock is released", _locked(), _locked("Releasing"), _READY, error="a lock is cleared only after Releasing"
+    ),
+    _device("lock is cleared", _locked("Releasing"), _READY, _locked(), error="a lock goes from Active to Releasing"),
+    _device("lock is new", _READY, _locked(), _locked("Releasing"), error="a new lock is Active"),
     *(
         _device(
-            f"lock {member}", _locked(), _locked("Releasing"), _locked(**{member: other}), told="a lock must not change"
+            f"lock {member}",
+            _locked(),
+            _locked("Releasing"),
+            _locked(**{member: other}),
+            error="a lock must not change",
         )
         for member, other in _OTHERS.items()
     ),
@@ -126,49 +132,49 @@ DEVICE_STEPS = (
         {**_READY, "retired": a_retirement()},
         {"retired": a_retirement(), "phase": "Error"},
         {**_locked(), "retired": a_retirement()},
-        told="a retired device takes no new lock",
+        error="a retired device takes no new lock",
     ),
     _device(
         "lock while it retires",
         _locked(),
         {**_locked(), "retired": a_retirement()},
         {"retired": a_retirement()},
-        told="a lock is cleared only after Releasing",
+        error="a lock is cleared only after Releasing",
     ),
-    _device("session begins", _session(), _session("Active"), _session("Active", nodeUID="other"), told=_SAME),
-    _device("session holder", _session(), _session("Active"), _session("Active", lease=_FOREIGN), told=_SAME),
-    _device("session ends", _session("Active"), _session("Settled"), _session("Acknowledged"), told=_FORWARD),
-    _device("session recovers", _session("Recovering"), _session("Settled"), _session("Active"), told=_FORWARD),
+    _device("session begins", _session(), _session("Active"), _session("Active", nodeUID="other"), error=_SAME),
+    _device("session holder", _session(), _session("Active"), _session("Active", lease=_FOREIGN), error=_SAME),
+    _device("session ends", _session("Active"), _session("Settled"), _session("Acknowledged"), error=_FORWARD),
+    _device("session recovers", _session("Recovering"), _session("Settled"), _session("Active"), error=_FORWARD),
     _device(
         "session is followed",
         _session("Settled"),
         _session(sessionToken="another-session-token"),
         _session("Active"),
         _session("Settled", message="other"),
-        told="a settled session must not change",
+        error="a settled session must not change",
     ),
-    _device("session stays", _session("Active"), _session("Settled"), _READY, told="a session must not go away"),
-    _device("session may go", _session("Settled"), _READY, _session(), told="a settled session must not change"),
+    _device("session stays", _session("Active"), _session("Settled"), _READY, error="a session must not go away"),
+    _device("session may go", _session("Settled"), _READY, _session(), error="a settled session must not change"),
     _device(
         "drain becomes a change",
         _draining(),
         _draining(purpose="SoftwareMutation", lease=_UPGRADE),
         _draining(purpose="SoftwareMutation"),
         _draining(purpose="SoftwareMutation", lease=_FOREIGN),
-        told=_SAME,
+        error=_SAME,
     ),
     _device(
         "change does not become a drain",
         _session("Active"),
         _session("Settled"),
         _draining(),
-        told=_SAME,
+        error=_SAME,
     ),
     _device(
         "drain recovers",
         _draining(),
         _draining("Recovering"),
         _draining("Settled"),
-        told="a drain session is settled only after Recovering",
+        error="a drain session is settled only after Recovering",
     ),
 )

@@ -115,15 +115,15 @@ def a_full_controller_config() -> dict[str, Any]:
     )
 
 
-def _controller(field: str, good: Any, *bad: Any, told: str, cel: bool = False) -> Case:
+def _controller(field: str, good: Any, *bad: Any, error: str, cel: bool = False) -> Case:
     first, *more = (a_controller(**{field: value}) for value in bad)
-    return Case(f"NetworkController {field} {told}", a_controller(**{field: good}), first, told, cel, tuple(more))
+    return Case(f"NetworkController {field} {error}", a_controller(**{field: good}), first, error, cel, tuple(more))
 
 
-def _config(field: str, good: Any, *bad: Any, told: str, cel: bool = False) -> Case:
+def _config(field: str, good: Any, *bad: Any, error: str, cel: bool = False) -> Case:
     first, *more = (a_controller_config(**{field: value}) for value in bad)
     valid = a_controller_config(**{field: good})
-    return Case(f"NetworkControllerConfig {field} {told}", valid, first, told, cel, tuple(more))
+    return Case(f"NetworkControllerConfig {field} {error}", valid, first, error, cel, tuple(more))
 
 
 _BAD_URLS = (
@@ -138,22 +138,22 @@ _BAD_URLS = (
 )
 
 CONTROLLER_CASES = (
-    _controller("type", "not-built-in", "Demo", "1demo", told=SHOULD_MATCH),
-    _controller("endpoint", "https://[2001:db8::1]:8443/api", *_BAD_URLS, told=SHOULD_MATCH),
-    _controller("intentSecretSources", [ALIAS], [ALIAS, {**ALIAS, "key": "other"}], told="Duplicate"),
+    _controller("type", "not-built-in", "Demo", "1demo", error=SHOULD_MATCH),
+    _controller("endpoint", "https://[2001:db8::1]:8443/api", *_BAD_URLS, error=SHOULD_MATCH),
+    _controller("intentSecretSources", [ALIAS], [ALIAS, {**ALIAS, "key": "other"}], error="Duplicate"),
     _controller(
         "tls",
         {"insecureSkipVerify": True},
         {"insecureSkipVerify": True, "caConfigMapRef": CA},
-        told="either caConfigMapRef or insecureSkipVerify",
+        error="either caConfigMapRef or insecureSkipVerify",
         cel=True,
     ),
-    _controller("deviceAdoption", {"enabled": False}, {"enabled": True}, told="enabled needs defaults", cel=True),
+    _controller("deviceAdoption", {"enabled": False}, {"enabled": True}, error="enabled needs defaults", cel=True),
     _controller(
         "deviceAdoption",
         {"prunePolicy": "Delete", "removal": {"gracePeriod": "10m"}},
         {"prunePolicy": "Retain", "removal": {"policy": "Prune"}},
-        told="either removal.policy or prunePolicy",
+        error="either removal.policy or prunePolicy",
         cel=True,
     ),
     _controller(
@@ -161,7 +161,7 @@ CONTROLLER_CASES = (
         {"removal": {"gracePeriod": "720h"}},
         {"removal": {"gracePeriod": "9m"}},
         {"removal": {"gracePeriod": "721h"}},
-        told="between 10m and 720h",
+        error="between 10m and 720h",
         cel=True,
     ),
     _controller(
@@ -169,7 +169,7 @@ CONTROLLER_CASES = (
         {"requestTimeout": "24h"},
         {"requestTimeout": "0s"},
         {"requestTimeout": "24h1s"},
-        told="between 1ms and 24h",
+        error="between 1ms and 24h",
         cel=True,
     ),
     _config(
@@ -177,19 +177,19 @@ CONTROLLER_CASES = (
         {"configMapRef": CA},
         {},
         {"inline": {}, "configMapRef": CA},
-        told="exactly one of inline and",
+        error="exactly one of inline and",
         cel=True,
     ),
-    _config("modelSource", MODEL, {**MODEL, "resolved": False}, {**MODEL, "resolved": 1}, told="Unsupported value"),
-    _config("managedSections", ["sites"], ["sites", "sites"], told="Duplicate"),
-    _config("secretRefs", [SECRET_REF], [{**SECRET_REF, "section": "fabric"}], told="be in managedSections", cel=True),
+    _config("modelSource", MODEL, {**MODEL, "resolved": False}, {**MODEL, "resolved": 1}, error="Unsupported value"),
+    _config("managedSections", ["sites"], ["sites", "sites"], error="Duplicate"),
+    _config("secretRefs", [SECRET_REF], [{**SECRET_REF, "section": "fabric"}], error="be in managedSections", cel=True),
     _config(
         "secretRefs",
         [SECRET_REF, {**SECRET_REF, "section": "sites"}, {**SECRET_REF, "path": "/a~1b"}],
         [SECRET_REF, {**SECRET_REF, "source": "other"}],
-        told="Duplicate",
+        error="Duplicate",
     ),
-    _config("secretRefs", [], [{**SECRET_REF, "path": "/a~2"}], [{**SECRET_REF, "path": "a"}], told=SHOULD_MATCH),
-    _config("driftDetectInterval", "720h", "29s", "721h", told="between 30s and 720h", cel=True),
-    _config("taskTimeout", "1s", "0s", "721h", told="between 1ms and 720h", cel=True),
+    _config("secretRefs", [], [{**SECRET_REF, "path": "/a~2"}], [{**SECRET_REF, "path": "a"}], error=SHOULD_MATCH),
+    _config("driftDetectInterval", "720h", "29s", "721h", error="between 30s and 720h", cel=True),
+    _config("taskTimeout", "1s", "0s", "721h", error="between 1ms and 720h", cel=True),
 )

@@ -57,16 +57,16 @@ def a_full_proposal() -> dict[str, Any]:
     )
 
 
-def _spec(name: str, good: dict[str, Any], bad: dict[str, Any], told: str) -> Case:
-    return Case(f"Proposal {name}", a_proposal(**good), a_proposal(**bad), told)
+def _spec(name: str, good: dict[str, Any], bad: dict[str, Any], error: str) -> Case:
+    return Case(f"Proposal {name}", a_proposal(**good), a_proposal(**bad), error)
 
 
-def _change(name: str, good: dict[str, Any], bad: dict[str, Any], told: str) -> Case:
-    return _spec(f"change {name}", {"changes": [{**CHANGE, **good}]}, {"changes": [{**CHANGE, **bad}]}, told)
+def _change(name: str, good: dict[str, Any], bad: dict[str, Any], error: str) -> Case:
+    return _spec(f"change {name}", {"changes": [{**CHANGE, **good}]}, {"changes": [{**CHANGE, **bad}]}, error)
 
 
-def _status(name: str, good: dict[str, Any], bad: dict[str, Any], told: str) -> Case:
-    return Case(f"Proposal status {name}", with_status(a_proposal(), **good), with_status(a_proposal(), **bad), told)
+def _status(name: str, good: dict[str, Any], bad: dict[str, Any], error: str) -> Case:
+    return Case(f"Proposal status {name}", with_status(a_proposal(), **good), with_status(a_proposal(), **bad), error)
 
 
 PROPOSAL_CASES = (

@@ -33,20 +33,20 @@ _ONE_DEVICE: dict[str, Any] = {
 }
 
 
-def _plan(name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *, cel: bool = False) -> Case:
-    return Case(f"rollout plan {name}", a_rollout(plan=a_plan(**good)), a_rollout(plan=a_plan(**bad)), told, cel)
+def _plan(name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *, cel: bool = False) -> Case:
+    return Case(f"rollout plan {name}", a_rollout(plan=a_plan(**good)), a_rollout(plan=a_plan(**bad)), error, cel)
 
 
-def _device(name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *, cel: bool = False) -> Case:
-    return Case(f"device {name}", a_device(**good), a_device(**bad), told, cel)
+def _device(name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *, cel: bool = False) -> Case:
+    return Case(f"device {name}", a_device(**good), a_device(**bad), error, cel)
 
 
-def _device_status(name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *, cel: bool = True) -> Case:
-    return Case(f"device status {name}", with_status(a_device(), **good), with_status(a_device(), **bad), told, cel)
+def _device_status(name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *, cel: bool = True) -> Case:
+    return Case(f"device status {name}", with_status(a_device(), **good), with_status(a_device(), **bad), error, cel)
 
 
-def _rollout_status(name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *, cel: bool = False) -> Case:
-    return Case(f"rollout status {name}", with_status(a_rollout(), **good), with_status(a_rollout(), **bad), told, cel)
+def _rollout_status(name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *, cel: bool = False) -> Case:
+    return Case(f"rollout status {name}", with_status(a_rollout(), **good), with_status(a_rollout(), **bad), error, cel)
 
 
 def _expression(**members: Any) -> dict[str, Any]:
@@ -272,10 +272,10 @@ _WAITING = {**_PUBLISHED, "frozenPlan": a_frozen_plan(hash=OTHER_DIGEST)}
 
 
 def _block(
-    name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *, was: dict[str, Any] = _PUBLISHED
+    name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *, was: dict[str, Any] = _PUBLISHED
 ) -> Case:
     return Case(
-        f"rollout {name}", with_status(a_rollout(**good), **was), with_status(a_rollout(**bad), **was), told, cel=True
+        f"rollout {name}", with_status(a_rollout(**good), **was), with_status(a_rollout(**bad), **was), error, cel=True
     )
 
 

@@ -37,13 +37,18 @@ def _rollout(**spec: Any) -> dict[str, Any]:
     return with_status(a_rollout(**spec), **_PUBLISHED)
 
 
-def _spec(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], told: str) -> Transition:
+def _spec(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], error: str) -> Transition:
     return Transition(
-        f"rollout {name}", _rollout(**old), _rollout(**good), tuple(_rollout(**item) for item in bad), told, "spec"
+        f"rollout {name}",
+        _rollout(**old),
+        _rollout(**good),
+        tuple(_rollout(**item) for item in bad),
+        error,
+        "spec",
     )
 
 
-def _recovered(name: str, states: dict[str, str], old: Any, good: Any, *bad: Any, told: str) -> Transition:
+def _recovered(name: str, states: dict[str, str], old: Any, good: Any, *bad: Any, error: str) -> Transition:
     """Blocks of spec.recovery (None: none) in a rollout with these states of recoveries by upgrade."""
     entries = [a_recovery_status(leafUID=upgrade, state=state) for upgrade, state in states.items()]
 
@@ -52,18 +57,18 @@ def _recovered(name: str, states: dict[str, str], old: Any, good: Any, *bad: Any
         return with_status(a_rollout(**spec), **_PUBLISHED, recoveries=entries)
 
     return Transition(
-        f"rollout recovery {name}", tree(old), tree(good), tuple(tree(item) for item in bad), told, "spec"
+        f"rollout recovery {name}", tree(old), tree(good), tuple(tree(item) for item in bad), error, "spec"
     )
 
 
-def _status(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], told: str) -> Transition:
+def _status(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], error: str) -> Transition:
     obj = a_rollout()
     return Transition(
         f"rollout {name}",
         with_status(obj, **old),
         with_status(obj, **good),
         tuple(with_status(obj, **item) for item in bad),
-        told,
+        error,
     )
 
 
@@ -77,7 +82,7 @@ _SPEC_STEPS = (
         {"control": a_control(pause=True)},
         {"plan": a_plan(targetVersion="17.18.04")},
         {"plan": a_plan(pauseAfterCanary=False)},
-        told="plan must not change: another campaign is another rollout",
+        error="plan must not change: another campaign is another rollout",
     ),
     _spec(
         "approval",
@@ -85,7 +90,7 @@ _SPEC_STEPS = (
         {"approval": an_approval(), "control": a_control(pause=True)},
         {},
         {"approval": an_approval(approvedBy=PLANNER)},
-        told=f"approval {_HASH_KEPT}",
+        error=f"approval {_HASH_KEPT}",
     ),
     _spec(
         "activationApproval",
@@ -93,7 +98,7 @@ _SPEC_STEPS = (
         {"plan": _PREPARE, "activationApproval": an_activation(), "control": a_control(pause=True)},
         {"plan": _PREPARE},
         {"plan": _PREPARE, "activationApproval": an_activation(notAfter="2026-11-30T10:00:00Z")},
-        told=f"activationApproval {_HASH_KEPT}",
+        error=f"activationApproval {_HASH_KEPT}",
     ),
     _spec(
         "preparationInvalidation",
@@ -101,7 +106,7 @@ _SPEC_STEPS = (
         {**_CANCELLED, "preparationInvalidation": an_invalidation(), "approval": an_approval()},
         _CANCELLED,
         {**_CANCELLED, "preparationInvalidation": an_invalidation(reason="another")},
-        told=f"preparationInvalidation {_HASH_KEPT}",
+        error=f"preparationInvalidation {_HASH_KEPT}",
     ),
     _spec(
         "control revision",
@@ -109,7 +114,7 @@ _SPEC_STEPS = (
         {"control": a_control(5)},
         {"control": a_control(1, pause=True)},
         {},
-        told="control.revision must not fall, and control must not go away",
+        error="control.revision must not fall, and control must not go away",
     ),
     _spec(
         "control change",
@@ -117,14 +122,14 @@ _SPEC_STEPS = (
         {"control": a_control(3)},
         {"control": a_control(2)},
         {"control": a_control(2, pause=True, reason="later")},
-        told="a change of control needs a larger revision than the live one",
+        error="a change of control needs a larger revision than the live one",
     ),
     _spec(
         "control that asked for nothing",
         {"control": {"revision": 0}},
         {},
         {"control": {"revision": 0, "pause": False}},
-        told="a change of control needs a larger revision than the live one",
+        error="a change of control needs a larger revision than the live one",
     ),
     _spec(
         "cancel",
@@ -132,7 +137,7 @@ _SPEC_STEPS = (
         {"control": a_control(3, cancel=True, pause=True)},
         {"control": a_control(3)},
         {"control": a_control(3, cancel=False)},
-        told="a cancelled campaign stays cancelled",
+        error="a cancelled campaign stays cancelled",
     ),
 )
 
@@ -147,21 +152,26 @@ _RECOVERY_STEPS = (
         None,
         _BLOCK,
         a_recovery(leafUID="leaf-9-uid"),
-        told="recovery.leafUID must be the UID of a leaf",
+        error="recovery.leafUID must be the UID of a leaf",
     ),
     _recovered(
-        "held may be corrected", {LEAF_UID: "Held"}, _BLOCK, _FIXED, a_recovery(leafUID="x"), told="recovery.leafUID"
+        "held may be corrected",
+        {LEAF_UID: "Held"},
+        _BLOCK,
+        _FIXED,
+        a_recovery(leafUID="x"),
+        error="recovery.leafUID",
     ),
-    _recovered("held may go", {LEAF_UID: "Held"}, _BLOCK, None, a_recovery(leafUID="x"), told="recovery.leafUID"),
-    _recovered("accepted", {LEAF_UID: "Accepted"}, _BLOCK, _BLOCK, _FIXED, None, _OTHER_BLOCK, told=_ACCEPTED),
-    _recovered("settled", {LEAF_UID: "Settled"}, _BLOCK, _OTHER_BLOCK, _FIXED, None, told=_ACCEPTED),
+    _recovered("held may go", {LEAF_UID: "Held"}, _BLOCK, None, a_recovery(leafUID="x"), error="recovery.leafUID"),
+    _recovered("accepted", {LEAF_UID: "Accepted"}, _BLOCK, _BLOCK, _FIXED, None, _OTHER_BLOCK, error=_ACCEPTED),
+    _recovered("settled", {LEAF_UID: "Settled"}, _BLOCK, _OTHER_BLOCK, _FIXED, None, error=_ACCEPTED),
     _recovered(
         "settled twice",
         {LEAF_UID: "Settled", OTHER_LEAF: "Settled"},
         _BLOCK,
         _BLOCK,
         _OTHER_BLOCK,
-        told="there is an accepted or settled recovery for this leaf already",
+        error="there is an accepted or settled recovery for this leaf already",
     ),
     _recovered(
         "settled anew",
@@ -169,7 +179,7 @@ _RECOVERY_STEPS = (
         None,
         _OTHER_BLOCK,
         _BLOCK,
-        told="there is an accepted or settled recovery for this leaf already",
+        error="there is an accepted or settled recovery for this leaf already",
     ),
 )
 
@@ -190,7 +200,7 @@ _STATUS_STEPS = (
         {"phase": "Executing"},
         {"frozenPlan": a_frozen_plan(hash=OTHER_DIGEST)},
         {"frozenPlan": a_frozen_plan(targets=[a_planned_target(wave=1)])},
-        told="a published plan must neither change nor go away",
+        error="a published plan must neither change nor go away",
     ),
     _status(
         "intent hash",
@@ -198,32 +208,34 @@ _STATUS_STEPS = (
         {"intentHash": DIGEST, "phase": "Executing"},
         {"phase": "Executing"},
         {"intentHash": OTHER_DIGEST},
-        told="intentHash must not change or go away once it is set",
+        error="intentHash must not change or go away once it is set",
     ),
-    _status("policy epoch", _epoch(2), _epoch(3), _epoch(1), {}, told="the policy epoch must neither fall nor go away"),
+    _status(
+        "policy epoch", _epoch(2), _epoch(3), _epoch(1), {}, error="the policy epoch must neither fall nor go away"
+    ),
     _status(
         "recovery stays",
         _recoveries({"state": "Accepted"}),
         _recoveries({"state": "Settled", "settledAt": LATER}),
         {},
         _recoveries({"leafUID": OTHER_LEAF}),
-        told="an accepted recovery must not go away",
+        error="an accepted recovery must not go away",
     ),
-    _status("held recovery goes", _recoveries({}), {}, _recoveries({"state": "Odd"}), told="Unsupported value"),
+    _status("held recovery goes", _recoveries({}), {}, _recoveries({"state": "Odd"}), error="Unsupported value"),
     _status(
         "recovery goes on",
         _recoveries({"state": "Settled"}),
         _recoveries({"state": "Settled", "settledAt": LATER}),
         _recoveries({"state": "Accepted"}),
         _recoveries({"state": "Held"}),
-        told="a recovery goes from Held to Accepted to Settled",
+        error="a recovery goes from Held to Accepted to Settled",
     ),
     _status(
         "recovery outcome",
         _recoveries({"state": "Accepted"}),
         _recoveries({"state": "Accepted", "reason": ""}),
         _recoveries({"state": "Accepted", "outcome": "OutcomeVerifiedByHand"}),
-        told="the outcome of an accepted recovery must not change",
+        error="the outcome of an accepted recovery must not change",
     ),
     Transition(
         "rollout status stays",

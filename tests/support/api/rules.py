@@ -17,25 +17,30 @@ from tests.support.api.upgrade_rules import LEAF_CASES
 
 
 def _source(
-    name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *more: dict[str, Any], cel: bool = False
+    name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *more: dict[str, Any], cel: bool = False
 ) -> Case:
     return Case(
-        f"GitSource {name}", a_source(**good), a_source(**bad), told, cel, tuple(a_source(**item) for item in more)
+        f"GitSource {name}",
+        a_source(**good),
+        a_source(**bad),
+        error,
+        cel,
+        tuple(a_source(**item) for item in more),
     )
 
 
 def _sync(
-    name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *more: dict[str, Any], cel: bool = False
+    name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *more: dict[str, Any], cel: bool = False
 ) -> Case:
-    return Case(f"Sync {name}", a_sync(**good), a_sync(**bad), told, cel, tuple(a_sync(**item) for item in more))
+    return Case(f"Sync {name}", a_sync(**good), a_sync(**bad), error, cel, tuple(a_sync(**item) for item in more))
 
 
-def _entry(name: str, good: dict[str, Any], bad: dict[str, Any], told: str) -> Case:
+def _entry(name: str, good: dict[str, Any], bad: dict[str, Any], error: str) -> Case:
     return Case(
         f"Inventory entry {name}",
         an_inventory(entries=[an_entry(**good)]),
         an_inventory(entries=[an_entry(**bad)]),
-        told,
+        error,
     )
 
 

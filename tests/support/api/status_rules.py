@@ -6,12 +6,12 @@ from tests.support.api.case import SHOULD_MATCH, Case
 from tests.support.api.documents import COMMIT, DIGEST, MOMENT, OTHER_COMMIT, a_condition, a_source, a_sync, with_status
 
 
-def _source_status(name: str, good: dict[str, Any], bad: dict[str, Any], told: str) -> Case:
-    return Case(f"GitSource status {name}", with_status(a_source(), **good), with_status(a_source(), **bad), told)
+def _source_status(name: str, good: dict[str, Any], bad: dict[str, Any], error: str) -> Case:
+    return Case(f"GitSource status {name}", with_status(a_source(), **good), with_status(a_source(), **bad), error)
 
 
-def _sync_status(name: str, good: dict[str, Any], bad: dict[str, Any], told: str) -> Case:
-    return Case(f"Sync status {name}", with_status(a_sync(), **good), with_status(a_sync(), **bad), told)
+def _sync_status(name: str, good: dict[str, Any], bad: dict[str, Any], error: str) -> Case:
+    return Case(f"Sync status {name}", with_status(a_sync(), **good), with_status(a_sync(), **bad), error)
 
 
 RECREATED = {"object": "ConfigMap/a/b", "uid": "u-1", "consentCommit": COMMIT, "at": MOMENT}

@@ -10,20 +10,20 @@ from tests.support.clusters.kube_proxy.helm import build_helm
 _VALUES = {"sourceRef": {"name": "network"}}
 
 
-def _cni(name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *, cel: bool = False) -> Case:
-    return Case(f"TalosCluster {name}", a_cluster(cni=good), a_cluster(cni=bad), told, cel)
+def _cni(name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *, cel: bool = False) -> Case:
+    return Case(f"TalosCluster {name}", a_cluster(cni=good), a_cluster(cni=bad), error, cel)
 
 
 def _denied(text: str) -> dict[str, Any]:
     return {"deniedVersions": [{"component": "cilium", "versions": text, "reason": "known"}]}
 
 
-def _status(name: str, good: dict[str, Any], bad: dict[str, Any], told: str) -> Case:
+def _status(name: str, good: dict[str, Any], bad: dict[str, Any], error: str) -> Case:
     return Case(
         f"TalosOperation status {name}",
         with_status(an_operation(), **good),
         with_status(an_operation(), **bad),
-        told,
+        error,
     )
 
 

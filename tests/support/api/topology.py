@@ -68,16 +68,16 @@ def a_full_topology_source() -> dict[str, Any]:
     )
 
 
-def _case(name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *more: Any, cel: bool = False) -> Case:
-    return Case(f"TopologySource {name}", good, bad, told, cel, more)
+def _case(name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *more: Any, cel: bool = False) -> Case:
+    return Case(f"TopologySource {name}", good, bad, error, cel, more)
 
 
-def _arm(member: str, good: Any, bad: Any, told: str, *more: Any, cel: bool = False) -> Case:
+def _arm(member: str, good: Any, bad: Any, error: str, *more: Any, cel: bool = False) -> Case:
     return _case(
         f"webhook {member} {good}",
         on_webhook(**{member: good}),
         on_webhook(**{member: bad}),
-        told,
+        error,
         *(on_webhook(**{member: item}) for item in more),
         cel=cel,
     )

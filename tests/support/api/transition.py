@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from tests.support.api.case import born
+from tests.support.api.case import strip_to_creation
 
 PLACES = {
     "CiscoDevice": "/apis/cisco.vk/v1alpha1/namespaces/{}/ciscodevices",
@@ -25,7 +25,7 @@ class Transition:
     old: dict[str, Any]
     good: dict[str, Any]
     bad: tuple[dict[str, Any], ...]
-    told: str
+    error: str
     part: str = "status"
 
 
@@ -41,7 +41,7 @@ class Stage:
 
     def __enter__(self) -> "Stage":
         """In the order of life: object, status, blocks that answer to the status, what became of these blocks."""
-        self._made("POST", self._path, born(self._old))
+        self._made("POST", self._path, strip_to_creation(self._old))
         status = self._old.get("status", {})
         if status:
             first = {key: value for key, value in status.items() if key != "recoveries"}

@@ -23,26 +23,29 @@ STAGED = "rollout-staged-activation-v1"
 GATED = "rollout-network-evidence-v1"
 
 
-def _image(name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *, cel: bool = True) -> Case:
-    return Case(f"leaf image {name}", an_upgrade(imageSource=good), an_upgrade(imageSource=bad), told, cel)
+def _image(name: str, good: dict[str, Any], bad: dict[str, Any], error: str, *, cel: bool = True) -> Case:
+    return Case(f"leaf image {name}", an_upgrade(imageSource=good), an_upgrade(imageSource=bad), error, cel)
 
 
 def _status(
     name: str,
     good: dict[str, Any],
     bad: dict[str, Any],
-    told: str,
+    error: str,
     *,
     cel: bool = True,
     spec: dict[str, Any] | None = None,
 ) -> Case:
     obj = an_upgrade(**(spec or {}))
-    return Case(f"leaf status {name}", with_status(obj, **good), with_status(obj, **bad), told, cel)
+    return Case(f"leaf status {name}", with_status(obj, **good), with_status(obj, **bad), error, cel)
 
 
-def _admission(name: str, good: dict[str, Any], bad: dict[str, Any], told: str) -> Case:
+def _admission(name: str, good: dict[str, Any], bad: dict[str, Any], error: str) -> Case:
     return _status(
-        f"admission {name}", {"managerAdmission": an_admission(**good)}, {"managerAdmission": an_admission(**bad)}, told
+        f"admission {name}",
+        {"managerAdmission": an_admission(**good)},
+        {"managerAdmission": an_admission(**bad)},
+        error,
     )
 
 

@@ -23,22 +23,24 @@ _LATEST = "2026-11-30T10:00:00Z"
 _RENEWED = {**EVIDENCE, "networkEvidenceSampleSequence": 5, "networkEvidenceNotAfter": _LATEST}
 
 
-def _build_upgrade(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], told: str) -> Transition:
+def _build_upgrade(
+    name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], error: str
+) -> Transition:
     obj = an_upgrade()
     return Transition(
         f"leaf {name}",
         with_status(obj, **old),
         with_status(obj, **good),
         tuple(with_status(obj, **item) for item in bad),
-        told,
+        error,
     )
 
 
-def _admitted(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], told: str) -> Transition:
+def _admitted(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], error: str) -> Transition:
     def of(members: dict[str, Any]) -> dict[str, Any]:
         return {"managerAdmission": an_admission(**members)}
 
-    return _build_upgrade(f"admission {name}", of(old), of(good), *(of(item) for item in bad), told=told)
+    return _build_upgrade(f"admission {name}", of(old), of(good), *(of(item) for item in bad), error=error)
 
 
 _TRANSITION = {"state": "Revoked", "revocationReason": "PolicyEpochTransition"}
@@ -58,17 +60,17 @@ _OTHER = {
 }
 
 _ADMISSION_STEPS = (
-    _admitted("of Pending", {"state": "Pending"}, {"state": "Granted"}, {"state": "Settled"}, told=_STATES),
-    _admitted("is revoked", {"state": "Pending"}, {"state": "Revoked"}, {"state": "Settled"}, told=_STATES),
-    _admitted("of Granted", {"state": "Granted"}, {"state": "Revoked"}, {"state": "Pending"}, told=_STATES),
-    _admitted("is settled", {"state": "Granted"}, {"state": "Settled"}, {"state": "Pending"}, told=_STATES),
+    _admitted("of Pending", {"state": "Pending"}, {"state": "Granted"}, {"state": "Settled"}, error=_STATES),
+    _admitted("is revoked", {"state": "Pending"}, {"state": "Revoked"}, {"state": "Settled"}, error=_STATES),
+    _admitted("of Granted", {"state": "Granted"}, {"state": "Revoked"}, {"state": "Pending"}, error=_STATES),
+    _admitted("is settled", {"state": "Granted"}, {"state": "Settled"}, {"state": "Pending"}, error=_STATES),
     _admitted(
         "of Revoked",
         {"state": "Revoked"},
         {"state": "Settled"},
         {"state": "Granted"},
         _REARMED,
-        told=_STATES,
+        error=_STATES,
     ),
     _admitted(
         "is re-armed",
@@ -76,7 +78,7 @@ _ADMISSION_STEPS = (
         _REARMED,
         {"state": "Granted", "policyEpoch": 2},
         {**_REARMED, "policyEpoch": 1},
-        told=_STATES,
+        error=_STATES,
     ),
     _admitted(
         "of Settled",
@@ -85,7 +87,7 @@ _ADMISSION_STEPS = (
         {"state": "Pending", "policyEpoch": 2},
         {"state": "Granted"},
         {"state": "Revoked"},
-        told=_STATES,
+        error=_STATES,
     ),
     *(
         _admitted(
@@ -94,7 +96,7 @@ _ADMISSION_STEPS = (
             {"state": "Granted"},
             {"state": "Pending", member: other},
             {"state": "Pending", member: None},
-            told=f"{member} must not change or go away once it is set",
+            error=f"{member} must not change or go away once it is set",
         )
         for member, other in _OTHER.items()
     ),
@@ -105,18 +107,18 @@ _ADMISSION_STEPS = (
             _REARMED,
             {**_TRANSITION, member: other},
             {**_TRANSITION, member: other, "policyEpoch": 2},
-            told=f"{member} changes only when a leaf is re-armed",
+            error=f"{member} changes only when a leaf is re-armed",
         )
         for member, other in (("policyResourceVersion", "18"), ("topologyLockID", OTHER_LOCK))
     ),
-    _admitted("epoch", {"policyEpoch": 3}, {"policyEpoch": 3}, {"policyEpoch": 2}, told="policyEpoch must never fall"),
+    _admitted("epoch", {"policyEpoch": 3}, {"policyEpoch": 3}, {"policyEpoch": 2}, error="policyEpoch must never fall"),
     _admitted(
         "revision",
         {"controlRevision": 3},
         {"controlRevision": 4},
         {"controlRevision": 2},
         {"state": "Settled", "controlRevision": None},
-        told="controlRevision must never fall",
+        error="controlRevision must never fall",
     ),
     _admitted(
         "evidence is renewed",
@@ -126,14 +128,14 @@ _ADMISSION_STEPS = (
         {**_RENEWED, "networkEvidenceNotAfter": LATER},
         {"state": "Settled", **_RENEWED},
         {},
-        told="network evidence is replaced only while Granted",
+        error="network evidence is replaced only while Granted",
     ),
     _admitted(
         "evidence is cleared",
         {**_TRANSITION, **EVIDENCE},
         _REARMED,
         _TRANSITION,
-        told="network evidence is replaced only while Granted",
+        error="network evidence is replaced only while Granted",
     ),
 )
 
@@ -143,21 +145,21 @@ _CONTROL_STEPS = (
         {"managerControl": a_manager_control(2, pause=True)},
         {"managerControl": a_manager_control(3)},
         {"managerControl": a_manager_control(1)},
-        told="revision must never fall",
+        error="revision must never fall",
     ),
     _build_upgrade(
         "control change",
         {"managerControl": a_manager_control(2, pause=True)},
         {"managerControl": a_manager_control(2, pause=True), "phase": "Pending"},
         {"managerControl": a_manager_control(2)},
-        told="a change of the control needs a larger revision",
+        error="a change of the control needs a larger revision",
     ),
     _build_upgrade(
         "cancel",
         {"managerControl": a_manager_control(2, cancel=True)},
         {"managerControl": a_manager_control(3, cancel=True)},
         {"managerControl": a_manager_control(3)},
-        told="a cancelled leaf stays cancelled",
+        error="a cancelled leaf stays cancelled",
     ),
 )
 
@@ -182,7 +184,7 @@ _CLAIM_STEPS = (
         {"managedMutationClaims": [a_claim(policyEpoch=2)]},
         {"managedMutationClaims": [a_claim(reservationID="other")]},
         {"managedMutationClaims": [a_claim(controlRevision=1)]},
-        told="a claim must not change",
+        error="a claim must not change",
     ),
     _build_upgrade(
         "claim stays",
@@ -190,7 +192,7 @@ _CLAIM_STEPS = (
         {**_CLAIMED, "phase": "Transferring"},
         {},
         {"managedMutationClaims": [a_claim("StandbyInstall")]},
-        told="a claim must not go away",
+        error="a claim must not go away",
     ),
     *(
         _build_upgrade(
@@ -199,7 +201,7 @@ _CLAIM_STEPS = (
             {marker: True, "phase": "Failed"},
             {marker: False},
             {"phase": "Failed"},
-            told=f"{marker} must not be taken back",
+            error=f"{marker} must not be taken back",
         )
         for marker in _MARKERS
     ),
@@ -208,21 +210,21 @@ _CLAIM_STEPS = (
         {"installCommit": _REQUESTED},
         {"installCommit": _COMMITTED},
         {"installCommit": {**_REQUESTED, "requestedAt": LATER}},
-        told="requestedAt must not change or go away once it is set",
+        error="requestedAt must not change or go away once it is set",
     ),
     _build_upgrade(
         "commit is seen",
         {"installCommit": _COMMITTED},
         {"installCommit": _COMMITTED, "phase": "Succeeded"},
         {"installCommit": _REQUESTED},
-        told="a commit stays committed",
+        error="a commit stays committed",
     ),
     _build_upgrade(
         "commit was requested",
         {"installCommit": _REQUESTED},
         {"installCommit": _REQUESTED, "phase": "Verifying"},
         {"installCommit": {"state": "Committed", "observedAt": LATER}},
-        told="what was requested must not be taken back",
+        error="what was requested must not be taken back",
     ),
 )
 
@@ -247,7 +249,7 @@ _RECORD_STEPS = (
         {"preparedReceipt": a_receipt(), "phase": "Prepared"},
         {},
         {"preparedReceipt": a_receipt(sourceSize=1)},
-        told=f"preparedReceipt {_ONCE}",
+        error=f"preparedReceipt {_ONCE}",
     ),
     _build_upgrade(
         "invalidation request",
@@ -255,21 +257,21 @@ _RECORD_STEPS = (
         _INVALIDATED,
         _without(_OVER, "managerInvalidation"),
         _without(_OVER, managerInvalidation=a_manager_invalidation(reason="another")),
-        told=f"managerInvalidation {_ONCE}",
+        error=f"managerInvalidation {_ONCE}",
     ),
     _build_upgrade(
         "invalidation evidence",
         _INVALIDATED,
         {**_INVALIDATED, "message": "done"},
         {**_INVALIDATED, "preparedInvalidation": a_prepared_invalidation(targetState="Absent")},
-        told=f"preparedInvalidation {_ONCE}",
+        error=f"preparedInvalidation {_ONCE}",
     ),
     _build_upgrade(
         "invalidated for good",
         _INVALIDATED,
         {**_INVALIDATED, "message": "done"},
         {**_INVALIDATED, "phase": "Prepared"},
-        told="an invalidated preparation stays invalidated",
+        error="an invalidated preparation stays invalidated",
     ),
     _build_upgrade(
         "attestation",
@@ -277,7 +279,7 @@ _RECORD_STEPS = (
         {"managerRecovery": a_manager_recovery(), "phase": "Failed"},
         {},
         {"managerRecovery": a_manager_recovery(outcome="DeviceRetired")},
-        told=f"managerRecovery {_ONCE}",
+        error=f"managerRecovery {_ONCE}",
     ),
     *(
         _build_upgrade(
@@ -285,7 +287,7 @@ _RECORD_STEPS = (
             {**under, member: value},
             {**under, member: value, "phase": "Pending"},
             {**under, "phase": "Pending"},
-            told=f"{member} must not go away",
+            error=f"{member} must not go away",
         )
         for member, value, under in (
             ("managerAdmission", an_admission(), {}),
@@ -299,14 +301,14 @@ _RECORD_STEPS = (
         "a drain that was undone makes way for the next",
         {"managerAdmission": an_admission(state="Pending"), "managerDrain": a_drain("Settled")},
         {"managerAdmission": an_admission(state="Pending")},
-        told="managerDrain must not go away",
+        error="managerDrain must not go away",
     ),
     _build_upgrade(
         "a settled drain stays after the grant",
         {"managerAdmission": an_admission(state="Granted"), "managerDrain": a_drain("Settled")},
         {"managerAdmission": an_admission(state="Granted"), "managerDrain": a_drain("Settled"), "phase": "Pending"},
         {"managerAdmission": an_admission(state="Granted")},
-        told="managerDrain must not go away",
+        error="managerDrain must not go away",
     ),
     Transition(
         "leaf status stays",
@@ -326,11 +328,11 @@ _RECORD_STEPS = (
 )
 
 
-def _drained(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], told: str) -> Transition:
+def _drained(name: str, old: dict[str, Any], good: dict[str, Any], *bad: dict[str, Any], error: str) -> Transition:
     def of(members: dict[str, Any]) -> dict[str, Any]:
         return {"managerDrain": a_drain(**members)}
 
-    return _build_upgrade(f"drain {name}", of(old), of(good), *(of(item) for item in bad), told=told)
+    return _build_upgrade(f"drain {name}", of(old), of(good), *(of(item) for item in bad), error=error)
 
 
 def _pods(phase: str = "Selected", **members: Any) -> dict[str, Any]:
@@ -346,21 +348,21 @@ _DRAIN_STEPS = (
         {"state": "Guarded"},
         {"state": "Evicting"},
         {"state": "Promoted"},
-        told="a drain must neither go back",
+        error="a drain must neither go back",
     ),
     _drained(
         "recovers",
         {"state": "Evicting"},
         {"state": "Recovering"},
         {"state": "Guarded"},
-        told="a drain must neither go back",
+        error="a drain must neither go back",
     ),
     _drained(
         "is over",
         {"state": "Settled"},
         {"state": "Settled"},
         {"state": "Recovering"},
-        told="a drain must neither go back",
+        error="a drain must neither go back",
     ),
     _drained(
         "identity",
@@ -368,21 +370,21 @@ _DRAIN_STEPS = (
         {"updatedAt": LATER},
         {"nodeUID": "other"},
         {"drainDeadline": _LATEST},
-        told="what a drain is about must not change",
+        error="what a drain is about must not change",
     ),
     _drained(
         "revision",
         {"controlRevision": 2},
         {"controlRevision": 3},
         {"controlRevision": 1},
-        told="controlRevision must never fall",
+        error="controlRevision must never fall",
     ),
     _drained(
         "extension",
         {"state": "Recovering"},
         _EXTENDED,
         {**_EXTENDED, "controlRevision": 0},
-        told="recoveryDeadline is extended only while Recovering",
+        error="recoveryDeadline is extended only while Recovering",
     ),
     _drained(
         "Pods",
@@ -390,7 +392,7 @@ _DRAIN_STEPS = (
         _pods("Protected"),
         {"pods": []},
         {"pods": [a_drain_pod(uid="other")]},
-        told="the Pods of a drain are those that it was published with",
+        error="the Pods of a drain are those that it was published with",
     ),
     _drained(
         "Pod phase",
@@ -398,7 +400,7 @@ _DRAIN_STEPS = (
         _pods("EvictionRequested"),
         _pods("Selected"),
         _pods("DeviceClean"),
-        told="the phase of a Pod must neither go back nor skip",
+        error="the phase of a Pod must neither go back nor skip",
     ),
     _drained(
         "Pod selection",
@@ -406,7 +408,7 @@ _DRAIN_STEPS = (
         _pods(protectedAt=MOMENT),
         _pods(eligibilityHash=OTHER_DIGEST),
         _pods(placementHash=OTHER_DIGEST),
-        told="what a Pod was selected by must not change",
+        error="what a Pod was selected by must not change",
     ),
     *(
         _drained(
@@ -415,7 +417,7 @@ _DRAIN_STEPS = (
             _pods(**{member: MOMENT}),
             _pods(**{member: LATER}),
             _pods(),
-            told=f"{member} {_ONCE}",
+            error=f"{member} {_ONCE}",
         )
         for member in ("protectedAt", "evictionRequestedAt", "deletionObservedAt", "releasedAt")
     ),
@@ -424,14 +426,14 @@ _DRAIN_STEPS = (
         _pods(deletionObservedInventoryRevision=3),
         _pods(deletionObservedInventoryRevision=3),
         _pods(deletionObservedInventoryRevision=4),
-        told=f"deletionObservedInventoryRevision {_ONCE}",
+        error=f"deletionObservedInventoryRevision {_ONCE}",
     ),
     _drained(
         "Pod is clean",
         _pods(deviceCleanAt=MOMENT, deviceCleanInventoryRevision=2),
         _pods(deviceCleanAt=MOMENT, deviceCleanInventoryRevision=2),
         _pods(deviceCleanAt=LATER, deviceCleanInventoryRevision=2),
-        told=f"deviceCleanAt {_ONCE}",
+        error=f"deviceCleanAt {_ONCE}",
     ),
 )
 
@@ -447,21 +449,21 @@ _INVENTORY_STEPS = (
         _seen(inventoryRevision=3, inventoryComplete=False),
         _seen(inventoryRevision=2, inventoryComplete=False),
         _seen(inventoryRevision=1),
-        told="a change of the inventory needs a larger inventoryRevision",
+        error="a change of the inventory needs a larger inventoryRevision",
     ),
     _build_upgrade(
         "inventory revision of the control",
         _seen(observedControlRevision=2),
         _seen(observedControlRevision=3, inventoryRevision=2),
         _seen(observedControlRevision=1, inventoryRevision=2),
-        told="observedControlRevision must never fall",
+        error="observedControlRevision must never fall",
     ),
     _build_upgrade(
         "inventory session",
         _seen(),
         _seen(inventoryRevision=2),
         _seen(inventoryRevision=2, observedPolicyEpoch=2),
-        told="the session of the inventory must not change",
+        error="the session of the inventory must not change",
     ),
 )
 

@@ -23,7 +23,7 @@ from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.apiserver.request import Request
 from tests.doubles.apiserver.streams import Streams
 from tests.support.simulation.faults import WRITES, Crash, FaultPlan, Kind, Side
-from tests.support.simulation.git import Book, SimulatedGit
+from tests.support.simulation.git import SignedCommits, SimulatedGit
 from tests.support.simulation.invariants import SILENT, SyncInvariants
 from tests.support.simulation.loop import LoopClock
 
@@ -72,7 +72,7 @@ class _Events(Streams):
 class SyncSimulation:
     """The state that outlives a process."""
 
-    book: Book
+    signed_commits: SignedCommits
     api: ApiServer
     directory: Path
     plan: FaultPlan
@@ -89,7 +89,7 @@ class SyncSimulation:
 
     def push(self, name: str) -> None:
         """Move the branch, and notify the controller as a webhook does."""
-        self.tip = self.book.commits[name]
+        self.tip = self.signed_commits.commits[name]
         for image in (self.image, self.standby):
             if image is not None:
                 image.poke()
@@ -198,7 +198,9 @@ class Image:
         self._tasks: list[asyncio.Task[Any]] = []
         self.client = self._make_client()
         git = SimulatedGit(
-            harness.book, tip=lambda: harness.tip, point=lambda name, side: harness.pass_by(name, Side(side), self)
+            harness.signed_commits,
+            tip=lambda: harness.tip,
+            point=lambda name, side: harness.pass_by(name, Side(side), self),
         )
         self.events = EventRecorder(self.client, instance=f"process-{harness.deaths}")
         self.leader = (
@@ -302,13 +304,13 @@ def _plain(value: Any) -> Any:
 
 
 def new_simulation(
-    book: Book, snapshot: Snapshot, *, directory: Path, plan: FaultPlan, seed: int, **more: Any
+    signed_commits: SignedCommits, snapshot: Snapshot, *, directory: Path, plan: FaultPlan, seed: int, **more: Any
 ) -> SyncSimulation:
     """A simulation that goes on from a snapshot of its store; `seed` differs from those before it, so that no uid comes twice."""
     clock = LoopClock()
     api = ApiServer(seed=seed, now=clock.wall)
     api.restore(snapshot)
     tip = more.pop("tip")
-    rules = SyncInvariants(api.store, book, **more)
+    rules = SyncInvariants(api.store, signed_commits, **more)
     rules.begin()
-    return SyncSimulation(book, api, directory, plan, rules, tip, clock)
+    return SyncSimulation(signed_commits, api, directory, plan, rules, tip, clock)

@@ -13,7 +13,7 @@ from typing import Any
 from tests.doubles.apiserver.api import Snapshot
 from tests.support.simulation.environment import LONG_QUIET_S, Broken, SyncSimulation, new_simulation
 from tests.support.simulation.faults import Fault, FaultPlan, IoPoint, Kind, faults_at
-from tests.support.simulation.git import Book
+from tests.support.simulation.git import SignedCommits
 from tests.support.simulation.loop import run_virtually
 from tests.support.simulation.scenarios import Scenario, empty_cluster
 
@@ -30,7 +30,7 @@ class Reference:
 class Explorer:
     """The runs of one scenario. `runs` counts them by fault kind."""
 
-    book: Book
+    signed_commits: SignedCommits
     scenario: Scenario
     directory: Path
     runs: Counter[str] = field(default_factory=Counter)
@@ -41,7 +41,7 @@ class Explorer:
     def base(self) -> Snapshot:
         """The store at the beginning of the scenario."""
         if self._base is None:
-            snapshot = empty_cluster(self.book, self.scenario.syncs)
+            snapshot = empty_cluster(self.signed_commits, self.scenario.syncs)
             self._base = run_virtually(self._grown(snapshot)) if self.scenario.begin else snapshot
         return self._base
 
@@ -55,10 +55,10 @@ class Explorer:
             return harness.api.snapshot()
 
     def _world(self, snapshot: Snapshot, plan: FaultPlan, directory: Path, *, seed: int) -> SyncSimulation:
-        accepts = frozenset(self.book.commits[name] for name in self.scenario.accepts)
-        tip = self.book.commits[self.scenario.begin or "root"]
+        accepts = frozenset(self.signed_commits.commits[name] for name in self.scenario.accepts)
+        tip = self.signed_commits.commits[self.scenario.begin or "root"]
         return new_simulation(
-            self.book, snapshot, directory=directory, plan=plan, seed=seed, tip=tip, acceptable=accepts
+            self.signed_commits, snapshot, directory=directory, plan=plan, seed=seed, tip=tip, acceptable=accepts
         )
 
     @property

@@ -18,7 +18,7 @@ FOLDERS = ("site", "extra")
 
 
 @dataclass
-class Book:
+class SignedCommits:
     """Commits by name, with the manifests and reachable objects of each."""
 
     repo: RepoBuilder
@@ -45,8 +45,10 @@ class Book:
 class SimulatedGit:
     """The Git transport of one process. `point` is called before and after each call and may raise."""
 
-    def __init__(self, book: Book, *, tip: Callable[[], str], point: Callable[[str, str], None]) -> None:
-        self._book = book
+    def __init__(
+        self, signed_commits: SignedCommits, *, tip: Callable[[], str], point: Callable[[str, str], None]
+    ) -> None:
+        self._signed_commits = signed_commits
         self._tip = tip
         self._point = point
 
@@ -62,9 +64,9 @@ class SimulatedGit:
         tip = self._tip()
         with lock_repository(request.repository):
             prepare_repository(request.repository)
-            for object_id in self._book.objects[tip]:
-                _copy(self._book.repo.git_dir, request.repository, object_id)
-                if object_id == self._book.objects[tip][0]:
+            for object_id in self._signed_commits.objects[tip]:
+                _copy(self._signed_commits.repo.git_dir, request.repository, object_id)
+                if object_id == self._signed_commits.objects[tip][0]:
                     self._point("git fetch of one object", "after")
         self._point("git fetch", "after")
         return FetchResult(tip, None, changed=True, shallow=False, received_bytes=1, complete=True)

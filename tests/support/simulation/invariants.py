@@ -12,7 +12,7 @@ from gitops_ctl.api.names import ANNOTATION_OWNER_ID, GROUP, LABEL_OWNER
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.sync.model import OwnerId
 from tests.doubles.apiserver.store import Change, Store, Tree
-from tests.support.simulation.git import Book
+from tests.support.simulation.git import SignedCommits
 
 SOURCES, SYNCS, INVENTORIES = (GROUP, "gitsources"), (GROUP, "syncs"), (GROUP, "inventories")
 OURS = (SOURCES, SYNCS, INVENTORIES)
@@ -57,7 +57,7 @@ class SyncInvariants:
     """
 
     store: Store
-    book: Book
+    signed_commits: SignedCommits
     acceptable: frozenset[str]
     writer: str = "story"
     replaced: bool = False
@@ -112,7 +112,9 @@ class SyncInvariants:
         if revision and revision not in self.accepted:
             self.accepted.append(revision)
             if revision not in self.acceptable:
-                self._break(f"accepted {self.book.names.get(revision, revision)}, which nobody was entitled to")
+                self._break(
+                    f"accepted {self.signed_commits.names.get(revision, revision)}, which nobody was entitled to"
+                )
 
     def _sync(self, old: Tree, new: Tree) -> None:
         """No lie: a revision counts as applied only when every object of it is there as declared."""
@@ -120,11 +122,15 @@ class SyncInvariants:
         if not now or was == now or self.replaced:
             return
         if now not in self.accepted:
-            self._break(f"{_name(new)} says that it applied {self.book.names.get(now, now)}, which no status accepts")
-        for item, obj in self.book.declared[now][new["spec"]["path"]].items():
+            self._break(
+                f"{_name(new)} says that it applied {self.signed_commits.names.get(now, now)}, which no status accepts"
+            )
+        for item, obj in self.signed_commits.declared[now][new["spec"]["path"]].items():
             live = self._live(item)
             if live is None or not contains(live, obj):
-                self._break(f"{_name(new)} says that {self.book.names[now]} is applied, and {item} is not as declared")
+                self._break(
+                    f"{_name(new)} says that {self.signed_commits.names[now]} is applied, and {item} is not as declared"
+                )
 
     def _object(self, change: Change) -> None:
         item = identity_of(change.collection, change.last)
@@ -143,7 +149,9 @@ class SyncInvariants:
         """Check guarantee 1: every write comes from a revision that was already recorded as accepted."""
         if not mark_of(obj):
             return  # released
-        declared = (result.get(item) for commit in self.accepted for result in self.book.declared[commit].values())
+        declared = (
+            result.get(item) for commit in self.accepted for result in self.signed_commits.declared[commit].values()
+        )
         if not any(asked is not None and contains(obj, asked) for asked in declared):
             self._break(f"{item} was written as no accepted revision declares it")
 
@@ -157,7 +165,7 @@ class SyncInvariants:
         for key, sync in self.store.all(SYNCS):
             dying = "deletionTimestamp" in sync["metadata"]
             commit = self.accepted[-1] if self.accepted else ""
-            if commit and not dying and item in self.book.declared[commit].get(sync["spec"]["path"], {}):
+            if commit and not dying and item in self.signed_commits.declared[commit].get(sync["spec"]["path"], {}):
                 self._break(f"{item} was removed, and {key[1]} asks for it")
 
     def _superset(self) -> None:

@@ -13,7 +13,7 @@ from tests.doubles.apiserver.request import Request
 from tests.support.cluster.controllers import ADMIN, AUTHOR, PLATFORM, make_keys, policy_text
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.simulation.environment import NAMESPACE, SOURCE, SyncSimulation
-from tests.support.simulation.git import Book
+from tests.support.simulation.git import SignedCommits
 from tests.support.simulation.loop import BEGIN
 from tests.support.sync.harness import RIGHTS, definitions
 
@@ -63,18 +63,20 @@ spec: {speed: 100}
 """
 
 
-def make_book(directory: Path) -> Book:
+def make_signed_commits(directory: Path) -> SignedCommits:
     """The repository: one root, and branches from it that the scenarios walk."""
     keys = make_keys(directory / "keys")
     repo = RepoBuilder(directory / "repo")
-    book = Book(repo)
+    signed_commits = SignedCommits(repo)
 
     def commit(name: str, files: Mapping[str, str] | None = None, *, by: str = PLATFORM, **more: Any) -> None:
         signer = keys[by] if more.pop("signed", True) else None
-        book.add(name, repo.commit(files, author=f"{by} <{by}@example.net>", signer=signer, message=name, **more))
+        signed_commits.add(
+            name, repo.commit(files, author=f"{by} <{by}@example.net>", signer=signer, message=name, **more)
+        )
 
     def at(name: str, branch: str) -> None:
-        repo.branch(branch, at=book.commits[name])
+        repo.branch(branch, at=signed_commits.commits[name])
 
     files = {"site/a.yaml": config_map("a"), "site/b.yaml": config_map("b"), "extra/c.yaml": config_map("c")}
     policy = policy_text(keys)
@@ -98,10 +100,10 @@ def make_book(directory: Path) -> Book:
     commit("authored", {"site/config/x.yaml": config_map("x")}, by=AUTHOR)
     entry = {"fingerprint": keys[AUTHOR].fingerprint, "from": "2026-01-01T00:00:00Z"}
     commit("revoked", {POLICY_PATH: policy_text(keys, revoked=[entry])}, by=ADMIN)
-    return book
+    return signed_commits
 
 
-def empty_cluster(book: Book, syncs: Mapping[str, Mapping[str, Any]]) -> Snapshot:
+def empty_cluster(signed_commits: SignedCommits, syncs: Mapping[str, Mapping[str, Any]]) -> Snapshot:
     """A store with our definitions, a tenant, its GitSource and its Syncs, before anything has run."""
     api = ApiServer(seed=3, now=lambda: BEGIN)
 
@@ -120,10 +122,10 @@ def empty_cluster(book: Book, syncs: Mapping[str, Mapping[str, Any]]) -> Snapsho
     binding = {**RIGHTS, "metadata": {"name": "applier"}, "subjects": [subject]}
     create("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", binding)
     create(f"{CORE}/configmaps", {**_object("v1", "ConfigMap", "bystander"), "data": {"value": "own"}})
-    root = book.commits["root"]
-    digest = digest_bytes(book.repo.git("show", f"{root}:{POLICY_PATH}").encode() + b"\n")
+    root = signed_commits.commits["root"]
+    digest = digest_bytes(signed_commits.repo.git("show", f"{root}:{POLICY_PATH}").encode() + b"\n")
     spec = {
-        "url": book.repo.url,
+        "url": signed_commits.repo.url,
         "ref": {"branch": "main"},
         "interval": "10m",
         "trust": {"root": {"commit": root, "policyDigest": digest}},
@@ -195,7 +197,7 @@ def _condition(harness: SyncSimulation, plural: str, name: str) -> tuple[str, st
 
 def applied(harness: SyncSimulation, commit: str, name: str = "site") -> bool:
     obj = harness.api.store.get(("gitops-ctl.dev", "syncs"), (NAMESPACE, name)) or {}
-    return bool(obj.get("status", {}).get("lastAppliedRevision") == harness.book.commits[commit])
+    return bool(obj.get("status", {}).get("lastAppliedRevision") == harness.signed_commits.commits[commit])
 
 
 def holds(

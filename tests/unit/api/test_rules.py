@@ -49,7 +49,7 @@ def test_model_accepts_valid_and_rejects_invalid_case(case: Case):
 
 # JSON Schema cannot express CEL rules or unique list keys.
 @pytest.mark.parametrize(
-    "case", [case for case in CASES if not case.cel and "Duplicate" not in case.told], ids=lambda case: case.name
+    "case", [case for case in CASES if not case.cel and "Duplicate" not in case.error], ids=lambda case: case.name
 )
 def test_schema_accepts_valid_and_rejects_invalid_case(case: Case):
     schema = SCHEMAS[case.good["kind"]]
@@ -90,7 +90,7 @@ def test_every_keyword_of_the_schema_holds_in_the_model_too(kind):
 def test_every_cel_rule_has_a_case_that_breaks_it():
     output = [item["message"] for model in MODELS.values() for item in _rules(build_structural_schema(model))]
     assert output
-    assert [message for message in output if not any(case.cel and case.told in message for case in CASES)] == []
+    assert [message for message in output if not any(case.cel and case.error in message for case in CASES)] == []
 
 
 def _rules(node):

@@ -31,7 +31,7 @@ def write_kubeconfig(file, name):
 
 
 @pytest.fixture
-def recorded(tmp_path, monkeypatch):
+def recorded_kubeconfig(tmp_path, monkeypatch):
     monkeypatch.setenv("HOME", str(tmp_path))
     monkeypatch.delenv("KUBECONFIG", raising=False)
     write_kubeconfig(tmp_path / ".kube/config", "home")
@@ -54,19 +54,21 @@ def recorded(tmp_path, monkeypatch):
         ([], {"KUBECONFIG": "../../other"}, "other", ""),
     ],
 )
-def test_the_record_applies_unless_the_user_names_a_cluster(recorded, arguments, environment, cluster, namespace):
+def test_the_record_applies_unless_the_user_names_a_cluster(
+    recorded_kubeconfig, arguments, environment, cluster, namespace
+):
     seen = []
     CliRunner().invoke(show, arguments, obj=seen, env=environment, catch_exceptions=False)
     assert seen == [f"https://{cluster}.example.net", namespace]
 
 
-def test_outside_of_the_checkout_nothing_changes(recorded, tmp_path, monkeypatch):
+def test_outside_of_the_checkout_nothing_changes(recorded_kubeconfig, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     seen = []
     CliRunner().invoke(show, obj=seen, catch_exceptions=False)
     assert seen == ["https://home.example.net", ""]
 
 
-def test_no_other_cluster_replaces_one_that_is_gone(recorded):
-    recorded.unlink()
+def test_no_other_cluster_replaces_one_that_is_gone(recorded_kubeconfig):
+    recorded_kubeconfig.unlink()
     assert CliRunner().invoke(show, obj=[]).exception.code is ErrorCode.CLUSTER_UNREACHABLE

@@ -11,7 +11,7 @@ import pytest
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.schemas.crd import build_crd, get_custom_kind
 from tests.doubles.apiserver import Answer, ApiServer, Request
-from tests.support.api.case import Case, answers, born
+from tests.support.api.case import Case, has_status_responses, strip_to_creation
 from tests.support.api.rules import CASES
 from tests.support.api.violations import LARGE, Violation, full_objects, violations
 
@@ -47,21 +47,21 @@ def says(server: ApiServer, obj: dict[str, Any]) -> str:
     """Empty when the object is accepted, else code and message; nothing stays behind."""
     version = obj["apiVersion"].rpartition("/")[2]
     path = f"/apis/{PLACES[obj['kind']].format(version, obj['metadata'].get('namespace'))}"
-    if "status" not in obj and not answers(obj):
-        return told(send(server, "POST", path, obj, dryRun="All"))
+    if "status" not in obj and not has_status_responses(obj):
+        return error(send(server, "POST", path, obj, dryRun="All"))
     name = f"{path}/{obj['metadata']['name']}"
-    assert send(server, "POST", path, born(obj)).code in (201, 409)
+    assert send(server, "POST", path, strip_to_creation(obj)).code in (201, 409)
     try:
         status = {"status": obj.get("status", FULL[obj["kind"]]["status"])}
-        if not answers(obj):
-            return told(send(server, "PATCH", f"{name}/status", status, dryRun="All"))
-        output = told(send(server, "PATCH", f"{name}/status", status))
-        return output or told(send(server, "PATCH", name, {"spec": obj["spec"]}, dryRun="All"))
+        if not has_status_responses(obj):
+            return error(send(server, "PATCH", f"{name}/status", status, dryRun="All"))
+        output = error(send(server, "PATCH", f"{name}/status", status))
+        return output or error(send(server, "PATCH", name, {"spec": obj["spec"]}, dryRun="All"))
     finally:
         send(server, "DELETE", name)
 
 
-def told(response: Answer) -> str:
+def error(response: Answer) -> str:
     if response.code < 300:
         return ""
     assert isinstance(response.body, dict)
@@ -71,7 +71,7 @@ def told(response: Answer) -> str:
 @pytest.mark.parametrize("case", CASES, ids=[case.name for case in CASES])
 def test_the_good_is_accepted_and_the_bad_refused(api: ApiServer, case: Case) -> None:
     assert says(api, case.good) == ""
-    assert case.told in says(api, case.bad)
+    assert case.error in says(api, case.bad)
     for bad in case.extra_bad:
         assert says(api, bad).startswith("422"), bad
 

@@ -44,7 +44,7 @@ def test_only_what_the_contract_allows_follows(call: Call, step: Transition) -> 
     with Stage(call, step.old) as stage:
         assert stage.says(step.good, part=step.part) == ""
         for bad in step.bad:
-            assert step.told in stage.says(bad, part=step.part), bad.get(step.part, "gone")
+            assert step.error in stage.says(bad, part=step.part), bad.get(step.part, "gone")
 
 
 def rules(node: Any) -> list[str]:
@@ -58,4 +58,4 @@ def test_every_rule_about_the_old_version_has_a_step_that_breaks_it() -> None:
     crds: Any = CRDS
     output = [text for crd in crds for text in rules(crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"])]
     assert len(output) > 50
-    assert [text for text in output if not any(step.told in text for step in STEPS)] == []
+    assert [text for text in output if not any(step.error in text for step in STEPS)] == []

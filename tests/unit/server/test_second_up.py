@@ -21,7 +21,7 @@ from gitops_ctl.server.system import Provider, UpRequest, bring_up
 BARE = SystemState("processes", "https://127.0.0.1:1", "k", "v", os.getpid(), {})
 
 
-class Ups(SystemClock):
+class UpRuns(SystemClock):
     """Progress and clock for each `up`, and a supervisor that takes the lock only after `may_start`."""
 
     def __init__(self, directory: Path, stack: ExitStack) -> None:
@@ -53,49 +53,52 @@ class Ups(SystemClock):
 
 
 @pytest.fixture
-def ups(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Ups]:
+def up_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[UpRuns]:
     for name in PROGRAMS:
         (tmp_path / name).touch(mode=0o755)
     monkeypatch.setenv(ASSETS_VARIABLE, str(tmp_path))
     with ExitStack() as stack:
-        made = Ups(tmp_path / "system", stack)
+        made = UpRuns(tmp_path / "system", stack)
         monkeypatch.setattr("gitops_ctl.server.system.start_supervisor", made.start_supervisor)
         yield made
 
 
 async def test_of_several_ups_immediately_one_starts_and_the_others_wait_visibly_and_can_be_interrupted(
-    ups: Ups,
+    up_runs: UpRuns,
 ) -> None:
     first, second, interrupted, audited = (
-        *(ups.up() for _ in range(3)),
-        ups.up(replace(ups.request, options=ControlPlaneOptions(audit=True))),
+        *(up_runs.up() for _ in range(3)),
+        up_runs.up(replace(up_runs.request, options=ControlPlaneOptions(audit=True))),
     )
-    await asyncio.wait_for(ups.waits.wait(), timeout=5)
+    await asyncio.wait_for(up_runs.waits.wait(), timeout=5)
     interrupted.cancel()
     await asyncio.wait([interrupted])
-    ups.may_start.set()
-    assert (await first, await second, len(ups.starts)) == (BARE, BARE, 1)
+    up_runs.may_start.set()
+    assert (await first, await second, len(up_runs.starts)) == (BARE, BARE, 1)
     with pytest.raises(BlockedError, match="running without an audit log"):
         await audited
 
 
-async def test_a_system_that_is_up_is_not_mistaken_for_one_with_more(ups: Ups) -> None:
-    ups.runs(BARE)
+async def test_a_system_that_is_up_is_not_mistaken_for_one_with_more(up_runs: UpRuns) -> None:
+    up_runs.runs(BARE)
     with pytest.raises(BlockedError, match="running without a manager, an audit log, 2 simulated Nodes") as caught:
-        await ups.up(replace(ups.request, manager=True, options=ControlPlaneOptions(audit=True, nodes=2)))
+        await up_runs.up(replace(up_runs.request, manager=True, options=ControlPlaneOptions(audit=True, nodes=2)))
     assert caught.value.code is ErrorCode.LOCAL_BUSY
 
 
 @pytest.mark.parametrize("running", ["", "campus"])
 async def test_a_system_without_the_worker_of_a_namespace_is_not_mistaken_for_one_with_it(
-    ups: Ups, running: str
+    up_runs: UpRuns, running: str
 ) -> None:
-    ups.runs(replace(BARE, manager=7, devices=running))
+    up_runs.runs(replace(BARE, manager=7, devices=running))
     with pytest.raises(BlockedError, match="running without a network worker for lab"):
-        await ups.up(replace(ups.request, manager=True, devices="lab"))
+        await up_runs.up(replace(up_runs.request, manager=True, devices="lab"))
 
 
-async def test_a_system_that_has_all_that_is_asked_for_or_more_is_given_back(ups: Ups) -> None:
-    state = ups.runs(replace(BARE, manager=7, audit_log="audit.log", nodes=2))
-    assert await ups.up(replace(ups.request, manager=True, options=ControlPlaneOptions(audit=True, nodes=2))) == state
-    assert await ups.up() == state
+async def test_a_system_that_has_all_that_is_asked_for_or_more_is_given_back(up_runs: UpRuns) -> None:
+    state = up_runs.runs(replace(BARE, manager=7, audit_log="audit.log", nodes=2))
+    assert (
+        await up_runs.up(replace(up_runs.request, manager=True, options=ControlPlaneOptions(audit=True, nodes=2)))
+        == state
+    )
+    assert await up_runs.up() == state

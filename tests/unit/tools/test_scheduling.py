@@ -12,7 +12,7 @@ def test_every_file_that_runs_a_device_controller_on_the_shared_server_takes_tur
     files = {
         path.relative_to(ROOT).as_posix()
         for path in (ROOT / "tests/cluster").rglob("test_*.py")
-        if re.search(r"ManagedTopology(Options|Controller)\b|import .*Hall\b", path.read_text())
+        if re.search(r"ManagedTopology(Options|Controller)\b|import .*OneDeviceFleet\b", path.read_text())
     }
     assert files
     assert files <= set(NOT_BESIDE_EACH_OTHER["nodes of devices"].split())

@@ -20,7 +20,7 @@ def keys() -> dict[str, SoftKey]:
 
 
 @pytest.fixture
-def crossed(tmp_path: Path, keys: dict[str, SoftKey]) -> TrustScenario:
+def proposer_scenario(tmp_path: Path, keys: dict[str, SoftKey]) -> TrustScenario:
     policy = policy_text(
         [person(name, {"ssh": keys[name].line}) for name in ("ann", "adm")],
         roles={"author": ["ann"], "approver": ["ann"], "admin": ["adm"]},
@@ -49,19 +49,19 @@ def _proposed_merges(scenario: TrustScenario, keys: dict[str, SoftKey], *, count
 
 @pytest.mark.slow
 def test_a_proposer_may_merge_its_own_merges_for_as_long_as_it_likes(
-    crossed: TrustScenario, keys: dict[str, SoftKey]
+    proposer_scenario: TrustScenario, keys: dict[str, SoftKey]
 ) -> None:
-    tip = _proposed_merges(crossed, keys, count=LONGER_THAN_ANY_STACK, merger="ann")
-    verdict = crossed.verify(tip, limit=LONGER_THAN_ANY_STACK * 2)
+    tip = _proposed_merges(proposer_scenario, keys, count=LONGER_THAN_ANY_STACK, merger="ann")
+    verdict = proposer_scenario.verify(tip, limit=LONGER_THAN_ANY_STACK * 2)
     assert (verdict.verdict, verdict.accepted, verdict.judged) == ("Accepted", tip, LONGER_THAN_ANY_STACK + 2)
 
 
 @pytest.mark.slow
 def test_merges_by_a_proposer_count_for_nothing_without_a_person_above_them(
-    crossed: TrustScenario, keys: dict[str, SoftKey]
+    proposer_scenario: TrustScenario, keys: dict[str, SoftKey]
 ) -> None:
-    tip = _proposed_merges(crossed, keys, count=LONGER_THAN_ANY_STACK, merger="robot")
-    refused = crossed.verify(tip, limit=LONGER_THAN_ANY_STACK * 2).refused
+    tip = _proposed_merges(proposer_scenario, keys, count=LONGER_THAN_ANY_STACK, merger="robot")
+    refused = proposer_scenario.verify(tip, limit=LONGER_THAN_ANY_STACK * 2).refused
     assert refused is not None
     assert (refused.commit, refused.reason) == (tip, "PathNotAuthorised")
     assert "a commit by proposer robot counts only through a merge" in refused.message

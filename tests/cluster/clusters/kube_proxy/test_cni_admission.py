@@ -64,7 +64,7 @@ def namespace(chart: Installation, admin: PlainApi) -> Iterator[str]:
 
 
 @pytest.fixture
-def who(admin: PlainApi, chart: Installation) -> Iterator[Identity]:
+def client_of(admin: PlainApi, chart: Installation) -> Iterator[Identity]:
     """Clients by role."""
     names = {
         "manager": chart.manager,
@@ -102,24 +102,26 @@ MODE = {"spec": {"cni": {"kubeProxy": "replaced"}}}
 
 
 @pytest.mark.parametrize("role", ["person", "applier", "manager"])
-def test_a_change_of_the_mode_without_consent_is_refused_to_everybody(admin, who: Identity, namespace: str, role: str):
+def test_a_change_of_the_mode_without_consent_is_refused_to_everybody(
+    admin, client_of: Identity, namespace: str, role: str
+):
     path = a_cluster_is_there(admin, namespace)
-    assert refused(who(role).merge(path, MODE), "kube-proxy-consent")
+    assert refused(client_of(role).merge(path, MODE), "kube-proxy-consent")
     whole = a_cluster(namespace=namespace, cni={"kubeProxy": "replaced"})
-    assert refused(who(role).apply(path, whole), "kube-proxy-consent")
+    assert refused(client_of(role).apply(path, whole), "kube-proxy-consent")
 
 
-def test_the_mode_and_its_consent_come_with_the_account_of_a_sync(admin: PlainApi, who: Identity, namespace: str):
+def test_the_mode_and_its_consent_come_with_the_account_of_a_sync(admin: PlainApi, client_of: Identity, namespace: str):
     path = a_cluster_is_there(admin, namespace)
     change = {"metadata": {"annotations": {CONFIRM: "replaced"}}, **MODE}
-    assert who("applier").merge(path, change).status == 200
-    assert refused(who("person").merge(path, {"spec": {"cni": {"kubeProxy": None}}}), "kube-proxy-consent")
-    assert who("person").merge(path, {"spec": {"cni": {"consentCleanup": False}}}).status == 200
+    assert client_of("applier").merge(path, change).status == 200
+    assert refused(client_of("person").merge(path, {"spec": {"cni": {"kubeProxy": None}}}), "kube-proxy-consent")
+    assert client_of("person").merge(path, {"spec": {"cni": {"consentCleanup": False}}}).status == 200
 
 
-def test_a_left_over_consent_admits_no_other_migration(admin: PlainApi, who: Identity, namespace: str):
+def test_a_left_over_consent_admits_no_other_migration(admin: PlainApi, client_of: Identity, namespace: str):
     path = a_cluster_is_there(admin, namespace)
-    applier = who("applier")
+    applier = client_of("applier")
     assert applier.merge(path, {"metadata": {"annotations": {CONFIRM: "replaced"}}, **MODE}).status == 200
     assert refused(applier.merge(path, {"spec": {"cni": {"kubeProxy": "enabled"}}}), "kube-proxy-consent")
 
@@ -133,14 +135,14 @@ def test_the_server_and_the_documents_are_validated_by_the_same_words(admin: Pla
 
 
 @pytest.mark.parametrize("operation", ["create", "update"])
-def test_a_consent_is_written_by_the_account_of_a_sync_only(admin, who: Identity, namespace: str, operation: str):
+def test_a_consent_is_written_by_the_account_of_a_sync_only(admin, client_of: Identity, namespace: str, operation: str):
     def attempt(role: str) -> Reply:
         if operation == "create":
-            return who(role).post(
+            return client_of(role).post(
                 f"{place(namespace, 'talosclusters')}?dryRun=All", agreed(a_cluster(name="new", namespace=namespace))
             )
         note = {"metadata": {"annotations": {CONFIRM: "replaced"}}}
-        return who(role).merge(f"{place(namespace, 'talosclusters', 'north')}?dryRun=All", note)
+        return client_of(role).merge(f"{place(namespace, 'talosclusters', 'north')}?dryRun=All", note)
 
     a_cluster_is_there(admin, namespace)
     for role in ("person", "manager", "worker", "restorer"):
@@ -148,40 +150,44 @@ def test_a_consent_is_written_by_the_account_of_a_sync_only(admin, who: Identity
     assert attempt("applier").status in (200, 201)
 
 
-def test_taking_a_consent_away_is_free(admin: PlainApi, who: Identity, namespace: str):
-    made = who("applier").post(place(namespace, "talosclusters"), agreed(a_cluster(namespace=namespace)))
+def test_taking_a_consent_away_is_free(admin: PlainApi, client_of: Identity, namespace: str):
+    made = client_of("applier").post(place(namespace, "talosclusters"), agreed(a_cluster(namespace=namespace)))
     assert made.status == 201
     path = place(namespace, "talosclusters", "north")
-    assert who("person").merge(path, {"metadata": {"annotations": {CONFIRM: None}}}).status == 200
+    assert client_of("person").merge(path, {"metadata": {"annotations": {CONFIRM: None}}}).status == 200
 
 
 @pytest.mark.parametrize("steering", [{"resume": 1}, {"cancel": True}, {"breakLock": True}], ids=str)
-def test_a_migration_is_controlled_by_the_account_of_a_sync_only(admin, who: Identity, namespace: str, steering: Any):
+def test_a_migration_is_controlled_by_the_account_of_a_sync_only(
+    admin, client_of: Identity, namespace: str, steering: Any
+):
     change = {"spec": {"cni": {"operation": steering}}}
     new = a_cluster(name="new", namespace=namespace, cni={"operation": steering})
-    assert refused(who("person").post(place(namespace, "talosclusters"), new), "switch-steering")
+    assert refused(client_of("person").post(place(namespace, "talosclusters"), new), "switch-steering")
     path = a_cluster_is_there(admin, namespace)
     for role in ("person", "manager", "worker"):
-        assert refused(who(role).merge(path, change), "switch-steering"), role
-    assert who("applier").merge(path, change).status == 200
-    assert refused(who("person").merge(path, {"spec": {"cni": {"operation": None}}}), "switch-steering")
+        assert refused(client_of(role).merge(path, change), "switch-steering"), role
+    assert client_of("applier").merge(path, change).status == 200
+    assert refused(client_of("person").merge(path, {"spec": {"cni": {"operation": None}}}), "switch-steering")
 
 
-def test_defaults_that_the_server_fills_in_steer_nothing(who: Identity, namespace: str):
-    made = who("person").post(place(namespace, "talosclusters"), a_cluster(namespace=namespace))
+def test_defaults_that_the_server_fills_in_steer_nothing(client_of: Identity, namespace: str):
+    made = client_of("person").post(place(namespace, "talosclusters"), a_cluster(namespace=namespace))
     assert made.status == 201, made.message
     assert made.body["spec"]["cni"]["operation"] == {"resume": 0, "cancel": False, "breakLock": False}
     path = place(namespace, "talosclusters", "north")
     note = {"metadata": {"labels": {"site": "north"}}}
-    assert who("person").merge(path, note).status == 200
+    assert client_of("person").merge(path, note).status == 200
 
 
-def test_an_operation_is_created_by_the_manager_only(who: Identity, namespace: str):
+def test_an_operation_is_created_by_the_manager_only(client_of: Identity, namespace: str):
     for role in ("person", "applier", "worker"):
-        made = who(role).post(place(namespace, "talosoperations"), an_operation(namespace=namespace))
+        made = client_of(role).post(place(namespace, "talosoperations"), an_operation(namespace=namespace))
         assert refused(made, "switch-records"), role
         assert "is created by the manager of gitops-ctl only" in made.message
-    assert who("manager").post(place(namespace, "talosoperations"), an_operation(namespace=namespace)).status == 201
+    assert (
+        client_of("manager").post(place(namespace, "talosoperations"), an_operation(namespace=namespace)).status == 201
+    )
 
 
 CLAIM = {"id": ID, "worker": "w", "at": MOMENT}
@@ -190,11 +196,11 @@ SPENT = {"commit": COMMIT, "target": "replaced", "operationUID": "7f1c"}
 LOCK = {"holder": "north-1", "operationUID": "7f1c", "kind": "cni", "since": MOMENT}
 
 
-def an_object_is_there(who: Identity, namespace: str, plural: str) -> str:
+def an_object_is_there(client_of: Identity, namespace: str, plural: str) -> str:
     obj = {"talosoperations": an_operation, "talosmachines": a_machine, "talosclusters": a_cluster}[plural](
         namespace=namespace
     )
-    made = who("manager").post(place(namespace, plural), obj)
+    made = client_of("manager").post(place(namespace, plural), obj)
     assert made.status == 201, made.message
     return f"{place(namespace, plural, obj['metadata']['name'])}/status"
 
@@ -223,45 +229,48 @@ def an_object_is_there(who: Identity, namespace: str, plural: str) -> str:
     ],
     ids=str,
 )
-def test_each_field_of_a_record_has_one_writer(who: Identity, namespace: str, plural: str, member: Any, writer: str):
-    path = an_object_is_there(who, namespace, plural)
+def test_each_field_of_a_record_has_one_writer(
+    client_of: Identity, namespace: str, plural: str, member: Any, writer: str
+):
+    path = an_object_is_there(client_of, namespace, plural)
     other = "worker" if writer == "manager" else "manager"
     for role in ("person", "applier", other):
-        response = who(role).merge(path, {"status": member})
+        response = client_of(role).merge(path, {"status": member})
         assert refused(response, "switch-records"), (role, response.message)
-    assert who(writer).merge(path, {"status": member}).status == 200
-    assert who(other).merge(path, {"status": {"observedGeneration": None}}).status == 200
+    assert client_of(writer).merge(path, {"status": member}).status == 200
+    assert client_of(other).merge(path, {"status": {"observedGeneration": None}}).status == 200
     for gone in ("person", other):
-        taken_away = who(gone).merge(path, {"status": dict.fromkeys(member)})
+        taken_away = client_of(gone).merge(path, {"status": dict.fromkeys(member)})
         assert refused(taken_away, "switch-records"), gone
 
 
-def test_the_message_names_the_field_and_its_writer(who: Identity, namespace: str):
-    path = an_object_is_there(who, namespace, "talosoperations")
-    told = who("worker").merge(path, {"status": {"phase": "Succeeded", "requests": [REQUEST]}}).message
+def test_the_message_names_the_field_and_its_writer(client_of: Identity, namespace: str):
+    path = an_object_is_there(client_of, namespace, "talosoperations")
+    told = client_of("worker").merge(path, {"status": {"phase": "Succeeded", "requests": [REQUEST]}}).message
     assert "talosoperations/status: phase, requests is written by the manager only" in told
-    told = who("manager").merge(path, {"status": {"claims": [CLAIM]}}).message
+    told = client_of("manager").merge(path, {"status": {"claims": [CLAIM]}}).message
     assert "talosoperations/status: claims is written by the cluster worker only" in told
 
 
-def test_every_field_of_a_status_has_an_owner(who: Identity, namespace: str):
+def test_every_field_of_a_status_has_an_owner(client_of: Identity, namespace: str):
     """A field that no policy covers could be written by both."""
     for kind, plural in (
         ("TalosOperation", "talosoperations"),
         ("TalosMachine", "talosmachines"),
         ("TalosCluster", "talosclusters"),
     ):
-        path = an_object_is_there(who, namespace, plural)
+        path = an_object_is_there(client_of, namespace, plural)
         for name, value in full_talos_objects()[kind]["status"].items():
             for part in value if kind == "TalosCluster" and name == "cni" else ("",):
                 status = {name: {part: value[part]} if part else value}
                 responses = {
-                    role: who(role).merge(f"{path}?dryRun=All", {"status": status}) for role in ("manager", "worker")
+                    role: client_of(role).merge(f"{path}?dryRun=All", {"status": status})
+                    for role in ("manager", "worker")
                 }
                 assert sorted(response.status for response in responses.values()) == [200, 403], (kind, name, part)
 
 
-def test_whoever_restores_a_backup_writes_all_of_it(who: Identity, namespace: str):
-    path = an_object_is_there(who, namespace, "talosoperations")
+def test_whoever_restores_a_backup_writes_all_of_it(client_of: Identity, namespace: str):
+    path = an_object_is_there(client_of, namespace, "talosoperations")
     status = full_talos_objects()["TalosOperation"]["status"]
-    assert who("restorer").merge(path, {"status": status}).status == 200
+    assert client_of("restorer").merge(path, {"status": status}).status == 200

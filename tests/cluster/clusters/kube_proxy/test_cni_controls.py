@@ -63,8 +63,8 @@ def machines() -> str:
 class Switch:
     """A tenant whose cluster is waiting for its CNI to be changed."""
 
-    def __init__(self, scene: AuthorizationHarness) -> None:
-        self.scene, self.harness = scene, scene.harness
+    def __init__(self, authorization: AuthorizationHarness) -> None:
+        self.scene, self.harness = authorization, authorization.harness
         now = SystemClock().wall()
         self.live = Live(now, {name: LiveMachine(name, role, "enabled") for name, role in ROLES.items()})
         self.live.written = self.live.template_written = self.live.started = now - timedelta(days=1)

@@ -96,7 +96,7 @@ Identity = Callable[[str], PlainApi]
 
 
 @pytest.fixture
-def who(admin: PlainApi, chart: Installation) -> Iterator[Identity]:
+def client_of(admin: PlainApi, chart: Installation) -> Iterator[Identity]:
     """Clients by role. Objects that a test leaves behind are deleted."""
     clients = {
         "editor": admin.acting_as(EDITOR),
@@ -163,15 +163,17 @@ REFUSED = {
 
 @pytest.mark.parametrize("version", ["v1alpha1", "v1"])
 @pytest.mark.parametrize("case", ACCEPTED)
-def test_the_good_cases_are_accepted_in_both_versions(who: Identity, chart: Installation, case: str, version: str):
+def test_the_good_cases_are_accepted_in_both_versions(
+    client_of: Identity, chart: Installation, case: str, version: str
+):
     obj = {**labelled(ACCEPTED[case], chart), "apiVersion": f"worker.gpustack.ai/{version}"}
     place = SOURCES.replace("v1alpha1", version)
-    assert who("pointer").post(f"{place}?dryRun=All&fieldValidation=Strict", obj).message == ""
+    assert client_of("pointer").post(f"{place}?dryRun=All&fieldValidation=Strict", obj).message == ""
 
 
 @pytest.mark.parametrize("case", REFUSED)
-def test_the_bad_cases_are_refused_by_the_definition(who: Identity, chart: Installation, case: str):
-    assert who("pointer").post(f"{SOURCES}?dryRun=All", labelled(REFUSED[case], chart)).status == 422
+def test_the_bad_cases_are_refused_by_the_definition(client_of: Identity, chart: Installation, case: str):
+    assert client_of("pointer").post(f"{SOURCES}?dryRun=All", labelled(REFUSED[case], chart)).status == 422
 
 
 REFERENCES = {
@@ -186,49 +188,49 @@ REFERENCES = {
 
 
 @pytest.mark.parametrize("name", REFERENCES)
-def test_a_reference_leads_into_the_worker_namespace_only(who: Identity, chart: Installation, name: str):
+def test_a_reference_leads_into_the_worker_namespace_only(client_of: Identity, chart: Installation, name: str):
     obj, field = REFERENCES[name]
-    reply = who("pointer").post(f"{SOURCES}?dryRun=All", labelled(obj, chart))
+    reply = client_of("pointer").post(f"{SOURCES}?dryRun=All", labelled(obj, chart))
     assert refused(reply, "references")
     assert f"{field}.namespace must be {chart.namespace}-worker" in reply.message
 
 
 def test_a_source_from_before_the_rule_can_lose_its_finalizer_and_nothing_else_wrong_can_come_in(
-    admin: PlainApi, who: Identity, chart: Installation
+    admin: PlainApi, client_of: Identity, chart: Installation
 ):
     obj = labelled(in_config_map(configMapRef=a_reference("a", "default")), chart)
     obj["metadata"] = {"name": obj["metadata"]["name"], "finalizers": ["worker.gpustack.ai/topology-source"]}
     named = f"{SOURCES}/{obj['metadata']['name']}"
     assert admin.post(SOURCES, obj).status == 201  # without the label, no policy of this chart applies
     assert admin.merge(named, {"metadata": {"labels": {CHART_LABEL: chart.namespace}}}).status == 200
-    changed = who("editor").merge(named, {"spec": {"levels": ["example.net/rack"]}})
+    changed = client_of("editor").merge(named, {"spec": {"levels": ["example.net/rack"]}})
     assert refused(changed, "references")
-    assert who("editor").merge(named, {"metadata": {"finalizers": []}}).status == 200
+    assert client_of("editor").merge(named, {"metadata": {"finalizers": []}}).status == 200
     assert admin.delete(named).status == 200
 
 
-def test_without_the_parameter_every_write_is_denied(admin: PlainApi, who: Identity, chart: Installation):
+def test_without_the_parameter_every_write_is_denied(admin: PlainApi, client_of: Identity, chart: Installation):
     place = f"/api/v1/namespaces/{chart.namespace}/configmaps/gitops-ctl-topology"
     kept = admin.get(place).body
     obj = labelled(a_topology_source(), chart)
     assert admin.delete(place).status == 200
     try:
-        eventually(lambda: "no params found" in who("pointer").post(f"{SOURCES}?dryRun=All", obj).message)
+        eventually(lambda: "no params found" in client_of("pointer").post(f"{SOURCES}?dryRun=All", obj).message)
     finally:
         body = {"metadata": {"name": kept["metadata"]["name"]}, "data": kept["data"]}
         assert admin.post(place.rpartition("/")[0], body).status == 201
-    eventually(lambda: who("pointer").post(f"{SOURCES}?dryRun=All", obj).status == 201)
+    eventually(lambda: client_of("pointer").post(f"{SOURCES}?dryRun=All", obj).status == 201)
 
 
 # The verb `endpoint`.
 
 
-def test_a_webhook_is_created_only_with_the_verb_endpoint(who: Identity, chart: Installation):
+def test_a_webhook_is_created_only_with_the_verb_endpoint(client_of: Identity, chart: Installation):
     obj = labelled(on_webhook(), chart)
-    reply = who("editor").post(SOURCES, obj)
+    reply = client_of("editor").post(SOURCES, obj)
     assert refused(reply, "endpoints")
     assert EDITOR in reply.message
-    assert who("pointer").post(SOURCES, obj).status == 201
+    assert client_of("pointer").post(SOURCES, obj).status == 201
 
 
 @pytest.mark.parametrize(
@@ -242,14 +244,14 @@ def test_a_webhook_is_created_only_with_the_verb_endpoint(who: Identity, chart: 
     ids=" ".join,
 )
 def test_where_a_webhook_points_and_what_it_shows_changes_only_with_the_verb(
-    who: Identity, chart: Installation, change: dict[str, Any]
+    client_of: Identity, chart: Installation, change: dict[str, Any]
 ):
     obj = labelled(on_webhook(), chart)
     named = f"{SOURCES}/{obj['metadata']['name']}"
-    assert who("pointer").post(SOURCES, obj).status == 201
+    assert client_of("pointer").post(SOURCES, obj).status == 201
     patch = {"spec": {"webhook": _worker(change, f"{chart.namespace}-worker")}}
-    assert refused(who("editor").merge(f"{named}?dryRun=All", patch), "endpoints")
-    assert who("pointer").merge(f"{named}?dryRun=All", patch).message == ""
+    assert refused(client_of("editor").merge(f"{named}?dryRun=All", patch), "endpoints")
+    assert client_of("pointer").merge(f"{named}?dryRun=All", patch).message == ""
 
 
 def _worker(value: Any, namespace: str) -> Any:
@@ -268,25 +270,27 @@ def _worker(value: Any, namespace: str) -> Any:
     ids=" ".join,
 )
 def test_everything_else_of_a_webhook_source_changes_without_the_verb(
-    who: Identity, chart: Installation, change: dict[str, Any]
+    client_of: Identity, chart: Installation, change: dict[str, Any]
 ):
     obj = labelled(on_webhook(), chart)
-    assert who("pointer").post(SOURCES, obj).status == 201
-    reply = who("editor").merge(f"{SOURCES}/{obj['metadata']['name']}", {"spec": change})
+    assert client_of("pointer").post(SOURCES, obj).status == 201
+    reply = client_of("editor").merge(f"{SOURCES}/{obj['metadata']['name']}", {"spec": change})
     assert reply.message == ""
 
 
-def test_taking_the_certificate_bundle_away_needs_the_verb_and_giving_it_back_too(who: Identity, chart: Installation):
+def test_taking_the_certificate_bundle_away_needs_the_verb_and_giving_it_back_too(
+    client_of: Identity, chart: Installation
+):
     """Without it, any system CA could vouch for the server that receives the token."""
     obj = labelled(on_webhook(caBundleConfigMapRef=a_reference("ca")), chart)
     named = f"{SOURCES}/{obj['metadata']['name']}"
-    assert who("pointer").post(SOURCES, obj).status == 201
+    assert client_of("pointer").post(SOURCES, obj).status == 201
     gone = {"spec": {"webhook": {"caBundleConfigMapRef": None}}}
-    assert refused(who("editor").merge(named, gone), "endpoints")
-    assert who("pointer").merge(named, gone).status == 200
-    assert who("editor").merge(named, {"spec": {"webhook": {"pollInterval": "5m"}}}).message == ""
+    assert refused(client_of("editor").merge(named, gone), "endpoints")
+    assert client_of("pointer").merge(named, gone).status == 200
+    assert client_of("editor").merge(named, {"spec": {"webhook": {"pollInterval": "5m"}}}).message == ""
     back = {"spec": {"webhook": {"caBundleConfigMapRef": obj["spec"]["webhook"]["caBundleConfigMapRef"]}}}
-    assert refused(who("editor").merge(named, back), "endpoints")
+    assert refused(client_of("editor").merge(named, back), "endpoints")
 
 
 # Consents.
@@ -313,23 +317,23 @@ CONSENTS = {
 
 @pytest.mark.parametrize("key", CONSENTS)
 def test_a_consent_is_written_by_the_account_of_a_sync_only_and_taken_away_by_anybody(
-    who: Identity, chart: Installation, key: str
+    client_of: Identity, chart: Installation, key: str
 ):
     place, value = CONSENTS[key]
     obj = a_queue(chart) if place == QUEUES else labelled(a_topology_source(), chart)
     named = f"{place}/{obj['metadata']['name']}"
     for role in ("person", "manager"):
-        reply = who(role).post(f"{place}?dryRun=All", annotated(obj, **{key: value}))
+        reply = client_of(role).post(f"{place}?dryRun=All", annotated(obj, **{key: value}))
         assert refused(reply, "consents")
         assert f"{key} is written by the ServiceAccount of a Sync only" in reply.message
-    assert who("person").post(place, obj).status == 201
+    assert client_of("person").post(place, obj).status == 201
     written = {"metadata": {"annotations": {key: value}}}
-    assert refused(who("person").merge(named, written), "consents")
-    assert who("applier").merge(named, written).status == 200
-    assert who("manager").merge(named, {"metadata": {"annotations": {"example.net/note": "a"}}}).status == 200
+    assert refused(client_of("person").merge(named, written), "consents")
+    assert client_of("applier").merge(named, written).status == 200
+    assert client_of("manager").merge(named, {"metadata": {"annotations": {"example.net/note": "a"}}}).status == 200
     other = {"metadata": {"annotations": {key: value.replace("0", "1")}}}
-    assert refused(who("person").merge(named, other), "consents")
-    assert who("person").merge(named, {"metadata": {"annotations": {key: None}}}).status == 200
+    assert refused(client_of("person").merge(named, other), "consents")
+    assert client_of("person").merge(named, {"metadata": {"annotations": {key: None}}}).status == 200
 
 
 def test_the_preferred_version_is_the_second_one(admin: PlainApi):
@@ -341,11 +345,11 @@ def test_the_preferred_version_is_the_second_one(admin: PlainApi):
     assert (result["shortNames"], result["categories"], result["namespaced"]) == (["toposrc"], ["gpustack"], False)
 
 
-def test_one_object_is_read_and_shown_in_both_versions(admin: PlainApi, who: Identity, chart: Installation):
+def test_one_object_is_read_and_shown_in_both_versions(admin: PlainApi, client_of: Identity, chart: Installation):
     obj = labelled(a_topology_source(version="v1"), chart)
     name = obj["metadata"]["name"]
     v1 = SOURCES.replace("v1alpha1", "v1")
-    assert who("pointer").post(v1, obj).status == 201
+    assert client_of("pointer").post(v1, obj).status == 201
     condition = {"type": "Ready", "status": "True", "reason": "Observed", "lastTransitionTime": "2026-11-30T08:00:00Z"}
     status = {"sourceKind": "NodeLabels", "lastSuccessfulRevision": "r1", "conditions": [condition]}
     assert admin.merge(f"{SOURCES}/{name}/status", {"status": status}).status == 200

@@ -36,7 +36,7 @@ Tree = dict[str, Any]
 
 
 @pytest.fixture(scope="module")
-def hall(kueue_pod_plane: KueuePlane) -> KueuePlane:
+def rack_cluster(kueue_pod_plane: KueuePlane) -> KueuePlane:
     """Three racks with two Nodes each, and GPUStack's kinds."""
     for name, rack in RACKS.items():
         kueue_pod_plane.add_node(name, {**POOL.labels, RACK: rack}, cpu=CPUS)
@@ -46,7 +46,7 @@ def hall(kueue_pod_plane: KueuePlane) -> KueuePlane:
 
 
 @dataclass
-class Serving:
+class ModelNamespace:
     """A namespace in which ModelDeployments run."""
 
     lab: Managed
@@ -107,17 +107,17 @@ class Serving:
 
 
 @pytest.fixture
-async def serving(
-    hall: KueuePlane, people: dict[str, SshKey], tmp_path: Path, request: pytest.FixtureRequest
-) -> AsyncIterator[Serving]:
+async def model_namespace(
+    rack_cluster: KueuePlane, people: dict[str, SshKey], tmp_path: Path, request: pytest.FixtureRequest
+) -> AsyncIterator[ModelNamespace]:
     """A manager with the feature enabled for a new namespace, and a managed queue over the racks."""
     namespace = f"managed-{request.node.name.split('_')[1]}"
     values = {"scheduling": {"options": {"model-namespaces": [namespace], "mirror-devices-profile": True}}}
     rights = [obj for obj in chart_objects(values) if obj["metadata"]["name"].endswith(("-models", "-devices-profile"))]
     spec = {"nodeSelector": {"matchLabels": {"example.net/pool": POOL.name}}, "levels": [RACK], "nodeLabels": {}}
     source = {"apiVersion": "worker.gpustack.ai/v1", "kind": "TopologySource", "metadata": {"name": "hall"}}
-    async with managed(hall.plane, namespace, tmp_path, keys=people) as lab:
-        made = Serving(lab, namespace)
+    async with managed(rack_cluster.plane, namespace, tmp_path, keys=people) as lab:
+        made = ModelNamespace(lab, namespace)
         await made.put(*rights, {**source, "spec": spec}, POOL.queue())
         await made.add_local_queue(POOL.name)
         await lab.start(options=made.flags)
@@ -142,28 +142,34 @@ def collect_uids(objects: list[Any]) -> set[str]:
     return {obj["metadata"]["uid"] for obj in objects}
 
 
-async def test_replicas_from_git_are_placed_one_by_one_and_replaced_as_a_whole(serving: Serving) -> None:
-    lab = serving.lab
-    await serving.put({"apiVersion": "worker.gpustack.ai/v1alpha1", "kind": "Devices", "metadata": {"name": "gpu-a1"}})
+async def test_replicas_from_git_are_placed_one_by_one_and_replaced_as_a_whole(model_namespace: ModelNamespace) -> None:
+    lab = model_namespace.lab
+    await model_namespace.put(
+        {"apiVersion": "worker.gpustack.ai/v1alpha1", "kind": "Devices", "metadata": {"name": "gpu-a1"}}
+    )
     role = build_role("decode", replicas=3, size=2, cpu=CPUS, level=RACK)
-    await lab.push({"site/chat.yaml": yaml.safe_dump(serving.build(role))})
-    await serving.wait_for_reason("True/Ready")
+    await lab.push({"site/chat.yaml": yaml.safe_dump(model_namespace.build(role))})
+    await model_namespace.wait_for_reason("True/Ready")
 
-    pod_sets = [item for obj in await serving.list_objects(serving.workloads) for item in obj["spec"]["podSets"]]
+    pod_sets = [
+        item for obj in await model_namespace.list_objects(model_namespace.workloads) for item in obj["spec"]["podSets"]
+    ]
     assert [(item["count"], item["topologyRequest"]["required"]) for item in pod_sets] == [(2, RACK)] * 3
-    pods = await serving.list_objects(serving.pods)
+    pods = await model_namespace.list_objects(model_namespace.pods)
     assert sorted(group_racks(pods).values()) == [["a", "a"], ["b", "b"], ["c", "c"]]
-    summaries = await list_summaries(lab.admin, namespace=serving.namespace)
+    summaries = await list_summaries(lab.admin, namespace=model_namespace.namespace)
     assert [(item["name"], item["ready"]) for item in summaries if item["kind"] == "ModelDeployment"] == [
         ("chat", "True")
     ]
     node: Any = await lab.admin.get("/api/v1/nodes/gpu-a1")
     mirrored = {PROFILE: node["metadata"]["labels"][PROFILE]}
-    await serving.wait_for(f"{GPUSTACK}/devices", lambda all_: all_[0]["metadata"].get("labels") == mirrored, "mirror")
+    await model_namespace.wait_for(
+        f"{GPUSTACK}/devices", lambda all_: all_[0]["metadata"].get("labels") == mirrored, "mirror"
+    )
 
-    await lab.admin.delete(f"{serving.pods}/{pods[0]['metadata']['name']}")
-    replaced = await serving.wait_for(
-        serving.pods,
+    await lab.admin.delete(f"{model_namespace.pods}/{pods[0]['metadata']['name']}")
+    replaced = await model_namespace.wait_for(
+        model_namespace.pods,
         lambda now: len(collect_uids(now) - collect_uids(pods)) == 2 and all("nodeName" in p["spec"] for p in now),
         "both Pods of the replica are replaced",
     )
@@ -171,33 +177,39 @@ async def test_replicas_from_git_are_placed_one_by_one_and_replaced_as_a_whole(s
 
     # The racks are full, so the update works only because each replica makes room for its successor.
     role = build_role("decode", replicas=3, size=2, cpu=CPUS, level=RACK, image="2")
-    await lab.push({"site/chat.yaml": yaml.safe_dump(serving.build(role))})
-    await serving.wait_for(serving.deployments, lambda all_: all_[0]["metadata"]["generation"] == 2, "the new spec")
-    await serving.wait_for_reason("True/Ready")
-    images = [pod["spec"]["containers"][0]["image"] for pod in await serving.list_objects(serving.pods)]
+    await lab.push({"site/chat.yaml": yaml.safe_dump(model_namespace.build(role))})
+    await model_namespace.wait_for(
+        model_namespace.deployments, lambda all_: all_[0]["metadata"]["generation"] == 2, "the new spec"
+    )
+    await model_namespace.wait_for_reason("True/Ready")
+    images = [pod["spec"]["containers"][0]["image"] for pod in await model_namespace.list_objects(model_namespace.pods)]
     assert images == ["example.net/server:2"] * 6
     await lab.push(delete=["site/chat.yaml"])
-    await serving.wait_for(serving.deployments, lambda all_: not all_, "the ModelDeployment is pruned")
+    await model_namespace.wait_for(model_namespace.deployments, lambda all_: not all_, "the ModelDeployment is pruned")
 
 
-async def test_roles_are_admitted_together_or_not_at_all(serving: Serving) -> None:
-    admin = serving.lab.admin
+async def test_roles_are_admitted_together_or_not_at_all(model_namespace: ModelNamespace) -> None:
+    admin = model_namespace.lab.admin
     other = build_role("other", cpu=CPUS)["template"]
     labels = {"kueue.x-k8s.io/queue-name": POOL.name}
-    await serving.wait_for(f"{BASE}/clusterqueues", lambda all_: "admissionChecksStrategy" in all_[0]["spec"], "check")
-    await admin.create(serving.pods, {**other, "metadata": {"name": "other", "labels": labels}})
-    await serving.wait_for(serving.pods, lambda pods: pods[0]["spec"].get("nodeName"), "the check passes other Pods")
+    await model_namespace.wait_for(
+        f"{BASE}/clusterqueues", lambda all_: "admissionChecksStrategy" in all_[0]["spec"], "check"
+    )
+    await admin.create(model_namespace.pods, {**other, "metadata": {"name": "other", "labels": labels}})
+    await model_namespace.wait_for(
+        model_namespace.pods, lambda pods: pods[0]["spec"].get("nodeName"), "the check passes other Pods"
+    )
 
     # Three racks are needed, but the other Pod leaves only two.
     roles = [build_role(name, replicas=n, size=2, cpu=CPUS, level=RACK) for name, n in (("prefill", 1), ("decode", 2))]
-    await serving.put(serving.build(*roles))
+    await model_namespace.put(model_namespace.build(*roles))
 
     def count_held(workloads: list[Any]) -> int:
         checks = [check for obj in workloads for check in obj.get("status", {}).get("admissionChecks", ())]
         return sum(check["state"] == "Pending" and "ModelDeployment" in check["message"] for check in checks)
 
-    workloads = await serving.wait_for(
-        serving.workloads,
+    workloads = await model_namespace.wait_for(
+        model_namespace.workloads,
         lambda all_: count_held(all_) == 2 and any(condition(obj, "QuotaReserved") == "False" for obj in all_),
         "two replicas are held and one does not fit",
     )
@@ -207,9 +219,9 @@ async def test_roles_are_admitted_together_or_not_at_all(serving: Serving) -> No
     (lacking,) = (obj for obj in ours if condition(obj, "QuotaReserved") == "False")
 
     async def has_kueue_message() -> bool:
-        workload: Any = await admin.get(f"{serving.workloads}/{lacking['metadata']['name']}")
+        workload: Any = await admin.get(f"{model_namespace.workloads}/{lacking['metadata']['name']}")
         (message,) = (item["message"] for item in workload["status"]["conditions"] if item["type"] == "QuotaReserved")
-        (obj,) = await serving.list_objects(serving.deployments)
+        (obj,) = await model_namespace.list_objects(model_namespace.deployments)
         expected = {"role": lacking["spec"]["podSets"][0]["name"], "message": message}
         return bool(expected.items() <= obj.get("status", {}).get("waiting", [{}])[0].items())
 
@@ -219,43 +231,49 @@ async def test_roles_are_admitted_together_or_not_at_all(serving: Serving) -> No
     index = [item["type"] for item in held["status"]["conditions"]].index("QuotaReserved")
     earlier = to_rfc3339(datetime.now(UTC) - timedelta(minutes=30, seconds=1))
     backdate = {"op": "replace", "path": f"/status/conditions/{index}/lastTransitionTime", "value": earlier}
-    await admin.patch_json(f"{serving.workloads}/{held['metadata']['name']}", [backdate], subresource="status")
-    await serving.wait_for_reason("False/Parked", "QuotaReserved")
-    await serving.wait_for(
-        serving.workloads,
+    await admin.patch_json(f"{model_namespace.workloads}/{held['metadata']['name']}", [backdate], subresource="status")
+    await model_namespace.wait_for_reason("False/Parked", "QuotaReserved")
+    await model_namespace.wait_for(
+        model_namespace.workloads,
         lambda all_: [obj["metadata"]["name"][:9] for obj in all_ if "admission" in obj["status"]] == ["pod-other"],
         "the parked replicas have released their quota",
     )
-    bound = [pod["metadata"]["name"] for pod in await serving.list_objects(serving.pods) if "nodeName" in pod["spec"]]
+    bound = [
+        pod["metadata"]["name"]
+        for pod in await model_namespace.list_objects(model_namespace.pods)
+        if "nodeName" in pod["spec"]
+    ]
     assert bound == ["other"]
 
-    await admin.delete(f"{serving.pods}/other")
+    await admin.delete(f"{model_namespace.pods}/other")
     retry = {"metadata": {"annotations": {"gitops-ctl.dev/requested-at": "again"}}}
-    await admin.patch_merge(f"{serving.deployments}/chat", retry)
-    status = await serving.wait_for_reason("True/Ready")
+    await admin.patch_merge(f"{model_namespace.deployments}/chat", retry)
+    status = await model_namespace.wait_for_reason("True/Ready")
     assert [(role["name"], role["readyReplicas"]) for role in status["roles"]] == [("prefill", 1), ("decode", 2)]
 
 
-async def test_nodes_that_hold_the_model_are_preferred(serving: Serving) -> None:
+async def test_nodes_that_hold_the_model_are_preferred(model_namespace: ModelNamespace) -> None:
     """The queue has no topology, so kube-scheduler chooses. Kueue 0.17 would choose without reading the preference."""
     digests = {node: f"sha256:{str(number) * 64}" for number, node in enumerate(("gpu-c2", "gpu-a2", "gpu-b1"))}
     for node, digest in digests.items():
         drivers = [{"name": "model.csi.gpustack.ai", "nodeID": node}]
         csi_node = {"apiVersion": "storage.k8s.io/v1", "kind": "CSINode", "metadata": {"name": node}}
-        await serving.put(
+        await model_namespace.put(
             {**csi_node, "spec": {"drivers": drivers}}, build_model_store(node, {"digest": digest, "state": "Ready"})
         )
-    await serving.put(flavor("plain", {"example.net/pool": POOL.name}), cluster_queue("plain", {"plain": 24}))
-    await serving.add_local_queue("plain")
+    await model_namespace.put(flavor("plain", {"example.net/pool": POOL.name}), cluster_queue("plain", {"plain": 24}))
+    await model_namespace.add_local_queue("plain")
     for node, digest in digests.items():
-        await serving.put(serving.build(build_role("main", size=2), name=node, queue="plain", modelDigests=[digest]))
-    await serving.wait_for_reason("True/Ready")
+        await model_namespace.put(
+            model_namespace.build(build_role("main", size=2), name=node, queue="plain", modelDigests=[digest])
+        )
+    await model_namespace.wait_for_reason("True/Ready")
 
-    pods = await serving.list_objects(serving.pods)
+    pods = await model_namespace.list_objects(model_namespace.pods)
     assert [pod["spec"]["nodeName"] for pod in pods] == sorted([*digests] * 2)
-    await serving.wait_for_reason("True/OnModelNodes", "ModelPreferred")
+    await model_namespace.wait_for_reason("True/OnModelNodes", "ModelPreferred")
     # This is where Kueue's topology-aware scheduling reads the preference from 0.18 on.
-    first, *_ = await serving.list_objects(serving.workloads)
+    first, *_ = await model_namespace.list_objects(model_namespace.workloads)
     (term,) = first["spec"]["podSets"][0]["template"]["spec"]["affinity"]["nodeAffinity"][
         "preferredDuringSchedulingIgnoredDuringExecution"
     ]
@@ -263,11 +281,15 @@ async def test_nodes_that_hold_the_model_are_preferred(serving: Serving) -> None
 
     # In the topology-aware queue, Kueue 0.17 packs the Pods, although their Nodes have room.
     for node, digest in digests.items():
-        await serving.put(serving.build(build_role("main"), name=f"aware-{node}", modelDigests=[digest]))
+        await model_namespace.put(
+            model_namespace.build(build_role("main"), name=f"aware-{node}", modelDigests=[digest])
+        )
 
     def is_reported(all_: list[Any]) -> bool:
         reasons = [reason(obj, "ModelPreferred") for obj in all_ if obj["metadata"]["name"].startswith("aware-")]
         return len(reasons) == len(digests) and "False/PlacedElsewhere" in reasons
 
-    await serving.wait_for(serving.deployments, is_reported, "the preference is reported as not in effect")
-    await serving.wait_for_reason("True/Ready")
+    await model_namespace.wait_for(
+        model_namespace.deployments, is_reported, "the preference is reported as not in effect"
+    )
+    await model_namespace.wait_for_reason("True/Ready")

@@ -27,7 +27,7 @@ ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
 
 
 @pytest.fixture
-async def published(site: SyncHarness, tmp_path: Path) -> AsyncIterator[dict[str, str]]:
+async def published_files(site: SyncHarness, tmp_path: Path) -> AsyncIterator[dict[str, str]]:
     """File name in the repository to content; what they define is removed in the end."""
     directory = tmp_path / "published"
     copied = await asyncio.to_thread(published_manifests, directory)
@@ -64,9 +64,9 @@ async def _without_definitions(site: SyncHarness, files: Iterable[str]) -> None:
 
 
 async def test_published_manifests_are_applied_left_alone_repaired_and_pruned(
-    site: SyncHarness, published: dict[str, str], audit_log: AuditLog
+    site: SyncHarness, published_files: dict[str, str], audit_log: AuditLog
 ) -> None:
-    site.push(published)
+    site.push(published_files)
     await site.sync(targetNamespace=site.namespace, prune={"enabled": True})
     status = await site.until_ready(timeout_s=90)
     assert status["counts"]["held"] == 0
@@ -100,7 +100,7 @@ async def test_published_manifests_are_applied_left_alone_repaired_and_pruned(
     await until(repaired, what="the definition is what Git says again")
 
     # A removed document goes, everything else stays.
-    gone = next(name for name in published if "cohorts" in name)
+    gone = next(name for name in published_files if "cohorts" in name)
     site.push(delete=[gone])
     await until(lambda: _is_gone(site, COHORTS), what="the definition is pruned")
     assert (await site.until_ready())["counts"]["applied"] == count - 1

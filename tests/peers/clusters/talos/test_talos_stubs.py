@@ -24,7 +24,7 @@ STUBS = (common_pb2, machine_pb2, config_pb2, enums_pb2, k8s_pb2, runtime_pb2, v
 
 
 @pytest.fixture(scope="module")
-def published() -> dict[str, descriptor_pb2.FileDescriptorProto]:
+def published_descriptors() -> dict[str, descriptor_pb2.FileDescriptorProto]:
     """The module's own compiled descriptor, which did not go through our generator."""
     result = descriptor_pb2.FileDescriptorSet.FromString(descriptor_set())
     return {file.name: file for file in result.file}
@@ -50,10 +50,10 @@ def test_the_manifest_says_what_they_were_made_from() -> None:
 
 @pytest.mark.parametrize("stub", STUBS, ids=lambda stub: stub.__name__.rpartition(".")[2])
 def test_each_generated_type_has_all_published_fields_with_their_numbers_types_and_names(
-    stub: ModuleType, published: dict[str, descriptor_pb2.FileDescriptorProto]
+    stub: ModuleType, published_descriptors: dict[str, descriptor_pb2.FileDescriptorProto]
 ) -> None:
     ours = stub.DESCRIPTOR
-    theirs = published[ours.name.partition("/talos/")[2]]
+    theirs = published_descriptors[ours.name.partition("/talos/")[2]]
     assert ours.package == theirs.package
     assert ours.message_types_by_name or ours.enum_types_by_name
     assert set(ours.services_by_name) == {service.name for service in theirs.service}
@@ -65,8 +65,8 @@ def test_each_generated_type_has_all_published_fields_with_their_numbers_types_a
         agreeing_values(enum, enums[name])
 
 
-def test_methods_and_their_messages_agree(published: dict[str, descriptor_pb2.FileDescriptorProto]) -> None:
-    service = published["machine/machine.proto"].service[0]
+def test_methods_and_their_messages_agree(published_descriptors: dict[str, descriptor_pb2.FileDescriptorProto]) -> None:
+    service = published_descriptors["machine/machine.proto"].service[0]
     ours = machine_pb2.DESCRIPTOR.services_by_name[service.name]
     assert {f"{ours.name}.{method.name}" for method in ours.methods} == set(TALOS.used["machine/machine.proto"])
     methods = {method.name: method for method in service.method}

@@ -138,18 +138,20 @@ def test_an_address_that_is_none_is_refused(tmp_path: Path):
 
 
 @pytest.fixture
-def temporary(monkeypatch: pytest.MonkeyPatch):
+def short_tmp_path(monkeypatch: pytest.MonkeyPatch):
     """A private temporary directory whose path is short enough for a socket."""
     with tempfile.TemporaryDirectory() as directory:
         monkeypatch.setattr(tempfile, "tempdir", directory)
         yield Path(directory)
 
 
-async def test_neither_key_nor_configuration_is_ever_in_a_file(control_plane_machine: MachineHarness, temporary: Path):
+async def test_neither_key_nor_configuration_is_ever_in_a_file(
+    control_plane_machine: MachineHarness, short_tmp_path: Path
+):
     """Reading a machine creates only a socket in the temporary directory."""
     async with control_plane_machine.client() as client:
         await client.machine_config("v1alpha1")
-        directories = list(temporary.iterdir())
+        directories = list(short_tmp_path.iterdir())
         result = [path for directory in directories for path in directory.iterdir()]
         assert result
         assert all(path.is_socket() for path in result)

@@ -67,7 +67,7 @@ def fetch(tmp_path, authority, server):
 
 
 @pytest.fixture
-def held(tmp_path):
+def list_held_commits(tmp_path):
     """Return the IDs of the clone's commits that are reachable from a tip."""
 
     def look(tip):
@@ -78,35 +78,35 @@ def held(tmp_path):
 
 
 @FORKED
-async def test_without_history_to_judge_the_tip_comes_alone(repo, fetch, held):
+async def test_without_history_to_judge_the_tip_comes_alone(repo, fetch, list_held_commits):
     ids = repo.line(5)
     fetched = await fetch()
     assert (fetched.tip, fetched.shallow, fetched.complete) == (ids[-1], True, True)
-    assert held(fetched.tip) == {ids[-1]}
+    assert list_held_commits(fetched.tip) == {ids[-1]}
     again = await fetch(known=ids[0], shallow_only=True)
-    assert held(again.tip) == {ids[-1]}
+    assert list_held_commits(again.tip) == {ids[-1]}
 
 
 @FORKED
-async def test_history_comes_back_to_the_root_and_stops_soon_after(repo, fetch, held):
+async def test_history_comes_back_to_the_root_and_stops_soon_after(repo, fetch, list_held_commits):
     ids = repo.line(150)
     fetched = await fetch(known=ids[-40])
     assert (fetched.shallow, fetched.complete) == (True, True)
-    assert set(ids[-40:]) <= held(fetched.tip)
-    assert len(held(fetched.tip)) <= 2 * 40
+    assert set(ids[-40:]) <= list_held_commits(fetched.tip)
+    assert len(list_held_commits(fetched.tip)) <= 2 * 40
     whole = await fetch(known=ids[0])
-    assert (whole.complete, held(whole.tip)) == (True, set(ids))
+    assert (whole.complete, list_held_commits(whole.tip)) == (True, set(ids))
 
 
 @FORKED
-async def test_after_the_first_fetch_only_what_is_new_comes(repo, fetch, held):
+async def test_after_the_first_fetch_only_what_is_new_comes(repo, fetch, list_held_commits):
     ids = repo.line(100)
     first = await fetch(known=ids[-3])
     new = repo.line(2, start=500)
     second = await fetch(known=ids[-1])
     assert (second.tip, second.complete, second.changed) == (new[-1], True, True)
     assert second.received_bytes < first.received_bytes / 3
-    assert held(second.tip) == held(first.tip) | set(new)
+    assert list_held_commits(second.tip) == list_held_commits(first.tip) | set(new)
 
 
 @FORKED
@@ -127,7 +127,7 @@ async def test_a_branch_that_starts_before_the_last_accepted_commit_is_completed
 
 
 @FORKED
-async def test_two_branches_share_one_clone_with_different_depths(repo, fetch, held):
+async def test_two_branches_share_one_clone_with_different_depths(repo, fetch, list_held_commits):
     ids = repo.line(80)
     repo.branch("other", at=ids[10])
     other = repo.commit({"other": "1"})
@@ -137,25 +137,27 @@ async def test_two_branches_share_one_clone_with_different_depths(repo, fetch, h
     assert (second.tip, second.complete) == (other, True)
     first = await fetch(known=ids[-2])
     assert (first.changed, first.complete) == (False, True)
-    assert {ids[-2], ids[-1]} <= held(ids[-1])
+    assert {ids[-2], ids[-1]} <= list_held_commits(ids[-1])
 
 
 @FORKED
-async def test_a_rewritten_branch_is_fetched_whole_so_that_it_can_be_distinguished_from_a_gap(repo, fetch, held):
+async def test_a_rewritten_branch_is_fetched_whole_so_that_it_can_be_distinguished_from_a_gap(
+    repo, fetch, list_held_commits
+):
     ids = repo.line(60)
     await fetch(known=ids[-2])
     repo.branch("main", at=ids[20])
     forced = repo.commit({"rewritten": "1"})
     fetched = await fetch(known=ids[-1])
     assert (fetched.tip, fetched.complete) == (forced, True)
-    assert held(forced) == {*ids[:21], forced}
+    assert list_held_commits(forced) == {*ids[:21], forced}
 
 
 @FORKED
-async def test_a_start_that_is_nowhere_in_the_history_ends_with_the_whole_history(repo, fetch, held):
+async def test_a_start_that_is_nowhere_in_the_history_ends_with_the_whole_history(repo, fetch, list_held_commits):
     ids = repo.line(70)
     fetched = await fetch(known="1" * 40)
-    assert (fetched.complete, held(fetched.tip)) == (True, set(ids))
+    assert (fetched.complete, list_held_commits(fetched.tip)) == (True, set(ids))
 
 
 @FORKED
@@ -204,7 +206,9 @@ def a_heavy_history(repo, *, megabytes):
 
 
 @pytest.mark.slow
-async def test_G12_a_heavy_history_is_fetched_only_as_far_as_needed_in_little_memory(repo, fetch, held, tmp_path):
+async def test_G12_a_heavy_history_is_fetched_only_as_far_as_needed_in_little_memory(
+    repo, fetch, list_held_commits, tmp_path
+):
     tail = a_heavy_history(repo, megabytes=20)
     limits = FetchLimits(memory_bytes=512 * MIB, timeout_s=240.0)
     fetched = await fetch(known=tail[45], limits=limits)

@@ -37,7 +37,7 @@ class Demo:
         return self.directory / "state" / "gitops-ctl" / f"demo-{self.name}"
 
     @property
-    def told(self) -> str:
+    def printed(self) -> str:
         return self.output.read_text(encoding="utf-8", errors="replace")
 
     def system(self, name: str) -> Any:
@@ -48,9 +48,9 @@ class Demo:
 
     def until_over(self, *, timeout_s: float) -> None:
         """Wait until the scenario has finished or failed."""
-        ended = lambda: self.process.poll() is not None or STILL in self.told  # noqa: E731
+        ended = lambda: self.process.poll() is not None or STILL in self.printed  # noqa: E731
         until(ended, timeout_s=timeout_s, what="the end of the story")
-        assert STILL in self.told, self.told[-6000:]
+        assert STILL in self.printed, self.printed[-6000:]
 
     def kill(self) -> None:
         """As loss of its terminal and more: it cannot end anything itself."""

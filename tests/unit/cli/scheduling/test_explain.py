@@ -44,30 +44,30 @@ READS = {"/api/v1/namespaces/gpustack-system/configmaps/hall": snapshot("hall-7/
 
 
 @pytest.fixture(scope="module")
-def whole(tmp_path_factory):
+def full_cluster(tmp_path_factory):
     """A cluster with everything installed."""
     with listed_cluster(tmp_path_factory.mktemp("whole"), OBJECTS, reads=READS) as kubeconfig:
         yield str(kubeconfig)
 
 
 @pytest.fixture(scope="module")
-def bare(tmp_path_factory):
+def bare_cluster(tmp_path_factory):
     """A cluster without Kueue and NFD."""
     few = {"nodes": OBJECTS["nodes"], "sources": ()}
     with listed_cluster(tmp_path_factory.mktemp("bare"), few, reads={}) as kubeconfig:
         yield str(kubeconfig)
 
 
-def test_a_node_is_explained(whole, capsys):
-    assert run(["explain", "node", "a", "--kubeconfig", whole]) == 0
+def test_a_node_is_explained(full_cluster, capsys):
+    assert run(["explain", "node", "a", "--kubeconfig", full_cluster]) == 0
     told = capsys.readouterr().out
     assert "revision hall-7/1" in told
     assert ZONED in told
     assert f"serves it through flavor {ZONED_FLAVOR}" in told
 
 
-def test_a_queue_is_explained_in_json(whole, capsys):
-    assert run(["explain", "queue", "pool", "-o", "json", "--kubeconfig", whole]) == 0
+def test_a_queue_is_explained_in_json(full_cluster, capsys):
+    assert run(["explain", "queue", "pool", "-o", "json", "--kubeconfig", full_cluster]) == 0
     result = json.loads(capsys.readouterr().out)
     assert (result["kind"], result["name"]) == ("QueueExplanation", "pool")
     facts = {item["fact"]: item["value"] for item in result["facts"]}
@@ -75,8 +75,8 @@ def test_a_queue_is_explained_in_json(whole, capsys):
     assert facts["holds quota default/train-1"].startswith("since 2031-04-02T05:00:00Z")
 
 
-def test_options_of_the_manager_count(whole, capsys):
-    assert run(["explain", "node", "a", "--kubeconfig", whole, "--worker-namespace", "elsewhere"]) == 0
+def test_options_of_the_manager_count(full_cluster, capsys):
+    assert run(["explain", "node", "a", "--kubeconfig", full_cluster, "--worker-namespace", "elsewhere"]) == 0
     # There are no NodeFeatures in that namespace.
     assert "north, not set by a NodeFeature" in capsys.readouterr().out
 
@@ -102,8 +102,8 @@ def test_options_are_read_from_the_manager_and_those_that_are_given_go_before(tm
     assert first.err + second.err == ""
 
 
-def test_a_manager_whose_options_cannot_be_read_is_reported(tmp_path, whole, capsys):
-    assert run(["explain", "node", "a", "--kubeconfig", whole]) == 0
+def test_a_manager_whose_options_cannot_be_read_is_reported(tmp_path, full_cluster, capsys):
+    assert run(["explain", "node", "a", "--kubeconfig", full_cluster]) == 0
     assert "note: cannot read the manager's options" in capsys.readouterr().err
     reads = {**READS, DEPLOYMENT: deployed("--short-staleness=newer")}
     with listed_cluster(tmp_path, OBJECTS, reads=reads) as kubeconfig:
@@ -113,8 +113,8 @@ def test_a_manager_whose_options_cannot_be_read_is_reported(tmp_path, whole, cap
     assert "newer" in told
 
 
-def test_a_node_without_sources_and_kueue_is_explained_too(bare, capsys):
-    assert run(["explain", "node", "b", "--kubeconfig", bare]) == 0
+def test_a_node_without_sources_and_kueue_is_explained_too(bare_cluster, capsys):
+    assert run(["explain", "node", "b", "--kubeconfig", bare_cluster]) == 0
     told = capsys.readouterr().out
     assert "0 sources apply but exactly one is needed" in told
     assert "no managed queue has the Node in its pool" in told
@@ -131,14 +131,14 @@ def test_a_node_without_sources_and_kueue_is_explained_too(bare, capsys):
         (["queue", "plain"], ["error GC9002", "plain is not managed", "resource.gpustack.ai/type=instancetypes"]),
     ],
 )
-def test_a_name_that_is_not_there_is_one_clear_error(whole, capsys, arguments, texts):
-    assert run(["explain", *arguments, "--kubeconfig", whole]) == 1
+def test_a_name_that_is_not_there_is_one_clear_error(full_cluster, capsys, arguments, texts):
+    assert run(["explain", *arguments, "--kubeconfig", full_cluster]) == 1
     told = capsys.readouterr().err
     assert [text for text in texts if text not in told] == []
 
 
-def test_a_queue_is_asked_for_where_kueue_is_not_installed(bare, capsys):
-    assert run(["explain", "queue", "pool", "--kubeconfig", bare]) == 1
+def test_a_queue_is_asked_for_where_kueue_is_not_installed(bare_cluster, capsys):
+    assert run(["explain", "queue", "pool", "--kubeconfig", bare_cluster]) == 1
     assert "this cluster has none" in capsys.readouterr().err
 
 
@@ -160,12 +160,14 @@ def test_a_code_is_still_explained_without_a_word_before_it(capsys):
     assert "GC1003" in capsys.readouterr().err
 
 
-def test_a_plan_beside_a_cluster_reads_it_with_the_snapshots_of_its_sources(whole, tmp_path, monkeypatch, capsys):
+def test_a_plan_beside_a_cluster_reads_it_with_the_snapshots_of_its_sources(
+    full_cluster, tmp_path, monkeypatch, capsys
+):
     subprocess.run(["git", "init", "-q", str(tmp_path)], check=True)
     monkeypatch.chdir(tmp_path)
     wider = source(REGION, ZONE, RACK, live=False)
     (tmp_path / "hall.yaml").write_text(yaml.safe_dump(wider))
-    assert run(["plan", "topology", "--kubeconfig", whole, "-o", "json"]) == 2
+    assert run(["plan", "topology", "--kubeconfig", full_cluster, "-o", "json"]) == 2
     result = json.loads(capsys.readouterr().out)
     assert [(item["name"], item["change"], item["revision"]) for item in result["sources"]] == [
         ("hall", "changed", "hall-7/1")

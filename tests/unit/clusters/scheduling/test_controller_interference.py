@@ -58,7 +58,7 @@ async def soon_ready(harness: SchedulingHarness) -> None:
 
 
 @pytest.fixture
-def unanswered(monkeypatch: pytest.MonkeyPatch) -> list[WebhookRequest]:
+def unanswered_requests(monkeypatch: pytest.MonkeyPatch) -> list[WebhookRequest]:
     """The requests to inventory services, none of which ever responds."""
     asked: list[WebhookRequest] = []
 
@@ -70,7 +70,7 @@ def unanswered(monkeypatch: pytest.MonkeyPatch) -> list[WebhookRequest]:
     return asked
 
 
-def test_services_that_do_not_answer_delay_no_other_source(unanswered: list[WebhookRequest]) -> None:
+def test_services_that_do_not_answer_delay_no_other_source(unanswered_requests: list[WebhookRequest]) -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         for number in range(9):
             await webhook(harness, f"silent-{number}", "10m")
@@ -78,17 +78,17 @@ def test_services_that_do_not_answer_delay_no_other_source(unanswered: list[Webh
         await harness.clock.sleep(5.0)
         await harness.source(REGION)
         await soon_ready(harness)
-        assert len(unanswered) == 9
+        assert len(unanswered_requests) == 9
 
     with_harness(scenario)
 
 
-def test_a_service_is_polled_once_a_second_at_most(unanswered: list[WebhookRequest]) -> None:
+def test_a_service_is_polled_once_a_second_at_most(unanswered_requests: list[WebhookRequest]) -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await webhook(harness, "hasty", "50ms")
         await harness.start()
         await harness.clock.sleep(10.0)
-        assert 5 <= len(unanswered) <= 11
+        assert 5 <= len(unanswered_requests) <= 11
 
     with_harness(scenario)
 

@@ -35,7 +35,7 @@ class PointingSimulator(CatalystCenterSimulator):
 
 
 @pytest.fixture
-async def connected(tmp_path):
+async def client_and_other_url(tmp_path):
     """The client, and the URL of a controller that it trusts as much but was not given."""
     async with PointingSimulator(tmp_path / "given") as given, CatalystCenterSimulator(tmp_path / "other") as other:
         given.other = f"{other.url}/dna/intent/api/v1/task/1"
@@ -50,15 +50,15 @@ async def connected(tmp_path):
         assert other.requests == []
 
 
-async def test_a_redirect_to_another_server_is_refused(connected):
-    client, _ = connected
+async def test_a_redirect_to_another_server_is_refused(client_and_other_url):
+    client, _ = client_and_other_url
     with pytest.raises(ControllerError) as caught:
         await client.get("/moved")
     assert caught.value.reason == "RedirectRefused"
 
 
 @pytest.mark.parametrize("is_id_a_url", [False, True])
-async def test_a_task_is_read_from_the_endpoint_wherever_its_receipt_points(connected, is_id_a_url):
-    (client, other), adapter = connected, CatalystCenterAdapter()
+async def test_a_task_is_read_from_the_endpoint_wherever_its_receipt_points(client_and_other_url, is_id_a_url):
+    (client, other), adapter = client_and_other_url, CatalystCenterAdapter()
     receipt = await client.get("/receipt", {"id": other if is_id_a_url else "1"})
     assert (await adapter.poll_task(client, adapter.read_task_id(OPERATION, receipt))).phase == "Unknown"

@@ -35,7 +35,7 @@ def changed(repo, merge):
 
 
 @pytest.fixture
-def forked(repo):
+def fork_branches(repo):
     """Both branches start from `base` files; ours is main, theirs is `side`."""
 
     def fork(base, ours, theirs, *, ours_gone=(), theirs_gone=()):
@@ -49,8 +49,8 @@ def forked(repo):
     return fork
 
 
-def test_a_merge_without_conflicts_is_clean(forked):
-    repo = forked(
+def test_a_merge_without_conflicts_is_clean(fork_branches):
+    repo = fork_branches(
         {"both": LINES, "ours": "1", "theirs": "1", "d/deep/x": "1", "gone": "1", "swap": "file"},
         {"both": "first\n" + LINES, "ours": "2", "d/new": "1"},
         {"both": LINES + "last\n", "theirs": "2", "d/deep/x": "2", "other": "1"},
@@ -59,31 +59,33 @@ def test_a_merge_without_conflicts_is_clean(forked):
     assert changed(repo, repo.merge("side")) == {}
 
 
-def test_a_change_hidden_in_a_clean_merge_is_found(forked):
-    repo = forked({"a": "1", "b": "1", "c": "1"}, {"a": "2"}, {"b": "2"})
+def test_a_change_hidden_in_a_clean_merge_is_found(fork_branches):
+    repo = fork_branches({"a": "1", "b": "1", "c": "1"}, {"a": "2"}, {"b": "2"})
     merge = repo.merge("side", resolve={"c": "evil", "new/file": "evil"})
     assert changed(repo, merge) == {"c": ("1", "evil"), "new/file": (None, "evil")}
 
 
-def test_a_merge_that_drops_the_work_of_one_side_is_found(forked):
-    repo = forked({"a": "1", "b": "1"}, {"a": "2"}, {"b": "2"})
+def test_a_merge_that_drops_the_work_of_one_side_is_found(fork_branches):
+    repo = fork_branches({"a": "1", "b": "1"}, {"a": "2"}, {"b": "2"})
     assert changed(repo, repo.merge("side", options=["--strategy=ours"])) == {"b": ("2", "1")}
 
 
-def test_each_resolved_conflict_is_a_change_whichever_side_was_taken(forked):
-    repo = forked({"x": "base", "y": "base", "z": "base"}, dict.fromkeys("xyz", "ours"), dict.fromkeys("xyz", "theirs"))
+def test_each_resolved_conflict_is_a_change_whichever_side_was_taken(fork_branches):
+    repo = fork_branches(
+        {"x": "base", "y": "base", "z": "base"}, dict.fromkeys("xyz", "ours"), dict.fromkeys("xyz", "theirs")
+    )
     merge = repo.merge("side", resolve={"x": "ours", "y": "theirs", "z": "third"})
     assert changed(repo, merge) == {"x": ("theirs", "ours"), "y": ("ours", "theirs"), "z": ("ours", "third")}
 
 
-def test_a_file_that_one_side_edits_and_the_other_deletes_is_a_conflict(forked):
-    repo = forked({"x": "base", "keep": "1"}, {"x": "edited"}, {"keep": "2"}, theirs_gone=["x"])
+def test_a_file_that_one_side_edits_and_the_other_deletes_is_a_conflict(fork_branches):
+    repo = fork_branches({"x": "base", "keep": "1"}, {"x": "edited"}, {"keep": "2"}, theirs_gone=["x"])
     assert changed(repo, repo.merge("side", resolve={"x": "edited"})) == {"x": (None, "edited")}
 
 
-def test_an_edit_of_a_moved_file_does_not_follow_it_into_its_new_path(forked):
+def test_an_edit_of_a_moved_file_does_not_follow_it_into_its_new_path(fork_branches):
     """With rename detection, the edit of `free/x` would reach `protected/x` without authorization."""
-    repo = forked(
+    repo = fork_branches(
         {"free/x": LINES, "protected/y": "1"},
         {"protected/x": LINES},
         {"free/x": LINES + "evil\n"},
@@ -94,8 +96,8 @@ def test_an_edit_of_a_moved_file_does_not_follow_it_into_its_new_path(forked):
     assert changed(repo, merge)["protected/x"] == (LINES, LINES + "evil\n")
 
 
-def test_a_directory_in_the_place_of_a_file_leaves_everything_below_unresolved(forked):
-    repo = forked({"x": "base", "keep": "1"}, {"x": "edited"}, {"x/inner": "1"}, theirs_gone=["x"])
+def test_a_directory_in_the_place_of_a_file_leaves_everything_below_unresolved(fork_branches):
+    repo = fork_branches({"x": "base", "keep": "1"}, {"x": "edited"}, {"x/inner": "1"}, theirs_gone=["x"])
     repo.git("merge", "--no-ff", "--no-commit", "--strategy=ours", "side")
     repo.git("rm", "--quiet", "x")
     repo.write("x/inner", "1")
@@ -105,8 +107,8 @@ def test_a_directory_in_the_place_of_a_file_leaves_everything_below_unresolved(f
     assert changed(repo, repo.head()) == {"x": ("edited", None), "x/inner": (None, "1"), "x/more": (None, "2")}
 
 
-def test_a_change_of_mode_and_a_change_of_content_merge(forked):
-    repo = forked({"run": LINES}, {}, {"run": LINES + "more\n"})
+def test_a_change_of_mode_and_a_change_of_content_merge(fork_branches):
+    repo = fork_branches({"run": LINES}, {}, {"run": LINES + "more\n"})
     repo.path.joinpath("run").chmod(0o755)
     repo.commit()
     assert changed(repo, repo.merge("side")) == {}
@@ -117,16 +119,16 @@ def test_a_change_of_mode_and_a_change_of_content_merge(forked):
 
 
 @pytest.mark.parametrize("content", [b"\xff\xfe" * 400, b"a\n" * 5000 + b"\0end\n"], ids=["not text", "late NUL byte"])
-def test_content_that_is_not_text_is_never_merged(forked, content):
-    repo = forked(
+def test_content_that_is_not_text_is_never_merged(fork_branches, content):
+    repo = fork_branches(
         {"x": b"1\n" + content + b"9\n"}, {"x": b"0\n1\n" + content + b"9\n"}, {"x": b"1\n" + content + b"9\n10\n"}
     )
     merge = repo.merge("side", resolve={"x": "anything"})
     assert set(changed(repo, merge)) == {"x"}
 
 
-def test_symlinks_that_both_sides_changed_are_unresolved(forked):
-    repo = forked({"a": "1"}, {}, {})
+def test_symlinks_that_both_sides_changed_are_unresolved(fork_branches):
+    repo = fork_branches({"a": "1"}, {}, {})
     for branch, target in (("side", "theirs"), ("main", "ours")):
         repo.switch(branch)
         repo.path.joinpath("link").symlink_to(target)
@@ -146,7 +148,7 @@ def test_unrelated_histories_are_merged_over_an_empty_base(repo):
 
 
 @pytest.fixture
-def crossed(repo):
+def criss_cross_repo(repo):
     """Two branches that merged each other: both d and e descend from both b and c."""
     repo.commit({"x": LINES, "y": "1", "z": "1"})
     repo.branch("left")
@@ -161,15 +163,15 @@ def crossed(repo):
     return repo
 
 
-def test_a_criss_cross_merge_is_replayed_over_the_merged_bases(crossed):
-    crossed.switch("left")
-    crossed.commit({"y": "left again", "n": "1"})
-    crossed.switch("right")
-    crossed.commit({"z": "right again", "m": "1"})
-    assert changed(crossed, crossed.merge("left")) == {}
-    evil = crossed.commit({"y": "evil"}) and crossed.git("rev-parse", "HEAD^")
-    crossed.git("checkout", "--quiet", "-B", "again", f"{evil}^1")
-    assert set(changed(crossed, crossed.merge("left", resolve={"z": "evil"}))) == {"z"}
+def test_a_criss_cross_merge_is_replayed_over_the_merged_bases(criss_cross_repo):
+    criss_cross_repo.switch("left")
+    criss_cross_repo.commit({"y": "left again", "n": "1"})
+    criss_cross_repo.switch("right")
+    criss_cross_repo.commit({"z": "right again", "m": "1"})
+    assert changed(criss_cross_repo, criss_cross_repo.merge("left")) == {}
+    evil = criss_cross_repo.commit({"y": "evil"}) and criss_cross_repo.git("rev-parse", "HEAD^")
+    criss_cross_repo.git("checkout", "--quiet", "-B", "again", f"{evil}^1")
+    assert set(changed(criss_cross_repo, criss_cross_repo.merge("left", resolve={"z": "evil"}))) == {"z"}
 
 
 def test_a_conflict_in_the_merged_base_stays_a_difference(repo):
@@ -241,8 +243,8 @@ def test_directories_that_are_too_deep_for_any_stack_are_rejected(repo):
     assert refused.value.code is ErrorCode.TREE_LIMIT
 
 
-def test_a_missing_merge_base_is_not_taken_for_an_empty_one(forked):
-    repo = forked({"a": "1", "b": "1"}, {"a": "2"}, {"b": "2"})
+def test_a_missing_merge_base_is_not_taken_for_an_empty_one(fork_branches):
+    repo = fork_branches({"a": "1", "b": "1"}, {"a": "2"}, {"b": "2"})
     base = repo.git("merge-base", "main", "side")
     merge = repo.merge("side")
     (repo.git_dir / "objects" / base[:2] / base[2:]).unlink()

@@ -112,7 +112,7 @@ async def enforce(rig, data, **spec):
 
 
 @pytest.fixture(params=[*registry.list_drivers(CONFIG.name), "EXAMPLE"])
-def subject(request, monkeypatch, tmp_path):
+def tested_driver(request, monkeypatch, tmp_path):
     if request.param == "EXAMPLE":
         monkeypatch.setitem(registry.DRIVERS, "EXAMPLE", f"{example.__name__}:DRIVER")
         switch = datastore.load_schema()
@@ -121,57 +121,64 @@ def subject(request, monkeypatch, tmp_path):
     return DriverUnderTest(request.param, tmp_path)
 
 
-def test_the_driver_and_its_session_have_all_of_their_protocols(subject):
-    for protocol, offered in ((ConfigDriver, subject.driver), (ConfigSession, subject.driver.session_type)):
+def test_the_driver_and_its_session_have_all_of_their_protocols(tested_driver):
+    for protocol, offered in ((ConfigDriver, tested_driver.driver), (ConfigSession, tested_driver.driver.session_type)):
         for name in (name for name in vars(protocol) if not name.startswith("_")):
             declared, member = getattr(protocol, name), getattr(offered, name)
             assert inspect.iscoroutinefunction(member) == inspect.iscoroutinefunction(declared), name
 
 
-def test_a_masked_configuration_has_no_secret_and_reads_back(subject):
+def test_a_masked_configuration_has_no_secret_and_reads_back(tested_driver):
     async def scenario(rig):
-        await enforce(rig, subject.sample.old)
-        running = await subject.read(rig)
-        text = subject.driver.encode(subject.driver.build_redacted(subject.render(subject.sample.login)))
-        login = subject.driver.decode(text.replace(REDACTED.encode(), SECRET.encode()))
-        masked = [subject.driver.format_masked(item, SecretMask(b"key"), subject.profile) for item in (running, login)]
-        tree = subject.driver.parse(subject.driver.decode(masked[0]), SecretMask(b"key"), subject.profile)
-        assert describe(tree) == await subject.take_snapshot(rig)
-        assert SECRET.encode() in subject.driver.encode(login)
-        lines = " ".join(subject.driver.list_lines(subject.driver.decode(masked[1]), subject.profile))
+        await enforce(rig, tested_driver.sample.old)
+        running = await tested_driver.read(rig)
+        text = tested_driver.driver.encode(
+            tested_driver.driver.build_redacted(tested_driver.render(tested_driver.sample.login))
+        )
+        login = tested_driver.driver.decode(text.replace(REDACTED.encode(), SECRET.encode()))
+        masked = [
+            tested_driver.driver.format_masked(item, SecretMask(b"key"), tested_driver.profile)
+            for item in (running, login)
+        ]
+        tree = tested_driver.driver.parse(
+            tested_driver.driver.decode(masked[0]), SecretMask(b"key"), tested_driver.profile
+        )
+        assert describe(tree) == await tested_driver.take_snapshot(rig)
+        assert SECRET.encode() in tested_driver.driver.encode(login)
+        lines = " ".join(tested_driver.driver.list_lines(tested_driver.driver.decode(masked[1]), tested_driver.profile))
         assert ("operator" in lines, SECRET in lines) == (True, False)
 
-    subject.run(scenario)
+    tested_driver.run(scenario)
 
 
-def test_a_change_is_applied_and_its_removal_leaves_what_is_foreign(subject):
+def test_a_change_is_applied_and_its_removal_leaves_what_is_foreign(tested_driver):
     async def scenario(rig):
-        first = await subject.take_snapshot(rig)
-        await enforce(rig, subject.sample.old)
-        status = await enforce(rig, subject.sample.new)
+        first = await tested_driver.take_snapshot(rig)
+        await enforce(rig, tested_driver.sample.old)
+        status = await enforce(rig, tested_driver.sample.new)
         assert status["history"][0]["counts"] == {"create": 1, "update": 1, "remove": 1, "move": 0, "cli": 0}
         writes = rig.count_writes()
         await rig.request()
         assert ((await rig.read_status())["phase"], rig.count_writes()) == ("InSync", writes)
         await enforce(rig, {})
-        assert await subject.take_snapshot(rig) == first
+        assert await tested_driver.take_snapshot(rig) == first
 
-    subject.run(scenario)
+    tested_driver.run(scenario)
 
 
-def test_an_import_renders_as_what_was_read(subject):
+def test_an_import_renders_as_what_was_read(tested_driver):
     async def scenario(rig):
-        await enforce(rig, subject.sample.new)
-        tree = await subject.read_tree(rig)
-        imported = import_configuration(tree, subject.profile).configuration
-        assert imported.keys() >= subject.sample.new.keys()
-        assert describe(subject.render(imported)) == describe(tree)
+        await enforce(rig, tested_driver.sample.new)
+        tree = await tested_driver.read_tree(rig)
+        imported = import_configuration(tree, tested_driver.profile).configuration
+        assert imported.keys() >= tested_driver.sample.new.keys()
+        assert describe(tested_driver.render(imported)) == describe(tree)
 
-    subject.run(scenario)
+    tested_driver.run(scenario)
 
 
 @pytest.mark.parametrize("capabilities", [CONFIRMED_COMMIT, WRITABLE_RUNNING], ids=["timer", "reverse edit"])
-def test_a_change_after_which_no_login_works_is_taken_back(subject, capabilities):
+def test_a_change_after_which_no_login_works_is_taken_back(tested_driver, capabilities):
     async def scenario(rig):
         async def declare(data):
             await rig.declare(data, grant=opt_in)
@@ -183,86 +190,94 @@ def test_a_change_after_which_no_login_works_is_taken_back(subject, capabilities
             rig.is_away |= point == "after edit-config"
 
         opt_in = {"allowUnconfirmedWrites": True}
-        await declare(subject.sample.old)
+        await declare(tested_driver.sample.old)
         await rig.wait_for_reason("InSync")
-        before, rig.on_point = await subject.take_snapshot(rig), cut_off
-        await declare(subject.sample.new)
+        before, rig.on_point = await tested_driver.take_snapshot(rig), cut_off
+        await declare(tested_driver.sample.new)
         status = await rig.wait_for_reason("ManagementPathLost", within_s=120)
         rig.is_away = False
-        assert (status["outcome"]["result"], await subject.take_snapshot(rig)) == ("RolledBack", before)
+        assert (status["outcome"]["result"], await tested_driver.take_snapshot(rig)) == ("RolledBack", before)
 
-    subject.run(scenario, capabilities=capabilities)
+    tested_driver.run(scenario, capabilities=capabilities)
 
 
 @pytest.mark.parametrize("point", ["after edit-config", "after commit"])
-def test_a_killed_worker_finishes_the_change_from_its_record(subject, point):
+def test_a_killed_worker_finishes_the_change_from_its_record(tested_driver, point):
     async def scenario(rig):
-        await enforce(rig, subject.sample.new)
-        expected = await subject.take_snapshot(rig)
-        await enforce(rig, subject.sample.old)
+        await enforce(rig, tested_driver.sample.new)
+        expected = await tested_driver.take_snapshot(rig)
+        await enforce(rig, tested_driver.sample.old)
         rig.on_point = lambda reached: rig.kill() if reached == point else None
-        await rig.declare(subject.sample.new)
+        await rig.declare(tested_driver.sample.new)
         await rig.clock.sleep(4)
         records = ("attempt" in await rig.read_status(), any(rig.directory.glob("steps/*")))
         assert (rig.is_killed, records) == (True, (point == "after commit", point == "after edit-config"))
         rig.on_point = lambda _point: None
         await rig.restart()
         status = await rig.wait_for_reason("InSync", within_s=400)
-        assert (status["outcome"]["result"], await subject.take_snapshot(rig)) == ("Applied", expected)
+        assert (status["outcome"]["result"], await tested_driver.take_snapshot(rig)) == ("Applied", expected)
         assert not rig.switch.has_pending_commit()
 
-    subject.run(scenario)
+    tested_driver.run(scenario)
 
 
-def test_uncommitted_changes_of_others_are_never_committed(subject):
+def test_uncommitted_changes_of_others_are_never_committed(tested_driver):
     async def scenario_with_own_candidates(rig):
-        subject.edit(rig, "candidate", subject.sample.old)
-        await enforce(rig, subject.sample.new)
-        assert "P20" not in str(await subject.take_snapshot(rig))
+        tested_driver.edit(rig, "candidate", tested_driver.sample.old)
+        await enforce(rig, tested_driver.sample.new)
+        assert "P20" not in str(await tested_driver.take_snapshot(rig))
 
     async def scenario(rig):
-        subject.edit(rig, "candidate", subject.sample.old)
-        await rig.declare(subject.sample.new)
+        tested_driver.edit(rig, "candidate", tested_driver.sample.old)
+        await rig.declare(tested_driver.sample.new)
         message = (await rig.wait_for_reason("CandidateDirty"))["outcome"]["message"]
-        assert all(f"/{node.schema.name}" in message for node in subject.render(subject.sample.old).children.values())
+        assert all(
+            f"/{node.schema.name}" in message
+            for node in tested_driver.render(tested_driver.sample.old).children.values()
+        )
         assert "20" not in message
         assert rig.count_writes() == 0
 
-    subject.run(scenario_with_own_candidates if subject.has_own_candidates else scenario)
+    tested_driver.run(scenario_with_own_candidates if tested_driver.has_own_candidates else scenario)
 
 
-def test_cli_blocks_are_sent_or_nothing_is_written(subject):
+def test_cli_blocks_are_sent_or_nothing_is_written(tested_driver):
     async def scenario(rig):
-        await rig.declare(subject.sample.old, cli=[{"name": "a", "content": "ip scp server enable"}], grant=opt_in)
+        await rig.declare(
+            tested_driver.sample.old, cli=[{"name": "a", "content": "ip scp server enable"}], grant=opt_in
+        )
         plan = (await rig.wait_for(lambda status: "plan" in status))["plan"]
-        if not subject.profile.dialect.takes_cli:
+        if not tested_driver.profile.dialect.takes_cli:
             assert [blocker["reason"] for blocker in plan["blockers"]] == ["DeviceNotWritable"]
-            assert plan.get("savesStartup", False) == subject.profile.dialect.has_startup
+            assert plan.get("savesStartup", False) == tested_driver.profile.dialect.has_startup
         await rig.grant(consents=[{"type": "ManagementChange", "digest": plan["digest"]}], **opt_in)
         await rig.wait_for_reason("InSync" if takes_blocks else "DeviceNotWritable")
         assert ("config-ios-cli-rpc" in rig.switch.requests) == bool(rig.count_writes()) == takes_blocks
 
-    opt_in, takes_blocks = {"allowUnconfirmedWrites": True}, issubclass(subject.driver.session_type, CliSession)
-    subject.run(scenario)
+    opt_in, takes_blocks = {"allowUnconfirmedWrites": True}, issubclass(tested_driver.driver.session_type, CliSession)
+    tested_driver.run(scenario)
 
 
-def test_a_login_is_protected_and_its_secret_is_in_no_output(subject):
-    driver, tree = subject.driver, subject.render(subject.sample.login)
-    removals, redacted = diff_trees(tree, subject.render({})), driver.build_redacted(tree)
+def test_a_login_is_protected_and_its_secret_is_in_no_output(tested_driver):
+    driver, tree = tested_driver.driver, tested_driver.render(tested_driver.sample.login)
+    removals, redacted = diff_trees(tree, tested_driver.render({})), driver.build_redacted(tree)
     management = driver.find_management_path(redacted, "192.0.2.10", "operator")
     assert removals
     assert all(driver.is_login_change(change) and management.has_login(change) for change in removals)
     assert SECRET not in f"{removals} {driver.encode(redacted)!r}"
 
 
-def test_a_stored_payload_keeps_its_digest_which_depends_on_the_content_and_the_key(subject):
-    driver = subject.driver
-    old, new = (driver.build_redacted(subject.render(data)) for data in (subject.sample.old, subject.sample.new))
+def test_a_stored_payload_keeps_its_digest_which_depends_on_the_content_and_the_key(tested_driver):
+    driver = tested_driver.driver
+    old, new = (
+        driver.build_redacted(tested_driver.render(data))
+        for data in (tested_driver.sample.old, tested_driver.sample.new)
+    )
     digest = driver.compute_digest(old, b"key")
     assert driver.compute_digest(driver.decode(driver.encode(old)), b"key") == digest
     assert digest not in (driver.compute_digest(new, b"key"), driver.compute_digest(old, b"other"))
 
 
-def test_an_unknown_key_is_one_error_at_its_place(subject):
-    found = validate_configuration({**subject.sample.old, "no_such_key": 1}, subject.profile)
+def test_an_unknown_key_is_one_error_at_its_place(tested_driver):
+    found = validate_configuration({**tested_driver.sample.old, "no_such_key": 1}, tested_driver.profile)
     assert [(item.pointer, item.severity) for item in found] == [("/no_such_key", "error")]

@@ -17,7 +17,7 @@ from tests.support.devices.drivers.example import driver as example
 
 
 @pytest.fixture(autouse=True)
-def installed(tmp_path, monkeypatch):
+def installed_driver(tmp_path, monkeypatch):
     """Put a distribution with the example driver on the path, as pip would."""
     metadata = tmp_path / "packages/example_driver-1.0.dist-info"
     metadata.mkdir(parents=True)

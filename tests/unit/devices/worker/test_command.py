@@ -81,7 +81,7 @@ def settings(directory: Path, **members: Any) -> DeviceWorkerSettings:
 
 
 @pytest.fixture
-def served() -> DeviceWorkerDependencies:
+def worker_dependencies() -> DeviceWorkerDependencies:
     client = direct_client(ApiServer(), component="worker", clock=LoopClock())
     return DeviceWorkerDependencies(
         client=client,
@@ -94,18 +94,18 @@ def served() -> DeviceWorkerDependencies:
 
 
 def test_each_worker_gets_its_space_and_the_network_worker_its_journal(
-    tmp_path: Path, served: DeviceWorkerDependencies
+    tmp_path: Path, worker_dependencies: DeviceWorkerDependencies
 ):
     node = settings(tmp_path, plane="node")
     with open_journal(node) as none:
-        assert isinstance(build_plane_worker(served, node, none), NodeWorker)
+        assert isinstance(build_plane_worker(worker_dependencies, node, none), NodeWorker)
     assert not (tmp_path / "journal").exists()
     ca = tmp_path / "ca.crt"
     network = settings(
         tmp_path, image_source_allow=("10.0.0.0/8",), image_source_ca_file=ca, unsaved_configuration="warn"
     )
     with open_journal(network) as journal:
-        worker = build_plane_worker(served, network, journal)
+        worker = build_plane_worker(worker_dependencies, network, journal)
         assert isinstance(worker, NetworkWorker)
         assert worker._executor is not None
         equipment = worker._deps
@@ -138,10 +138,10 @@ def test_a_worker_waits_for_the_journal_of_a_stopping_one_but_not_for_ever(tmp_p
     run_virtually(scenario())
 
 
-def test_read_only_has_no_executor(tmp_path: Path, served: DeviceWorkerDependencies):
+def test_read_only_has_no_executor(tmp_path: Path, worker_dependencies: DeviceWorkerDependencies):
     read_only = settings(tmp_path, read_only=True)
     with open_journal(read_only) as journal:
-        worker = build_plane_worker(served, read_only, journal)
+        worker = build_plane_worker(worker_dependencies, read_only, journal)
         assert isinstance(worker, NetworkWorker)
         assert worker._executor is None
 

@@ -25,7 +25,7 @@ def checkout(tmp_path, monkeypatch):
 
 
 @pytest.fixture
-def broken(checkout):
+def broken_checkout(checkout):
     (checkout / "site/bad.yaml").write_text(config_map("bad", data="{mode: no}"))
     return checkout
 
@@ -35,7 +35,7 @@ def test_a_sound_checkout_exits_0(checkout, capsys):
     assert capsys.readouterr().out == "0 errors, 0 warnings in 1 document from 1 file\n"
 
 
-def test_an_error_exits_1_and_says_code_cause_place_and_hint(broken, capsys):
+def test_an_error_exits_1_and_says_code_cause_place_and_hint(broken_checkout, capsys):
     assert run(["check", "site"]) == 1
     assert capsys.readouterr().out.splitlines() == [
         "error GC1006 not-a-string",
@@ -47,8 +47,8 @@ def test_an_error_exits_1_and_says_code_cause_place_and_hint(broken, capsys):
     ]
 
 
-def test_another_folder_is_checked_as_git_does_it(broken, capsys, monkeypatch, tmp_path):
-    (broken / "site/rules.yaml").write_text(denial("authorizer != null"))
+def test_another_folder_is_checked_as_git_does_it(broken_checkout, capsys, monkeypatch, tmp_path):
+    (broken_checkout / "site/rules.yaml").write_text(denial("authorizer != null"))
     monkeypatch.chdir(tmp_path)
     assert run(["check", "bad.yaml", "--policies", "rules.yaml", "-C", "repo/site"]) == 1
     assert "place: site/bad.yaml:4:8" in capsys.readouterr().out
@@ -64,7 +64,7 @@ def test_warnings_exit_0_unless_strict(checkout, capsys):
     assert "GC1014" in capsys.readouterr().out
 
 
-def test_json_has_a_version_and_every_part_of_a_finding(broken, capsys):
+def test_json_has_a_version_and_every_part_of_a_finding(broken_checkout, capsys):
     assert run(["check", "-o", "json"]) == 1
     response = json.loads(capsys.readouterr().out)
     assert (response["apiVersion"], response["kind"], response["errors"]) == ("cli.gitops-ctl.dev/v1", "Check", 1)
@@ -85,7 +85,7 @@ def test_json_has_a_version_and_every_part_of_a_finding(broken, capsys):
     ]
 
 
-def test_sarif_names_the_rule_and_the_region(broken, capsys):
+def test_sarif_names_the_rule_and_the_region(broken_checkout, capsys):
     run(["check", "-o", "sarif"])
     (log,) = json.loads(capsys.readouterr().out)["runs"]
     assert [rule["id"] for rule in log["tool"]["driver"]["rules"]] == ["GC1006"]
@@ -103,22 +103,22 @@ def test_github_annotations_escape_what_would_end_them(checkout, capsys):
     assert "50%25: a" in line
 
 
-def test_a_hook_gives_files_and_gets_what_concerns_them(broken, capsys):
-    (broken / "site/other.yaml").write_text(config_map("good"))
+def test_a_hook_gives_files_and_gets_what_concerns_them(broken_checkout, capsys):
+    (broken_checkout / "site/other.yaml").write_text(config_map("good"))
     assert run(["check", "site/good.yaml"]) == 0
     assert run(["check", "site/other.yaml"]) == 1
     assert "GC1013" in capsys.readouterr().out
 
 
-def test_names_come_from_stdin_too(broken, capsys, monkeypatch):
+def test_names_come_from_stdin_too(broken_checkout, capsys, monkeypatch):
     monkeypatch.setattr(sys, "stdin", io.StringIO("site/bad.yaml\nREADME.md\n"))
     assert run(["check", "-"]) == 1
     monkeypatch.setattr(sys, "stdin", io.StringIO(""))
     assert run(["check", "-"]) == 0
 
 
-def test_a_folder_beside_a_file_keeps_its_findings(broken):
-    (broken / "other.yaml").write_text(config_map("other"))
+def test_a_folder_beside_a_file_keeps_its_findings(broken_checkout):
+    (broken_checkout / "other.yaml").write_text(config_map("other"))
     assert run(["check", "site", "other.yaml"]) == 1
 
 
@@ -134,15 +134,15 @@ def test_a_finding_about_a_path_is_shown_however_it_is_asked_for(checkout, monke
     assert [run(["check", argument]) for argument in (name, "--changed", "-")] == [1, 1, 1]
 
 
-def test_a_file_that_git_knows_as_deleted_may_be_named(broken):
+def test_a_file_that_git_knows_as_deleted_may_be_named(broken_checkout):
     git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.net"]
     for command in (["add", "."], ["commit", "-qm", "x"], ["rm", "-q", "site/bad.yaml"], ["commit", "-qm", "y"]):
         subprocess.run([*git, *command], check=True)
     assert run(["check", "site/bad.yaml"]) == 0
 
 
-def test_what_git_ignores_is_checked_only_when_it_is_tracked_or_named(broken):
-    (broken / ".gitignore").write_text("site/\n")
+def test_what_git_ignores_is_checked_only_when_it_is_tracked_or_named(broken_checkout):
+    (broken_checkout / ".gitignore").write_text("site/\n")
     assert [run(["check"]), run(["check", "site"]), run(["check", "site/bad.yaml"])] == [0, 1, 1]
     subprocess.run(["git", "add", "--force", "site/bad.yaml"], check=True)
     assert run(["check"]) == 1
@@ -166,12 +166,12 @@ def test_every_form_names_the_policies_that_were_not_evaluated(checkout, capsys,
     assert "checked only by the API server: p" in capsys.readouterr().out
 
 
-def test_changed_shows_what_git_shows_as_changed(broken, capsys):
-    git = ["git", "-C", str(broken), "-c", "user.name=a", "-c", "user.email=a@example.net"]
+def test_changed_shows_what_git_shows_as_changed(broken_checkout, capsys):
+    git = ["git", "-C", str(broken_checkout), "-c", "user.name=a", "-c", "user.email=a@example.net"]
     subprocess.run([*git, "add", "."], check=True)
     subprocess.run([*git, "commit", "-qm", "x"], check=True)
     assert run(["check", "--changed"]) == 0
-    (broken / "site/bad.yaml").write_text(config_map("bad", data="{mode: yes}"))
+    (broken_checkout / "site/bad.yaml").write_text(config_map("bad", data="{mode: yes}"))
     assert run(["check", "--changed"]) == 1
 
 
@@ -286,8 +286,8 @@ def test_a_policy_sees_a_document_in_each_namespace_that_a_sync_gives_it(checkou
     assert run(["check", "--policies", str(tmp_path / "policy.yaml")]) == code
 
 
-def test_a_finding_in_a_file_that_is_ignored_from_above_says_who_reads_it(broken, capsys):
-    (broken / ".gitops-ctlignore").write_text("site/\n")
-    (broken / "sync.json").write_text(sync_of("site", "prod"))
+def test_a_finding_in_a_file_that_is_ignored_from_above_says_who_reads_it(broken_checkout, capsys):
+    (broken_checkout / ".gitops-ctlignore").write_text("site/\n")
+    (broken_checkout / "sync.json").write_text(sync_of("site", "prod"))
     assert run(["check"]) == 1
     assert "a Sync has the path site and only honors ignore files inside it" in capsys.readouterr().out

@@ -40,7 +40,7 @@ async def lab(tmp_path: Path, key: SshKey) -> AsyncIterator[Tenant]:
 
 
 @pytest.fixture
-async def plain(tmp_path: Path, key: SshKey) -> AsyncIterator[Tenant]:
+async def plain_git_tenant(tmp_path: Path, key: SshKey) -> AsyncIterator[Tenant]:
     async for result in _running(tmp_path, key, plain=True):
         yield result
 
@@ -405,36 +405,36 @@ async def test_a_bad_signing_key_is_reported_without_a_byte_of_it(lab: Tenant):
     assert lab.git.pushes == []
 
 
-async def test_plain_git_pushes_the_branch_and_says_how_to_open_it_by_hand(plain: Tenant):
-    await plain.ask()
-    tree = await plain.until_reason("Open")
-    message = (await plain.ready())["message"]
+async def test_plain_git_pushes_the_branch_and_says_how_to_open_it_by_hand(plain_git_tenant: Tenant):
+    await plain_git_tenant.ask()
+    tree = await plain_git_tenant.until_reason("Open")
+    message = (await plain_git_tenant.ready())["message"]
     branch = tree["status"]["branch"]
     for part in (
         "branch pushed, merge it manually",
         branch,
-        plain.remote.head(branch),
+        plain_git_tenant.remote.head(branch),
         "+kubeProxyReplacement: true",
     ):
         assert part in message
     assert "number" not in tree["status"]
-    plain.remote.merge(branch, how="squash")
-    plain.wake()
-    await plain.until_reason("Merged")
-    assert branch in plain.remote.branches()
+    plain_git_tenant.remote.merge(branch, how="squash")
+    plain_git_tenant.wake()
+    await plain_git_tenant.until_reason("Merged")
+    assert branch in plain_git_tenant.remote.branches()
 
 
 @pytest.mark.slow
-async def test_plain_git_respects_a_branch_that_a_person_deleted_or_changed(plain: Tenant):
-    await plain.ask()
-    branch = (await plain.until_reason("Open"))["status"]["branch"]
-    person = plain.remote.commit_on(branch, {"mine.yaml": "a: 1\n"})
-    plain.wake()
-    await plain.until_reason("ModifiedByOthers")
-    assert plain.remote.head(branch) == person
-    plain.remote.delete(branch)
-    plain.wake()
-    await plain.until_reason("DeclinedByHuman")
-    assert plain.remote.branches() == ["main"]
-    await plain.annotate(reopen_at="again")
-    await plain.until_reason("Open")
+async def test_plain_git_respects_a_branch_that_a_person_deleted_or_changed(plain_git_tenant: Tenant):
+    await plain_git_tenant.ask()
+    branch = (await plain_git_tenant.until_reason("Open"))["status"]["branch"]
+    person = plain_git_tenant.remote.commit_on(branch, {"mine.yaml": "a: 1\n"})
+    plain_git_tenant.wake()
+    await plain_git_tenant.until_reason("ModifiedByOthers")
+    assert plain_git_tenant.remote.head(branch) == person
+    plain_git_tenant.remote.delete(branch)
+    plain_git_tenant.wake()
+    await plain_git_tenant.until_reason("DeclinedByHuman")
+    assert plain_git_tenant.remote.branches() == ["main"]
+    await plain_git_tenant.annotate(reopen_at="again")
+    await plain_git_tenant.until_reason("Open")

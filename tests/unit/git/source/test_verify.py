@@ -13,7 +13,7 @@ from gitops_ctl.trust.chain import RangeRequest, Root, VerdictCache
 from gitops_ctl.trust.changes.kind_verbs import CONFIRM_SWITCH
 from tests.support.trust.scenario import POLICY_PATH, URL, Team, TrustScenario
 from tests.unit.trust.attribution.test_void_consents import CLUSTER, FILE, ROLES, cluster
-from tests.unit.trust.verify.test_forge_reviews import Forged, forged
+from tests.unit.trust.verify.test_forge_reviews import ForgeMerge, forged
 
 
 @pytest.fixture(scope="session")
@@ -44,7 +44,7 @@ def judged(scenario: TrustScenario, caches: SourceCaches, **members: object) -> 
 def test_what_counted_for_an_accepted_merge_is_reported_and_what_is_stored_is_not_reported_again(
     tmp_path: Path, team: Team, caches: SourceCaches
 ) -> None:
-    one: Forged = forged(tmp_path / "repo", team)
+    one: ForgeMerge = forged(tmp_path / "repo", team)
     told = one.evidence(one.by("eve"), one.by("cid", minutes=2), one.by("bob", minutes=1))
     result = judged(one.scenario, caches, reviews=told)
     assert result.verdict.accepted == one.merge

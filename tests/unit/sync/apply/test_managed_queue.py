@@ -313,7 +313,7 @@ async def revision_of(site: SyncHarness) -> str:
 
 
 @pytest.fixture
-async def hall(site: SyncHarness) -> SyncHarness:
+async def snapshot_site(site: SyncHarness) -> SyncHarness:
     """A source and its first snapshot, applied."""
     await site.admin.create("/api/v1/namespaces", {"metadata": {"name": "gpustack-system"}})
     site.push({"source.yaml": document(SOURCE), "hall.yaml": snapshot("r1"), "old.yaml": site.config_map("old")})
@@ -321,58 +321,60 @@ async def hall(site: SyncHarness) -> SyncHarness:
     return site
 
 
-async def test_a_bad_snapshot_stays_as_it_is_in_the_cluster_and_its_source_and_the_rest_go_on(hall: SyncHarness):
+async def test_a_bad_snapshot_stays_as_it_is_in_the_cluster_and_its_source_and_the_rest_go_on(
+    snapshot_site: SyncHarness,
+):
     changed = {**SOURCE, "spec": {**SOURCE["spec"], "nodeSelector": {"matchLabels": {"a": "b"}}}}  # type: ignore[dict-item]
-    hall.push(
+    snapshot_site.push(
         {
             "hall.yaml": snapshot("r2", "topology.gpustack.ai/zone: hall7"),
             "source.yaml": document(changed),
-            "new.yaml": hall.config_map("new"),
+            "new.yaml": snapshot_site.config_map("new"),
         }
     )
-    (held,) = await hall.until_held("DocumentInvalid")
+    (held,) = await snapshot_site.until_held("DocumentInvalid")
     assert held["object"] == "ConfigMap/gpustack-system/hall-7"
     assert (held["file"], held["line"]) == ("hall.yaml", 9)
     assert "zone but not the coarser topology.gpustack.ai/region" in held["message"]
-    assert await revision_of(hall) == "r1"
-    assert await hall.get("configmaps", "new") is not None
-    source = await hall.get("topologysources", "hall-7", group=WORKER, namespace="")
+    assert await revision_of(snapshot_site) == "r1"
+    assert await snapshot_site.get("configmaps", "new") is not None
+    source = await snapshot_site.get("topologysources", "hall-7", group=WORKER, namespace="")
     assert source["spec"]["nodeSelector"] == {"matchLabels": {"a": "b"}}
-    hall.push({"hall.yaml": snapshot("r3")})
-    await hall.until_ready()
-    assert await revision_of(hall) == "r3"
+    snapshot_site.push({"hall.yaml": snapshot("r3")})
+    await snapshot_site.until_ready()
+    assert await revision_of(snapshot_site) == "r3"
 
 
-async def test_nothing_is_pruned_while_a_snapshot_is_bad(hall: SyncHarness):
-    await hall.sync(targetNamespace="lab", prune={"enabled": True, "maxPercent": 100})
-    await hall.until_ready()
-    hall.push({"hall.yaml": snapshot("r2", "x: y")}, delete=["old.yaml"])
-    await hall.until_held("DocumentInvalid")
-    await hall.request()
-    assert await hall.get("configmaps", "old") is not None
-    hall.push({"hall.yaml": snapshot("r3")})
-    await hall.until_ready()
-    assert await hall.get("configmaps", "old") is None
+async def test_nothing_is_pruned_while_a_snapshot_is_bad(snapshot_site: SyncHarness):
+    await snapshot_site.sync(targetNamespace="lab", prune={"enabled": True, "maxPercent": 100})
+    await snapshot_site.until_ready()
+    snapshot_site.push({"hall.yaml": snapshot("r2", "x: y")}, delete=["old.yaml"])
+    await snapshot_site.until_held("DocumentInvalid")
+    await snapshot_site.request()
+    assert await snapshot_site.get("configmaps", "old") is not None
+    snapshot_site.push({"hall.yaml": snapshot("r3")})
+    await snapshot_site.until_ready()
+    assert await snapshot_site.get("configmaps", "old") is None
 
 
-async def test_with_hold_unit_everything_waits_for_the_snapshot(hall: SyncHarness):
-    await hall.sync(targetNamespace="lab", onDocumentError="HoldUnit")
-    await hall.until_ready()
-    hall.push({"hall.yaml": snapshot("r2", "x: y"), "new.yaml": hall.config_map("new")})
-    await hall.until_held("DocumentInvalid")
-    await hall.request()
-    assert await hall.get("configmaps", "new") is None
+async def test_with_hold_unit_everything_waits_for_the_snapshot(snapshot_site: SyncHarness):
+    await snapshot_site.sync(targetNamespace="lab", onDocumentError="HoldUnit")
+    await snapshot_site.until_ready()
+    snapshot_site.push({"hall.yaml": snapshot("r2", "x: y"), "new.yaml": snapshot_site.config_map("new")})
+    await snapshot_site.until_held("DocumentInvalid")
+    await snapshot_site.request()
+    assert await snapshot_site.get("configmaps", "new") is None
 
 
-async def test_a_source_that_breaks_a_rule_stays_as_it_is_with_all_that_is_wrong(hall: SyncHarness):
+async def test_a_source_that_breaks_a_rule_stays_as_it_is_with_all_that_is_wrong(snapshot_site: SyncHarness):
     spec: dict[str, Any] = {**SOURCE["spec"], "levels": ["kubernetes.io/hostname"]}  # type: ignore[dict-item]
-    hall.push({"source.yaml": document({**SOURCE, "spec": spec}), "hall.yaml": snapshot("r2")})
-    (held,) = await hall.until_held("DocumentInvalid")
+    snapshot_site.push({"source.yaml": document({**SOURCE, "spec": spec}), "hall.yaml": snapshot("r2")})
+    (held,) = await snapshot_site.until_held("DocumentInvalid")
     assert held["object"] == "TopologySource.worker.gpustack.ai/hall-7"
     assert "spec.levels[0]" in held["message"]
-    source = await hall.get("topologysources", "hall-7", group=WORKER, namespace="")
+    source = await snapshot_site.get("topologysources", "hall-7", group=WORKER, namespace="")
     assert source["spec"]["levels"] == SOURCE["spec"]["levels"]  # type: ignore[index]
-    assert await revision_of(hall) == "r2"  # no sound source refers to it, so only the controller judges it
+    assert await revision_of(snapshot_site) == "r2"  # no sound source refers to it, so only the controller judges it
 
 
 async def test_an_empty_selector_and_an_empty_arm_reach_the_cluster(site: SyncHarness):

@@ -163,7 +163,7 @@ RUNNING = {
 
 
 @pytest.fixture
-async def switching(site: SyncHarness) -> SyncHarness:
+async def switching_site(site: SyncHarness) -> SyncHarness:
     """The same, in the middle of a switch to `replaced` that has touched machines."""
     site.consent(identity(site), ANNOTATION_CONFIRM_SWITCH)
     site.push({"north.yaml": cluster(site, "replaced", consent="replaced")})
@@ -173,9 +173,9 @@ async def switching(site: SyncHarness) -> SyncHarness:
 
 
 async def test_a_second_change_while_a_switch_runs_is_held_and_the_message_says_what_gets_through(
-    switching: SyncHarness,
+    switching_site: SyncHarness,
 ):
-    site = switching
+    site = switching_site
     site.push({"north.yaml": cluster(site, "enabled", consent="enabled"), "other.yaml": site.config_map("other")})
     (held,) = await site.until_held("SwitchInProgress")
     assert held["message"] == (
@@ -187,8 +187,8 @@ async def test_a_second_change_while_a_switch_runs_is_held_and_the_message_says_
 
 
 @pytest.mark.slow
-async def test_other_fields_get_through_once_the_running_target_is_named_again(switching: SyncHarness):
-    site = switching
+async def test_other_fields_get_through_once_the_running_target_is_named_again(switching_site: SyncHarness):
+    site = switching_site
     site.push({"north.yaml": cluster(site, "enabled", consent="enabled", operation={"resume": 1})})
     await site.until_held("SwitchInProgress")
     assert (await live(site))["spec"]["cni"]["operation"]["resume"] == 0
@@ -198,24 +198,24 @@ async def test_other_fields_get_through_once_the_running_target_is_named_again(s
 
 
 @pytest.mark.slow
-async def test_the_change_goes_on_by_itself_when_the_lock_is_free(switching: SyncHarness):
-    site = switching
+async def test_the_change_goes_on_by_itself_when_the_lock_is_free(switching_site: SyncHarness):
+    site = switching_site
     site.push({"north.yaml": cluster(site, "enabled", consent="enabled")})
     await site.until_held("SwitchInProgress")
     await write_status(site, lock=None)
     await until_mode(site, "enabled")
 
 
-async def test_a_change_that_can_still_cancel_the_switch_is_not_held(switching: SyncHarness):
-    site = switching
+async def test_a_change_that_can_still_cancel_the_switch_is_not_held(switching_site: SyncHarness):
+    site = switching_site
     await write_status(site, cni={"kubeProxy": None})
     site.push({"north.yaml": cluster(site, "enabled", consent="enabled")})
     await site.until_ready()
     assert await mode(site) == "enabled"
 
 
-async def test_a_lock_of_other_work_holds_no_change(switching: SyncHarness):
-    site = switching
+async def test_a_lock_of_other_work_holds_no_change(switching_site: SyncHarness):
+    site = switching_site
     await write_status(site, lock={**RUNNING["lock"], "kind": "upgrade"})
     site.push({"north.yaml": cluster(site, "enabled", consent="enabled")})
     await site.until_ready()

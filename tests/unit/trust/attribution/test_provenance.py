@@ -28,7 +28,7 @@ RULES = (
 
 
 @pytest.fixture
-def told(tmp_path: Path, team: Team) -> TrustScenario:
+def team_scenario(tmp_path: Path, team: Team) -> TrustScenario:
     people = [
         person("ann", team["ann"], kubernetesUser="ann@example.net"),
         *(person(name, team[name]) for name in ("bob", "eve", "adm")),
@@ -62,11 +62,13 @@ def touched(scenario: TrustScenario, name: ObjectId) -> str | None:
 
 
 def test_the_introducer_of_a_field_is_the_person_verified_for_its_present_value(
-    told: TrustScenario, team: Team
+    team_scenario: TrustScenario, team: Team
 ) -> None:
-    told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
-    approved = told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": 1})}, signer=team["bob"])
-    result = provenance(told).get(IN_FILE, "/spec/approval")
+    team_scenario.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
+    approved = team_scenario.repo.commit(
+        {"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": 1})}, signer=team["bob"]
+    )
+    result = provenance(team_scenario).get(IN_FILE, "/spec/approval")
     assert result is not None
     assert (result.commit, result.person, result.verb, result.kubernetes_user) == (
         approved,
@@ -77,64 +79,70 @@ def test_the_introducer_of_a_field_is_the_person_verified_for_its_present_value(
     assert result.first_seen == NOW
 
 
-def test_moving_a_document_introduces_none_of_its_fields_again(told: TrustScenario, team: Team) -> None:
+def test_moving_a_document_introduces_none_of_its_fields_again(team_scenario: TrustScenario, team: Team) -> None:
     text = rollout(plan={"a": 1}, approval={"x": 1})
-    told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
-    approved = told.repo.commit({"clusters/r.yaml": text}, signer=team["bob"])
-    told.repo.commit({"clusters/moved.yaml": text}, delete=["clusters/r.yaml"], signer=team["ann"])
-    responses = provenance(told)
+    team_scenario.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
+    approved = team_scenario.repo.commit({"clusters/r.yaml": text}, signer=team["bob"])
+    team_scenario.repo.commit({"clusters/moved.yaml": text}, delete=["clusters/r.yaml"], signer=team["ann"])
+    responses = provenance(team_scenario)
     result = responses.get(DocumentKey("clusters/moved.yaml", ROLLOUT), "/spec/approval")
     assert result is not None
     assert result.commit == approved
-    assert touched(told, ROLLOUT) == approved
+    assert touched(team_scenario, ROLLOUT) == approved
 
 
-def test_a_value_that_was_changed_and_brought_back_is_introduced_again(told: TrustScenario, team: Team) -> None:
-    told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
+def test_a_value_that_was_changed_and_brought_back_is_introduced_again(
+    team_scenario: TrustScenario, team: Team
+) -> None:
+    team_scenario.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
     for value in (1, 2):
-        told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": value})}, signer=team["bob"])
-    last = told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": 1})}, signer=team["bob"])
-    result = provenance(told).get(IN_FILE, "/spec/approval")
+        team_scenario.repo.commit(
+            {"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": value})}, signer=team["bob"]
+        )
+    last = team_scenario.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": 1})}, signer=team["bob"])
+    result = provenance(team_scenario).get(IN_FILE, "/spec/approval")
     assert result is not None
     assert result.commit == last
 
 
-def test_a_later_commit_is_traced_only_as_far_as_the_last_provenance(told: TrustScenario, team: Team) -> None:
+def test_a_later_commit_is_traced_only_as_far_as_the_last_provenance(team_scenario: TrustScenario, team: Team) -> None:
     def commit(value: int, comment: int, signer: str) -> str:
         text = f"# {comment}\n{rollout(plan={'a': 1}, approval={'x': value})}"
-        return told.repo.commit({"clusters/r.yaml": text}, signer=team[signer])
+        return team_scenario.repo.commit({"clusters/r.yaml": text}, signer=team[signer])
 
     def find_commit() -> str:
-        result = provenance(told).get(IN_FILE, "/spec/approval")
+        result = provenance(team_scenario).get(IN_FILE, "/spec/approval")
         assert result is not None
         return result.commit
 
-    told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
+    team_scenario.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
     approved = commit(1, 0, "bob")
     for comment in range(1, 12):
         commit(1, comment, "ann")
     assert find_commit() == approved
     commit(1, 12, "ann")
-    told.cache.documents = DocumentCache()
+    team_scenario.cache.documents = DocumentCache()
     assert find_commit() == approved
-    assert told.cache.documents.parsed < 12
+    assert team_scenario.cache.documents.parsed < 12
     commit(2, 12, "bob")
     restored = commit(1, 12, "bob")
     assert find_commit() == restored
 
 
-def test_an_introducer_is_found_through_the_merge_that_brought_it_in(told: TrustScenario, team: Team) -> None:
-    told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
-    told.repo.branch("side")
-    approved = told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": 1})}, signer=team["bob"])
-    told.repo.switch("main")
-    told.repo.commit({"clusters/other.yaml": config_map("other")}, signer=team["ann"])
-    told.repo.merge("side", signer=team["adm"])
-    responses = provenance(told)
+def test_an_introducer_is_found_through_the_merge_that_brought_it_in(team_scenario: TrustScenario, team: Team) -> None:
+    team_scenario.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
+    team_scenario.repo.branch("side")
+    approved = team_scenario.repo.commit(
+        {"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": 1})}, signer=team["bob"]
+    )
+    team_scenario.repo.switch("main")
+    team_scenario.repo.commit({"clusters/other.yaml": config_map("other")}, signer=team["ann"])
+    team_scenario.repo.merge("side", signer=team["adm"])
+    responses = provenance(team_scenario)
     result = responses.get(IN_FILE, "/spec/approval")
     assert result is not None
     assert (result.commit, result.person) == (approved, "bob")
-    assert touched(told, ROLLOUT) == approved
+    assert touched(team_scenario, ROLLOUT) == approved
 
 
 def test_what_stands_in_the_tree_of_the_root_has_no_introducer(tmp_path: Path, team: Team) -> None:
@@ -182,30 +190,32 @@ def test_each_document_of_a_file_has_its_own_author(tmp_path: Path, team: Team) 
     assert "bob introduced what it authorizes" in refused.message
 
 
-def test_a_consent_annotation_has_an_introducer(told: TrustScenario, team: Team) -> None:
-    told.repo.commit({"clusters/a.yaml": config_map("a")}, signer=team["ann"])
+def test_a_consent_annotation_has_an_introducer(team_scenario: TrustScenario, team: Team) -> None:
+    team_scenario.repo.commit({"clusters/a.yaml": config_map("a")}, signer=team["ann"])
     marked = config_map("a").replace('"name": "a"', '"name": "a", "annotations": {"gitops-ctl.dev/recreate": "uid-1"}')
-    consent = told.repo.commit({"clusters/a.yaml": marked}, signer=team["bob"])
-    result = provenance(told).get(DocumentKey("clusters/a.yaml", MAP), RECREATE)
+    consent = team_scenario.repo.commit({"clusters/a.yaml": marked}, signer=team["bob"])
+    result = provenance(team_scenario).get(DocumentKey("clusters/a.yaml", MAP), RECREATE)
     assert result is not None
     assert (result.commit, result.person, result.verb) == (consent, "bob", "consent")
 
 
-def test_the_commit_that_touched_each_object_last_is_known(told: TrustScenario, team: Team) -> None:
-    a = told.repo.commit({"clusters/a.yaml": config_map("a")}, signer=team["ann"])
-    b = told.repo.commit({"clusters/b.yaml": config_map("b")}, signer=team["ann"])
+def test_the_commit_that_touched_each_object_last_is_known(team_scenario: TrustScenario, team: Team) -> None:
+    a = team_scenario.repo.commit({"clusters/a.yaml": config_map("a")}, signer=team["ann"])
+    b = team_scenario.repo.commit({"clusters/b.yaml": config_map("b")}, signer=team["ann"])
     other = ObjectId("", "ConfigMap", "demo", "b")
-    assert (touched(told, MAP), touched(told, other)) == (a, b)
-    again = told.repo.commit({"clusters/b.yaml": config_map("b", x="1")}, signer=team["ann"])
-    assert (touched(told, MAP), touched(told, other)) == (a, again)
-    assert touched(told, ObjectId("", "ConfigMap", "demo", "old")) is None
+    assert (touched(team_scenario, MAP), touched(team_scenario, other)) == (a, b)
+    again = team_scenario.repo.commit({"clusters/b.yaml": config_map("b", x="1")}, signer=team["ann"])
+    assert (touched(team_scenario, MAP), touched(team_scenario, other)) == (a, again)
+    assert touched(team_scenario, ObjectId("", "ConfigMap", "demo", "old")) is None
 
 
-def test_behind_a_recovery_stand_its_signer_and_who_agreed(told: TrustScenario, team: Team) -> None:
-    told.repo.commit({IN_FILE.file: rollout(plan={"a": 1})}, signer=team["ann"])
+def test_behind_a_recovery_stand_its_signer_and_who_agreed(team_scenario: TrustScenario, team: Team) -> None:
+    team_scenario.repo.commit({IN_FILE.file: rollout(plan={"a": 1})}, signer=team["ann"])
     text = rollout(plan={"a": 1}, recovery={"x": 1})
-    told.repo.commit({f"{FOLDER}/1.yaml": consent(text, verb="recover", path=IN_FILE.file)}, signer=team["bob"])
-    told.repo.commit({IN_FILE.file: text}, signer=team["adm"])
-    result = provenance(told).get(IN_FILE, "/spec/recovery")
+    team_scenario.repo.commit(
+        {f"{FOLDER}/1.yaml": consent(text, verb="recover", path=IN_FILE.file)}, signer=team["bob"]
+    )
+    team_scenario.repo.commit({IN_FILE.file: text}, signer=team["adm"])
+    result = provenance(team_scenario).get(IN_FILE, "/spec/recovery")
     assert result is not None
     assert (result.principals, result.counted) == (("adm",), ("adm", "bob"))

@@ -51,7 +51,7 @@ def scenario(tmp_path: Path, team: Team) -> TrustScenario:
 
 
 @pytest.fixture
-def strict(tmp_path: Path, team: Team) -> TrustScenario:
+def distinct_signers(tmp_path: Path, team: Team) -> TrustScenario:
     return TrustScenario.begin(
         tmp_path / "strict", team.policy(ROLES, rules=DISTINCT), files={FILE: cluster("enabled")}
     )
@@ -77,10 +77,12 @@ def test_one_person_may_do_both_unless_the_rule_asks_for_two(scenario: TrustScen
     assert provenance(scenario).get(CLUSTER, CONFIRM_SWITCH) is not None
 
 
-def test_where_two_are_asked_for_one_is_accepted_and_void_and_both_are_named(strict: TrustScenario, team: Team) -> None:
-    tip = strict.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["ann"])
-    result = provenance(strict)
-    assert strict.accepted == tip
+def test_where_two_are_asked_for_one_is_accepted_and_void_and_both_are_named(
+    distinct_signers: TrustScenario, team: Team
+) -> None:
+    tip = distinct_signers.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["ann"])
+    result = provenance(distinct_signers)
+    assert distinct_signers.accepted == tip
     assert result.get(CLUSTER, CONFIRM_SWITCH) is None
     reason = result.get_void_reason(CLUSTER, CONFIRM_SWITCH)
     assert f"ann introduced it in {tip}, and {MODE} was introduced by ann" in reason
@@ -88,18 +90,22 @@ def test_where_two_are_asked_for_one_is_accepted_and_void_and_both_are_named(str
 
 
 @pytest.mark.parametrize("order", ["before", "after"])
-def test_two_people_are_enough_in_either_order(strict: TrustScenario, team: Team, order: str) -> None:
+def test_two_people_are_enough_in_either_order(distinct_signers: TrustScenario, team: Team, order: str) -> None:
     first, second = (cluster("enabled", "replaced"), "bob") if order == "before" else (cluster("replaced"), "ann")
-    strict.repo.commit({FILE: first}, signer=team[second])
-    strict.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["ann" if order == "before" else "bob"])
-    consent = provenance(strict).get(CLUSTER, CONFIRM_SWITCH)
+    distinct_signers.repo.commit({FILE: first}, signer=team[second])
+    distinct_signers.repo.commit(
+        {FILE: cluster("replaced", "replaced")}, signer=team["ann" if order == "before" else "bob"]
+    )
+    consent = provenance(distinct_signers).get(CLUSTER, CONFIRM_SWITCH)
     assert consent is not None
     assert consent.person == "bob"
 
 
-def test_a_field_that_stood_in_the_root_has_nobody_to_be_distinct_from(strict: TrustScenario, team: Team) -> None:
-    strict.repo.commit({FILE: cluster("enabled", "enabled")}, signer=team["bob"])
-    assert "nobody since the pinned root" in provenance(strict).get_void_reason(CLUSTER, CONFIRM_SWITCH)
+def test_a_field_that_stood_in_the_root_has_nobody_to_be_distinct_from(
+    distinct_signers: TrustScenario, team: Team
+) -> None:
+    distinct_signers.repo.commit({FILE: cluster("enabled", "enabled")}, signer=team["bob"])
+    assert "nobody since the pinned root" in provenance(distinct_signers).get_void_reason(CLUSTER, CONFIRM_SWITCH)
 
 
 def test_a_consent_that_stood_in_the_root_is_nobodys(tmp_path: Path, team: Team) -> None:

@@ -37,26 +37,26 @@ def test_other_paths_are_no_lookalikes(path: str) -> None:
 
 
 @pytest.fixture
-def free(tmp_path: Path, team: Team) -> TrustScenario:
+def open_scenario(tmp_path: Path, team: Team) -> TrustScenario:
     """An author may change everything but the policy."""
     return TrustScenario.begin(tmp_path / "repo", team.policy(rules=ANYWHERE), files={"Old.yaml": config_map("old")})
 
 
 @pytest.mark.parametrize("path", LOOKALIKES[:3])
-def test_nobody_puts_a_policy_beside_the_policy(free: TrustScenario, team: Team, path: str) -> None:
-    free.repo.commit({path: team.policy()}, signer=team["ann"])
-    refused = free.verify().refused
+def test_nobody_puts_a_policy_beside_the_policy(open_scenario: TrustScenario, team: Team, path: str) -> None:
+    open_scenario.repo.commit({path: team.policy()}, signer=team["ann"])
+    refused = open_scenario.verify().refused
     assert refused is not None
     assert (refused.reason, refused.hint) == ("MalformedObject", "rename the file")
     assert f"{path!r}" in refused.message
 
 
-def test_a_merge_brings_none_in_either(free: TrustScenario, team: Team) -> None:
-    free.repo.branch("side")
-    free.repo.commit({"x.yaml": config_map("x")}, signer=team["ann"])
-    free.repo.switch("main")
-    free.repo.merge("side", signer=team["ann"], resolve={".GITOPS-CTL/trust.yaml": team.policy()})
-    assert free.verify().verdict == "MalformedObject"
+def test_a_merge_brings_none_in_either(open_scenario: TrustScenario, team: Team) -> None:
+    open_scenario.repo.branch("side")
+    open_scenario.repo.commit({"x.yaml": config_map("x")}, signer=team["ann"])
+    open_scenario.repo.switch("main")
+    open_scenario.repo.merge("side", signer=team["ann"], resolve={".GITOPS-CTL/trust.yaml": team.policy()})
+    assert open_scenario.verify().verdict == "MalformedObject"
 
 
 def test_one_that_stood_in_the_root_may_go(tmp_path: Path, team: Team) -> None:

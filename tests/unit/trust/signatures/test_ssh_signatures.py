@@ -59,37 +59,37 @@ def test_the_application_of_a_security_key_is_part_of_its_identity() -> None:
 
 
 @pytest.fixture(scope="module")
-def soft() -> SoftKey:
+def soft_key() -> SoftKey:
     return SoftKey.ed25519()
 
 
 @pytest.fixture(scope="module")
-def ring(soft: SoftKey) -> KeyRing:
-    return ring_of(person("ann", {"ssh": soft.line}))
+def ring(soft_key: SoftKey) -> KeyRing:
+    return ring_of(person("ann", {"ssh": soft_key.line}))
 
 
 @pytest.mark.parametrize("name", [b"sha256", b"sha512"])
-def test_both_digests_of_the_format_are_accepted(soft: SoftKey, ring: KeyRing, name: bytes) -> None:
-    assert verdict_on(PAYLOAD, soft.sign(PAYLOAD, hash_name=name), ring) == "Accepted"
+def test_both_digests_of_the_format_are_accepted(soft_key: SoftKey, ring: KeyRing, name: bytes) -> None:
+    assert verdict_on(PAYLOAD, soft_key.sign(PAYLOAD, hash_name=name), ring) == "Accepted"
 
 
 @pytest.mark.parametrize("name", [b"sha1", b"md5", b"sha384"])
-def test_X04_any_other_digest_is_unsupported(soft: SoftKey, ring: KeyRing, name: bytes) -> None:
-    assert verdict_on(PAYLOAD, soft.sign(PAYLOAD, hash_name=name), ring) == "UnsupportedFormat"
+def test_X04_any_other_digest_is_unsupported(soft_key: SoftKey, ring: KeyRing, name: bytes) -> None:
+    assert verdict_on(PAYLOAD, soft_key.sign(PAYLOAD, hash_name=name), ring) == "UnsupportedFormat"
 
 
 @pytest.mark.parametrize("namespace", [b"file", b"", b"git\0", b"GIT", b"git "])
-def test_another_namespace_is_a_bad_signature(soft: SoftKey, ring: KeyRing, namespace: bytes) -> None:
-    assert verdict_on(PAYLOAD, soft.sign(PAYLOAD, namespace=namespace), ring) == "BadSignature"
+def test_another_namespace_is_a_bad_signature(soft_key: SoftKey, ring: KeyRing, namespace: bytes) -> None:
+    assert verdict_on(PAYLOAD, soft_key.sign(PAYLOAD, namespace=namespace), ring) == "BadSignature"
 
 
-def test_a_key_whose_namespaces_leave_out_git_signs_no_commit(soft: SoftKey) -> None:
-    keys = ring_of(person("ann", {"ssh": soft.line, "namespaces": ["file"]}))
-    assert verdict_on(PAYLOAD, soft.sign(PAYLOAD), keys) == "BadSignature"
+def test_a_key_whose_namespaces_leave_out_git_signs_no_commit(soft_key: SoftKey) -> None:
+    keys = ring_of(person("ann", {"ssh": soft_key.line, "namespaces": ["file"]}))
+    assert verdict_on(PAYLOAD, soft_key.sign(PAYLOAD), keys) == "BadSignature"
 
 
-def test_another_content_is_a_bad_signature(soft: SoftKey, ring: KeyRing) -> None:
-    assert verdict_on(PAYLOAD + b"x", soft.sign(PAYLOAD), ring) == "BadSignature"
+def test_another_content_is_a_bad_signature(soft_key: SoftKey, ring: KeyRing) -> None:
+    assert verdict_on(PAYLOAD + b"x", soft_key.sign(PAYLOAD), ring) == "BadSignature"
 
 
 @pytest.mark.parametrize(
@@ -102,8 +102,8 @@ def test_another_content_is_a_bad_signature(soft: SoftKey, ring: KeyRing) -> Non
         pytest.param(lambda blob: blob[:10] + b"\xff\xff\xff\xff" + blob[14:], "BadSignature", id="length"),
     ],
 )
-def test_a_blob_of_another_form_is_rejected(soft: SoftKey, ring: KeyRing, change, verdict: str) -> None:
-    assert verdict_on(PAYLOAD, armor(change(soft.signature(PAYLOAD))), ring) == verdict
+def test_a_blob_of_another_form_is_rejected(soft_key: SoftKey, ring: KeyRing, change, verdict: str) -> None:
+    assert verdict_on(PAYLOAD, armor(change(soft_key.signature(PAYLOAD))), ring) == verdict
 
 
 @pytest.mark.slow
@@ -131,8 +131,8 @@ def test_X09_the_presence_of_a_header_proves_nothing(ring: KeyRing, block: bytes
     assert verdict_on(PAYLOAD, block, ring) == "BadSignature"
 
 
-def test_X10_two_blocks_are_rejected_whichever_comes_first(soft: SoftKey, ring: KeyRing) -> None:
-    good, other = soft.sign(PAYLOAD), SoftKey.ed25519().sign(PAYLOAD)
+def test_X10_two_blocks_are_rejected_whichever_comes_first(soft_key: SoftKey, ring: KeyRing) -> None:
+    good, other = soft_key.sign(PAYLOAD), SoftKey.ed25519().sign(PAYLOAD)
     for block in (good + other, other + good, good + b"x\n", good + b"\n \n" + other):
         assert verdict_on(PAYLOAD, block, ring) == "MalformedObject"
 
@@ -147,8 +147,8 @@ def test_x509_is_unsupported_with_a_clear_message(ring: KeyRing) -> None:
 @pytest.mark.property
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture], deadline=None)
 @given(data=st.data())
-def test_any_flipped_bit_of_a_signature_blob_is_rejected(data, soft: SoftKey, ring: KeyRing) -> None:
-    blob = bytearray(soft.signature(PAYLOAD))
+def test_any_flipped_bit_of_a_signature_blob_is_rejected(data, soft_key: SoftKey, ring: KeyRing) -> None:
+    blob = bytearray(soft_key.signature(PAYLOAD))
     place = data.draw(st.integers(0, len(blob) * 8 - 1))
     blob[place // 8] ^= 1 << (place % 8)
     assert verdict_on(PAYLOAD, armor(bytes(blob)), ring) != "Accepted"
@@ -157,8 +157,10 @@ def test_any_flipped_bit_of_a_signature_blob_is_rejected(data, soft: SoftKey, ri
 @pytest.mark.property
 @settings(deadline=None)
 @given(data=st.data())
-def test_any_flipped_bit_of_an_armored_block_is_rejected_or_is_white_space(data, soft: SoftKey, ring: KeyRing) -> None:
-    block = bytearray(soft.sign(PAYLOAD))
+def test_any_flipped_bit_of_an_armored_block_is_rejected_or_is_white_space(
+    data, soft_key: SoftKey, ring: KeyRing
+) -> None:
+    block = bytearray(soft_key.sign(PAYLOAD))
     place = data.draw(st.integers(0, len(block) * 8 - 1))
     block[place // 8] ^= 1 << (place % 8)
     assert verdict_on(PAYLOAD, bytes(block), ring) != "Accepted"
@@ -166,7 +168,7 @@ def test_any_flipped_bit_of_an_armored_block_is_rejected_or_is_white_space(data,
 
 @pytest.mark.property
 @given(st.binary(max_size=400))
-def test_any_bytes_give_a_verdict_and_nothing_else(soft: SoftKey, ring: KeyRing, junk: bytes) -> None:
+def test_any_bytes_give_a_verdict_and_nothing_else(soft_key: SoftKey, ring: KeyRing, junk: bytes) -> None:
     for block in (junk, armor(junk), armor(b"SSHSIG\0\0\0\1" + junk)):
         with pytest.raises(GitopsError):
             signer(PAYLOAD, block, ring)

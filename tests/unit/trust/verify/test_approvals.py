@@ -51,13 +51,13 @@ def read_refusal(scenario):
 
 
 @pytest.fixture
-def begin(tmp_path):
+def begin_scenario(tmp_path):
     return lambda **options: TrustScenario.begin(tmp_path / "repo", build_policy(**options))
 
 
 @pytest.fixture
-def scenario(begin):
-    return begin()
+def scenario(begin_scenario):
+    return begin_scenario()
 
 
 def test_an_approved_change_is_accepted_and_names_both_people(scenario):
@@ -197,8 +197,8 @@ def test_an_unsigned_proposal_is_not_covered_by_its_approval(scenario):
     assert read_refusal(scenario) == (head, "Unsigned")
 
 
-def test_the_key_of_a_proposer_is_no_second_person(begin, team):
-    scenario = begin(proposers=[{"name": "bot", "keys": [{"ssh": ssh_line(team["bot"])}], "paths": ["**"]}])
+def test_the_key_of_a_proposer_is_no_second_person(begin_scenario, team):
+    scenario = begin_scenario(proposers=[{"name": "bot", "keys": [{"ssh": ssh_line(team["bot"])}], "paths": ["**"]}])
     merge = approve(scenario.repo, propose(scenario.repo, {A: config_map("a")}, by="bot"))
     assert read_refusal(scenario) == (merge, REQUIRED)
 
@@ -243,8 +243,8 @@ def test_review_is_turned_off_only_by_an_approved_change(scenario, team):
     assert repo.commit({A: config_map("a")}, signer=team["ann"]) == scenario.verify().accepted
 
 
-def test_review_starts_after_the_commit_that_turns_it_on_and_covers_older_branches(begin, team):
-    scenario = begin(is_on=False)
+def test_review_starts_after_the_commit_that_turns_it_on_and_covers_older_branches(begin_scenario, team):
+    scenario = begin_scenario(is_on=False)
     repo = scenario.repo
     repo.commit({A: config_map("a")}, signer=team["ann"])
     old = propose(repo, {B: config_map("b")})
@@ -262,8 +262,10 @@ def test_review_starts_after_the_commit_that_turns_it_on_and_covers_older_branch
         ({"threshold": 2}, False, DENIED),
     ],
 )
-def test_the_approver_counts_once_for_a_threshold_and_only_with_review_on(begin, rule, is_on, verdict):
-    scenario = begin(rules=[{"paths": ["app/**"], "verbs": ["edit"], "roles": ["author"], **rule}, *RULES], is_on=is_on)
+def test_the_approver_counts_once_for_a_threshold_and_only_with_review_on(begin_scenario, rule, is_on, verdict):
+    scenario = begin_scenario(
+        rules=[{"paths": ["app/**"], "verbs": ["edit"], "roles": ["author"], **rule}, *RULES], is_on=is_on
+    )
     approve(scenario.repo, propose(scenario.repo, {A: config_map("a"), B: config_map("b")}))
     assert scenario.verify().verdict == verdict
 

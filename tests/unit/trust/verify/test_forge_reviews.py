@@ -30,7 +30,7 @@ RULES = (
 
 
 @dataclass(slots=True)
-class Forged:
+class ForgeMerge:
     """ann's plan on main, the robot's proposal on a branch, and the forge's merge of it."""
 
     scenario: TrustScenario
@@ -50,7 +50,7 @@ class Forged:
         return refused
 
 
-def forged(path: Path, team: Team, *, text: str = APPROVED, need: int = 1, **merges: object) -> Forged:
+def forged(path: Path, team: Team, *, text: str = APPROVED, need: int = 1, **merges: object) -> ForgeMerge:
     people = [
         person("ann", team["ann"], forgeAccounts=["ann#1"]),
         person("bob", team["bob"], forgeAccounts=["bob", "bob-two"]),
@@ -75,11 +75,11 @@ def forged(path: Path, team: Team, *, text: str = APPROVED, need: int = 1, **mer
     head = scenario.repo.commit({FILE: text}, signer=team["robot"])
     scenario.repo.switch("main")
     merge = scenario.repo.merge("robot", signer=team["forge"])
-    return Forged(scenario, head, merge)
+    return ForgeMerge(scenario, head, merge)
 
 
 @pytest.fixture
-def one(tmp_path: Path, team: Team) -> Forged:
+def forge_merge(tmp_path: Path, team: Team) -> ForgeMerge:
     return forged(tmp_path / "repo", team)
 
 
@@ -91,45 +91,45 @@ def answers(scenario: TrustScenario, reviews: dict[str, ReviewEvidence]) -> Prov
         return build_provenance(store, request=request, commit=tip, documents=documents, cache=scenario.cache)
 
 
-def test_one_entitled_reviewer_of_exactly_the_merged_head_is_enough(one: Forged) -> None:
-    verdict = one.scenario.verify(reviews=one.evidence(one.by("bob")))
-    assert verdict.accepted == one.merge
+def test_one_entitled_reviewer_of_exactly_the_merged_head_is_enough(forge_merge: ForgeMerge) -> None:
+    verdict = forge_merge.scenario.verify(reviews=forge_merge.evidence(forge_merge.by("bob")))
+    assert verdict.accepted == forge_merge.merge
     assert verdict.signer == "bob (by forge)"
 
 
-def test_a_review_of_an_older_head_does_not_count_and_both_heads_are_named(one: Forged) -> None:
-    old = one.scenario.root.commit
-    refused = one.refused(one.by("bob", head=old))
+def test_a_review_of_an_older_head_does_not_count_and_both_heads_are_named(forge_merge: ForgeMerge) -> None:
+    old = forge_merge.scenario.root.commit
+    refused = forge_merge.refused(forge_merge.by("bob", head=old))
     assert refused.reason == "PathNotAuthorised"
-    assert f"1 approving reviews by people of {one.head} are required, but it has 0 (nobody)" in refused.message
+    assert f"1 approving reviews by people of {forge_merge.head} are required, but it has 0 (nobody)" in refused.message
     assert f"bob#2: reviewed {old}" in refused.message
-    assert f"have 1 more of them approve pull request 7 at exactly {one.head}" in refused.hint
+    assert f"have 1 more of them approve pull request 7 at exactly {forge_merge.head}" in refused.hint
 
 
-def test_reviews_count_for_nothing_when_the_forge_merged_another_head_than_it_says(one: Forged) -> None:
-    other = one.scenario.root.commit
-    verdict = one.scenario.verify(reviews=one.evidence(one.by("bob"), head=other))
+def test_reviews_count_for_nothing_when_the_forge_merged_another_head_than_it_says(forge_merge: ForgeMerge) -> None:
+    other = forge_merge.scenario.root.commit
+    verdict = forge_merge.scenario.verify(reviews=forge_merge.evidence(forge_merge.by("bob"), head=other))
     assert verdict.verdict == "PathNotAuthorised"
 
 
-def test_an_account_that_maps_to_nobody_counts_nothing(one: Forged) -> None:
-    assert "eve#4: is not an account in the policy" in one.refused(one.by("eve")).message
+def test_an_account_that_maps_to_nobody_counts_nothing(forge_merge: ForgeMerge) -> None:
+    assert "eve#4: is not an account in the policy" in forge_merge.refused(forge_merge.by("eve")).message
 
 
-def test_an_account_whose_number_is_another_one_is_someone_else(one: Forged) -> None:
-    taken_over = Review("ann", 99, one.head, True, NOW)
-    assert "ann#99: is not an account in the policy" in one.refused(taken_over).message
+def test_an_account_whose_number_is_another_one_is_someone_else(forge_merge: ForgeMerge) -> None:
+    taken_over = Review("ann", 99, forge_merge.head, True, NOW)
+    assert "ann#99: is not an account in the policy" in forge_merge.refused(taken_over).message
 
 
-def test_the_latest_review_of_an_account_decides(one: Forged) -> None:
-    withdrawn = (one.by("bob"), one.by("bob", minutes=5, approves=False))
-    assert "bob#2: does not approve, or was dismissed" in one.refused(*withdrawn).message
-    again = (*withdrawn, one.by("bob", minutes=9))
-    assert one.scenario.verify(reviews=one.evidence(*again)).accepted == one.merge
+def test_the_latest_review_of_an_account_decides(forge_merge: ForgeMerge) -> None:
+    withdrawn = (forge_merge.by("bob"), forge_merge.by("bob", minutes=5, approves=False))
+    assert "bob#2: does not approve, or was dismissed" in forge_merge.refused(*withdrawn).message
+    again = (*withdrawn, forge_merge.by("bob", minutes=9))
+    assert forge_merge.scenario.verify(reviews=forge_merge.evidence(*again)).accepted == forge_merge.merge
 
 
-def test_a_forge_that_binds_no_review_to_a_head_has_no_reviews_that_count(one: Forged) -> None:
-    assert "bob#2: the forge does not bind it to a head" in one.refused(one.by("bob", head="")).message
+def test_a_forge_that_binds_no_review_to_a_head_has_no_reviews_that_count(forge_merge: ForgeMerge) -> None:
+    assert "bob#2: the forge does not bind it to a head" in forge_merge.refused(forge_merge.by("bob", head="")).message
 
 
 def test_two_accounts_of_one_person_count_once(tmp_path: Path, team: Team) -> None:
@@ -148,8 +148,8 @@ def test_only_people_in_the_roles_of_reviewers_count(tmp_path: Path, team: Team)
     assert roles.scenario.verify(reviews=roles.evidence(roles.by("cid"))).accepted == roles.merge
 
 
-def test_the_author_of_the_plan_is_no_distinct_reviewer_of_its_approval(one: Forged) -> None:
-    refused = one.refused(one.by("ann"))
+def test_the_author_of_the_plan_is_no_distinct_reviewer_of_its_approval(forge_merge: ForgeMerge) -> None:
+    refused = forge_merge.refused(forge_merge.by("ann"))
     assert (refused.reason, refused.verb) == ("PathNotAuthorised", "approve")
     assert "ann introduced what it authorizes" in refused.message
 
@@ -170,25 +170,29 @@ def test_a_verb_outside_of_allow_verbs_is_rejected_however_many_approve(tmp_path
     assert "merges.allowVerbs lists it" in refused.message
 
 
-def test_without_evidence_it_waits_and_says_what_the_reviews_would_have_to_satisfy(one: Forged) -> None:
-    verdict = one.scenario.verify()
+def test_without_evidence_it_waits_and_says_what_the_reviews_would_have_to_satisfy(forge_merge: ForgeMerge) -> None:
+    verdict = forge_merge.scenario.verify()
     refused = verdict.refused
     assert refused is not None
     assert (verdict.verdict, verdict.pending) == ("NeedsForgeReviews", True)
-    assert (refused.merge, refused.head) == (one.merge, one.head)
-    assert f"needs forge reviews: 1 approving reviews by people of {one.head}" in refused.message
+    assert (refused.merge, refused.head) == (forge_merge.merge, forge_merge.head)
+    assert f"needs forge reviews: 1 approving reviews by people of {forge_merge.head}" in refused.message
     assert f"approve {FILE}: 1 of the roles approver (rule 7, not the author)" in refused.message
-    assert one.scenario.verify(reviews=one.evidence(one.by("bob"))).accepted == one.merge
+    assert (
+        forge_merge.scenario.verify(reviews=forge_merge.evidence(forge_merge.by("bob"))).accepted == forge_merge.merge
+    )
 
 
-def test_the_introducer_is_the_earliest_reviewer_whom_the_rule_counts(one: Forged) -> None:
-    told = one.evidence(one.by("ann"), one.by("cid", minutes=3), one.by("bob", minutes=2))
-    assert one.scenario.verify(reviews=told).accepted == one.merge
-    result = answers(one.scenario, told).get(OBJECT, "/spec/approval")
+def test_the_introducer_is_the_earliest_reviewer_whom_the_rule_counts(forge_merge: ForgeMerge) -> None:
+    told = forge_merge.evidence(
+        forge_merge.by("ann"), forge_merge.by("cid", minutes=3), forge_merge.by("bob", minutes=2)
+    )
+    assert forge_merge.scenario.verify(reviews=told).accepted == forge_merge.merge
+    result = answers(forge_merge.scenario, told).get(OBJECT, "/spec/approval")
     assert result is not None
     # ann approved first and is the author of the plan: the rule does not count her.
-    assert (result.person, result.commit, result.principals) == ("bob", one.head, ("ann", "bob", "cid"))
-    plan = answers(one.scenario, told).get(OBJECT, "/spec/plan")
+    assert (result.person, result.commit, result.principals) == ("bob", forge_merge.head, ("ann", "bob", "cid"))
+    plan = answers(forge_merge.scenario, told).get(OBJECT, "/spec/plan")
     assert plan is not None
     assert plan.person == "ann"
 
@@ -225,17 +229,17 @@ def test_a_consent_document_that_two_reviewed_counts_for_the_earliest_alone(tmp_
 
 
 def test_a_commit_that_passed_below_a_rejected_merge_is_verified_again_when_the_reviews_change(
-    one: Forged, team: Team
+    forge_merge: ForgeMerge, team: Team
 ) -> None:
-    repo = one.scenario.repo
-    repo.git("reset", "--quiet", "--hard", f"{one.merge}^")
+    repo = forge_merge.scenario.repo
+    repo.git("reset", "--quiet", "--hard", f"{forge_merge.merge}^")
     repo.switch("robot")
-    one.head = repo.commit({"clusters/note.txt": "n"}, signer=team["robot"])
+    forge_merge.head = repo.commit({"clusters/note.txt": "n"}, signer=team["robot"])
     repo.switch("main")
-    one.merge = repo.merge("robot", signer=team["forge"])
+    forge_merge.merge = repo.merge("robot", signer=team["forge"])
     # bob may approve and not edit; ann may edit and not approve her own plan.
-    assert one.refused(one.by("bob")).verb == "edit"
-    assert one.refused(one.by("bob", approves=False), one.by("ann")).verb == "approve"
+    assert forge_merge.refused(forge_merge.by("bob")).verb == "edit"
+    assert forge_merge.refused(forge_merge.by("bob", approves=False), forge_merge.by("ann")).verb == "approve"
 
 
 @pytest.mark.slow
@@ -248,10 +252,10 @@ def test_a_commit_that_passed_below_a_rejected_merge_is_verified_again_when_the_
     ],
 )
 def test_a_forge_merge_across_a_rename_is_rejected_with_both_paths(
-    one: Forged, team: Team, renamed_on: str, changed: str, old: str, new: str
+    forge_merge: ForgeMerge, team: Team, renamed_on: str, changed: str, old: str, new: str
 ) -> None:
-    repo, lines = one.scenario.repo, "".join(f"{number}\n" for number in range(30))
-    repo.git("reset", "--quiet", "--hard", f"{one.merge}^")
+    repo, lines = forge_merge.scenario.repo, "".join(f"{number}\n" for number in range(30))
+    repo.git("reset", "--quiet", "--hard", f"{forge_merge.merge}^")
     repo.commit({"clusters/old/a.txt": lines}, signer=team["ann"])
     repo.branch("topic")
     for branch in ("topic", "main"):
@@ -261,6 +265,6 @@ def test_a_forge_merge_across_a_rename_is_rejected_with_both_paths(
         repo.commit({} if branch == renamed_on else {f"clusters/old/{changed}": f"{lines}more\n"}, signer=team["ann"])
     repo.git("config", "merge.directoryRenames", "true")
     merge = repo.merge("topic", signer=team["forge"])
-    refused = one.scenario.verify().refused
+    refused = forge_merge.scenario.verify().refused
     assert (refused.commit, refused.reason, refused.person) == (merge, "PathNotAuthorised", "forge")
     assert f"renamed {old} to {new}" in refused.message

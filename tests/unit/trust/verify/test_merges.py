@@ -208,7 +208,7 @@ def test_a_policy_that_merges_cleanly_into_a_third_text_is_verified_as_trust(tmp
 
 
 @pytest.fixture
-def forged(tmp_path: Path, team: Team) -> TrustScenario:
+def forge_scenario(tmp_path: Path, team: Team) -> TrustScenario:
     """A source whose policy lists the forge's key and a proposer."""
     policy = team.policy(
         people=[person(name, team[name], forgeAccounts=[name]) for name in ("ann", "bob", "eve", "adm")],
@@ -218,34 +218,34 @@ def forged(tmp_path: Path, team: Team) -> TrustScenario:
     return TrustScenario.begin(tmp_path / "forged", policy)
 
 
-def test_X16_the_forge_may_sign_a_clean_merge_of_signed_commits(forged: TrustScenario, team: Team) -> None:
-    _branch(forged, team)
-    merge = forged.repo.merge("side", signer=team["forge"])
-    assert forged.verify().accepted == merge
+def test_X16_the_forge_may_sign_a_clean_merge_of_signed_commits(forge_scenario: TrustScenario, team: Team) -> None:
+    _branch(forge_scenario, team)
+    merge = forge_scenario.repo.merge("side", signer=team["forge"])
+    assert forge_scenario.verify().accepted == merge
 
 
-def test_X16_the_forge_may_not_sign_a_merge_that_is_not_clean(forged: TrustScenario, team: Team) -> None:
-    _branch(forged, team)
-    forged.repo.merge("side", signer=team["forge"], resolve={"clusters/evil.yaml": config_map("evil")})
-    refused = forged.verify().refused
+def test_X16_the_forge_may_not_sign_a_merge_that_is_not_clean(forge_scenario: TrustScenario, team: Team) -> None:
+    _branch(forge_scenario, team)
+    forge_scenario.repo.merge("side", signer=team["forge"], resolve={"clusters/evil.yaml": config_map("evil")})
+    refused = forge_scenario.verify().refused
     assert refused is not None
     assert refused.reason == "PathNotAuthorised"
     assert "use merge commits" in refused.hint
 
 
-def test_X16_the_forge_may_not_sign_an_ordinary_commit(forged: TrustScenario, team: Team) -> None:
-    forged.repo.commit({A: config_map("a")}, signer=team["forge"])
-    refused = forged.verify().refused
+def test_X16_the_forge_may_not_sign_an_ordinary_commit(forge_scenario: TrustScenario, team: Team) -> None:
+    forge_scenario.repo.commit({A: config_map("a")}, signer=team["forge"])
+    refused = forge_scenario.verify().refused
     assert refused is not None
     assert (refused.reason, "use merge commits" in refused.hint) == ("PathNotAuthorised", True)
 
 
 def test_X16_an_unsigned_web_merge_is_rejected_with_a_hint_about_the_forges_key(
-    forged: TrustScenario, team: Team
+    forge_scenario: TrustScenario, team: Team
 ) -> None:
-    _branch(forged, team)
-    merge = forged.repo.merge("side")
-    refused = forged.verify().refused
+    _branch(forge_scenario, team)
+    merge = forge_scenario.repo.merge("side")
+    refused = forge_scenario.verify().refused
     assert refused is not None
     assert (refused.reason, refused.commit) == ("Unsigned", merge)
     assert "merges.forgeKeys" in refused.hint
@@ -258,56 +258,58 @@ def test_X16_without_the_merges_member_no_key_of_a_forge_counts(scenario: TrustS
 
 
 def test_X16_a_forge_merge_of_proposed_changes_needs_a_reviewer_who_may_make_them(
-    forged: TrustScenario, team: Team
+    forge_scenario: TrustScenario, team: Team
 ) -> None:
     from gitops_ctl.trust.verify.reviews import Review
 
-    head = _branch(forged, team, signer="robot")
-    merge = forged.repo.merge("side", signer=team["forge"])
+    head = _branch(forge_scenario, team, signer="robot")
+    merge = forge_scenario.repo.merge("side", signer=team["forge"])
 
     def evidence(login: str, *, approves: bool = True) -> dict[str, ReviewEvidence]:
-        return {merge: ReviewEvidence(merge, head, (Review(login, 1, head, approves, forged.now),))}
+        return {merge: ReviewEvidence(merge, head, (Review(login, 1, head, approves, forge_scenario.now),))}
 
-    assert forged.verify(reviews=evidence("bob")).verdict == "PathNotAuthorised"  # bob may not edit
-    assert forged.verify(reviews=evidence("ann", approves=False)).verdict == "PathNotAuthorised"
-    assert forged.verify(reviews=evidence("ann")).accepted == merge
+    assert forge_scenario.verify(reviews=evidence("bob")).verdict == "PathNotAuthorised"  # bob may not edit
+    assert forge_scenario.verify(reviews=evidence("ann", approves=False)).verdict == "PathNotAuthorised"
+    assert forge_scenario.verify(reviews=evidence("ann")).accepted == merge
 
 
-def test_a_proposer_may_not_change_a_path_that_is_not_its_own(forged: TrustScenario, team: Team) -> None:
-    outside = _branch(forged, team, signer="robot", path="other/x.yaml")
-    forged.repo.merge("side", signer=team["ann"])
-    refused = forged.verify().refused
+def test_a_proposer_may_not_change_a_path_that_is_not_its_own(forge_scenario: TrustScenario, team: Team) -> None:
+    outside = _branch(forge_scenario, team, signer="robot", path="other/x.yaml")
+    forge_scenario.repo.merge("side", signer=team["ann"])
+    refused = forge_scenario.verify().refused
     assert refused is not None
     assert refused.commit == outside
     assert "may not propose a change of other/x.yaml" in refused.message
 
 
 def test_the_nearest_merge_brings_in_a_proposed_commit_and_its_signer_is_verified(
-    forged: TrustScenario, team: Team
+    forge_scenario: TrustScenario, team: Team
 ) -> None:
-    forged.repo.branch("robot")
-    forged.repo.commit({B: config_map("b")}, signer=team["robot"])
-    forged.repo.branch("side", at=forged.root.commit)
-    forged.repo.commit({A: config_map("a")}, signer=team["ann"])
-    forged.repo.merge("robot", signer=team["ann"])  # ann may edit
-    forged.repo.switch("main")
-    merge = forged.repo.merge("side", signer=team["adm"])  # adm may only merge
-    assert forged.verify().accepted == merge
+    forge_scenario.repo.branch("robot")
+    forge_scenario.repo.commit({B: config_map("b")}, signer=team["robot"])
+    forge_scenario.repo.branch("side", at=forge_scenario.root.commit)
+    forge_scenario.repo.commit({A: config_map("a")}, signer=team["ann"])
+    forge_scenario.repo.merge("robot", signer=team["ann"])  # ann may edit
+    forge_scenario.repo.switch("main")
+    merge = forge_scenario.repo.merge("side", signer=team["adm"])  # adm may only merge
+    assert forge_scenario.verify().accepted == merge
 
 
-def test_a_merge_whose_signer_may_not_make_the_proposed_change_is_rejected(forged: TrustScenario, team: Team) -> None:
-    proposed = _branch(forged, team, signer="robot")
-    forged.repo.merge("side", signer=team["adm"])
-    refused = forged.verify().refused
+def test_a_merge_whose_signer_may_not_make_the_proposed_change_is_rejected(
+    forge_scenario: TrustScenario, team: Team
+) -> None:
+    proposed = _branch(forge_scenario, team, signer="robot")
+    forge_scenario.repo.merge("side", signer=team["adm"])
+    refused = forge_scenario.verify().refused
     assert refused is not None
     assert (refused.commit, refused.verb) == (proposed, "edit")
 
 
-def test_a_squash_by_a_person_is_that_people_own_commit(forged: TrustScenario, team: Team) -> None:
-    _branch(forged, team, signer="robot")
-    forged.repo.git("merge", "--quiet", "--squash", "side")
-    squash = forged.repo.commit(signer=team["ann"])
-    assert forged.verify().accepted == squash
+def test_a_squash_by_a_person_is_that_people_own_commit(forge_scenario: TrustScenario, team: Team) -> None:
+    _branch(forge_scenario, team, signer="robot")
+    forge_scenario.repo.git("merge", "--quiet", "--squash", "side")
+    squash = forge_scenario.repo.commit(signer=team["ann"])
+    assert forge_scenario.verify().accepted == squash
 
 
 def test_a_symlink_or_a_submodule_in_place_of_a_file_is_a_change_of_that_path(

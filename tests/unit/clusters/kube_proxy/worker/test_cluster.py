@@ -407,7 +407,9 @@ async def test_one_worker_serves_two_clusters_each_with_its_own_credential(tmp_p
 
 
 @pytest.fixture
-async def with_admin(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[tuple[Running, list[bytes]]]:
+async def runner_and_credentials(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[tuple[Running, list[bytes]]]:
     """A runner with a real `TargetCluster` and no mounted kubeconfig, and the credentials it opened clients with."""
     opened: list[bytes] = []
 
@@ -431,18 +433,18 @@ async def with_admin(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIt
 
 
 async def test_an_idle_worker_asks_for_the_credential_of_an_administrator_once_for_each_observation(
-    with_admin: tuple[Running, list[bytes]],
+    runner_and_credentials: tuple[Running, list[bytes]],
 ) -> None:
-    run, opened = with_admin
+    run, opened = runner_and_credentials
     await run.advance(6)
     assert run.cluster(UNIT_KEY)["status"]["cni"]["observedMode"] == "enabled"
     assert opened == [b"admin"]
 
 
 async def test_the_target_is_watched_with_one_credential_while_an_operation_runs(
-    with_admin: tuple[Running, list[bytes]],
+    runner_and_credentials: tuple[Running, list[bytes]],
 ) -> None:
-    run, opened = with_admin
+    run, opened = runner_and_credentials
     run.harness.operation()
     await run.advance(4)
     run.harness.cilium("true")

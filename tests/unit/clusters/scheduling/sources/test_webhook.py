@@ -31,7 +31,7 @@ def authority():
 
 
 @pytest.fixture(scope="module")
-def other():
+def other_authority():
     return Authority("other-ca")
 
 
@@ -43,7 +43,7 @@ async def service(authority, tmp_path):
 
 
 @pytest.fixture
-def nobody():
+def closed_port():
     """A port that accepts no connection while the test runs."""
     with socket.socket() as held:
         held.bind(("127.0.0.1", 0))
@@ -64,9 +64,9 @@ async def detail(service, authority, **changes):
     return result.detail
 
 
-async def test_proxies_of_the_environment_are_not_used(service, authority, nobody, monkeypatch):
+async def test_proxies_of_the_environment_are_not_used(service, authority, closed_port, monkeypatch):
     for name in ("HTTPS_PROXY", "https_proxy", "ALL_PROXY"):
-        monkeypatch.setenv(name, f"http://127.0.0.1:{nobody}")
+        monkeypatch.setenv(name, f"http://127.0.0.1:{closed_port}")
     assert await ask(service, authority) == TEXT
 
 
@@ -77,11 +77,11 @@ async def test_a_netrc_of_the_environment_is_not_used(service, authority, monkey
     assert service.header("authorization") == ""
 
 
-async def test_a_bundle_replaces_the_roots_of_the_system(service, authority, other, monkeypatch, tmp_path):
+async def test_a_bundle_replaces_the_roots_of_the_system(service, authority, other_authority, monkeypatch, tmp_path):
     (tmp_path / "roots.pem").write_text(authority.pem)
     monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "roots.pem"))
     assert await ask(service, authority, ca=None) == TEXT
-    assert "not trusted" in await detail(service, authority, ca=other.pem.encode())
+    assert "not trusted" in await detail(service, authority, ca=other_authority.pem.encode())
 
 
 @pytest.mark.parametrize("bundle", [b"", b"no certificate", b"-----BEGIN CERTIFICATE-----\nAA\n", "é".encode()])
@@ -177,9 +177,9 @@ async def test_an_answer_that_is_none_is_a_failure_that_quotes_nothing(sent, ser
     assert "hidden" not in result
 
 
-async def test_nobody_there_is_a_failure(authority, nobody):
+async def test_nobody_there_is_a_failure(authority, closed_port):
     result = await fetch_snapshot(
-        WebhookRequest(f"https://127.0.0.1:{nobody}/", token=TOKEN, ca=authority.pem.encode())
+        WebhookRequest(f"https://127.0.0.1:{closed_port}/", token=TOKEN, ca=authority.pem.encode())
     )
     assert result == SnapshotFailure("WebhookReadFailed", "no connection to the server")
 

@@ -13,7 +13,7 @@ from gitops_ctl.lab.simulators.iosxe.switch import Fault, SimulatedSwitch
 
 
 @pytest.fixture
-def served():
+def served_switch():
     with SwitchServer() as server:
         switch = SimulatedSwitch("access-1")
         yield switch, server.add(switch)
@@ -23,8 +23,8 @@ def list_names(exchanges):
     return [etree.QName(etree.fromstring(item.request or item.reply)).localname for item in exchanges]
 
 
-async def test_a_listener_hears_replies_refusals_notifications_and_lost_replies(served):
-    (switch, endpoint), heard = served, []
+async def test_a_listener_hears_replies_refusals_notifications_and_lost_replies(served_switch):
+    (switch, endpoint), heard = served_switch, []
     switch.inject(Fault("refuse", on="lock"))
     switch.inject(Fault("drop-before", on="discard-changes"))
     async with NetconfClient().session(endpoint) as session:
@@ -47,14 +47,14 @@ async def test_a_listener_hears_replies_refusals_notifications_and_lost_replies(
     assert {(item.session_id, item.capabilities) for item in heard} == {(session.id, session.capabilities)}
 
 
-async def test_a_listener_hears_only_its_own_block_and_the_tasks_that_it_starts(served):
+async def test_a_listener_hears_only_its_own_block_and_the_tasks_that_it_starts(served_switch):
     outer, inner, is_listening = [], [], asyncio.Event()
 
     async def lock_later():
         await is_listening.wait()
         await editor.lock("candidate")
 
-    async with NetconfClient().session(served[1]) as session:
+    async with NetconfClient().session(served_switch[1]) as session:
         editor, other_task = NetconfEditor(session), asyncio.create_task(lock_later())
         with listen_to_exchanges(outer.append):
             is_listening.set()
@@ -67,13 +67,13 @@ async def test_a_listener_hears_only_its_own_block_and_the_tasks_that_it_starts(
     assert (list_names(outer), list_names(inner)) == (["discard-changes", "unlock"], ["discard-changes"])
 
 
-async def test_a_listener_hears_the_end_of_a_closed_and_of_an_aborted_session(served):
+async def test_a_listener_hears_the_end_of_a_closed_and_of_an_aborted_session(served_switch):
     ends = []
     with listen_to_session_ends(lambda session_id, _capabilities: ends.append(session_id)):
-        async with NetconfClient().session(served[1]) as closed:
+        async with NetconfClient().session(served_switch[1]) as closed:
             assert ends == []
         with pytest.raises(KeyError):
-            async with NetconfClient().session(served[1]) as aborted:
+            async with NetconfClient().session(served_switch[1]) as aborted:
                 raise KeyError
 
     assert ends == [closed.id, aborted.id]

@@ -36,7 +36,7 @@ def server():
 
 
 @pytest.fixture
-def direct(server, switch, tmp_path, monkeypatch):
+def direct_arguments(server, switch, tmp_path, monkeypatch):
     """The arguments that reach the switch without a cluster."""
     monkeypatch.setenv(PASSWORD_VARIABLE, PASSWORD)
     (tmp_path / "known_hosts").write_bytes(server.build_credentials()["known_hosts"])
@@ -45,8 +45,8 @@ def direct(server, switch, tmp_path, monkeypatch):
     return ("nac", "import", "--device", "core", *(f"{name}={value}" for name, value in options.items()))
 
 
-def test_an_import_resolves_to_an_empty_plan_and_copies_no_secret(checkout, switch, direct):
-    done = checkout.run(*direct)
+def test_an_import_resolves_to_an_empty_plan_and_copies_no_secret(checkout, switch, direct_arguments):
+    done = checkout.run(*direct_arguments)
     assert done.code == 0, done.err
     text = (checkout.root / "imported/core.nac.yaml").read_text()
     assert "tr0ub4dor" not in text + done.out + done.err
@@ -59,19 +59,19 @@ def test_an_import_resolves_to_an_empty_plan_and_copies_no_secret(checkout, swit
 
 
 @pytest.mark.parametrize("label", ["HostKeysInvalid", "DeviceHostKeyRefused"])
-def test_a_host_key_that_is_not_pinned_gets_no_request(checkout, switch, direct, tmp_path, label):
+def test_a_host_key_that_is_not_pinned_gets_no_request(checkout, switch, direct_arguments, tmp_path, label):
     with SwitchServer() as other:
         pinned = other.build_credentials()["known_hosts"]
     (tmp_path / "known_hosts").write_bytes(b"" if label == "HostKeysInvalid" else pinned)
-    done = checkout.run(*direct)
+    done = checkout.run(*direct_arguments)
     assert (done.code, list(switch.requests)) == (1, [])
     assert next(code for code in ErrorCode if code.reason == label).label in done.err
     assert not (checkout.root / "imported").exists()
 
 
-def test_without_a_terminal_the_password_must_be_in_the_environment(checkout, direct, monkeypatch):
+def test_without_a_terminal_the_password_must_be_in_the_environment(checkout, direct_arguments, monkeypatch):
     monkeypatch.delenv(PASSWORD_VARIABLE)
-    done = checkout.run(*direct)
+    done = checkout.run(*direct_arguments)
     assert done.code == 1
     assert PASSWORD_VARIABLE in done.err
 

@@ -50,7 +50,7 @@ iosxe:
 
 
 @pytest.fixture
-def cabled(checkout):
+def cabled_checkout(checkout):
     """Two switches with a trunk and a routed link. Both are declared."""
     links = [
         {"local": "FOC1", "interface": near, "peer": "FOC2", "remoteInterface": far}
@@ -86,14 +86,14 @@ def list_lines(checkout, *paths):
         pytest.param("1/0/8, mtu: 9000", "1/0/8, shutdown: true", [], id="a shut port"),
     ],
 )
-def test_a_disagreement_is_a_warning_at_its_line(cabled, old, new, lines):
-    cabled.edit(FILE, old, new)
-    assert list_lines(cabled) == lines
+def test_a_disagreement_is_a_warning_at_its_line(cabled_checkout, old, new, lines):
+    cabled_checkout.edit(FILE, old, new)
+    assert list_lines(cabled_checkout) == lines
 
 
-def test_the_cabling_is_found_also_when_only_the_data_is_checked(cabled):
-    cabled.edit(FILE, '"10-12"', '"10-13"')
-    assert list_lines(cabled, "nac") == [10]
+def test_the_cabling_is_found_also_when_only_the_data_is_checked(cabled_checkout):
+    cabled_checkout.edit(FILE, '"10-12"', '"10-13"')
+    assert list_lines(cabled_checkout, "nac") == [10]
 
 
 def test_a_point_to_point_subnet_is_a_link_without_being_declared(checkout):

@@ -88,7 +88,7 @@ def get_public_key(name):
 
 
 @pytest.fixture
-def alone(checkout, monkeypatch, tmp_path):
+def ann_without_review(checkout, monkeypatch, tmp_path):
     """A repository with the policy that `onboard` writes for `ann`."""
     for name, value in (("GIT_CONFIG_GLOBAL", "/dev/null"), ("KUBECONFIG", str(tmp_path / "none"))):
         monkeypatch.setenv(name, value)
@@ -103,36 +103,38 @@ def alone(checkout, monkeypatch, tmp_path):
 
 
 @pytest.fixture
-def ann(alone):
-    alone.run("review", "on", "bob", "--key", get_public_key("bob"), "--yes")
-    return alone
+def ann(ann_without_review):
+    ann_without_review.run("review", "on", "bob", "--key", get_public_key("bob"), "--yes")
+    return ann_without_review
 
 
 @pytest.fixture
-def remote(alone, tmp_path):
-    alone.git("init", "-q", "--bare", "-b", "main", str(tmp_path / "remote"))
-    alone.git("remote", "add", "origin", str(tmp_path / "remote"))
-    alone.git("push", "-qu", "origin", "main")
+def remote(ann_without_review, tmp_path):
+    ann_without_review.git("init", "-q", "--bare", "-b", "main", str(tmp_path / "remote"))
+    ann_without_review.git("remote", "add", "origin", str(tmp_path / "remote"))
+    ann_without_review.git("push", "-qu", "origin", "main")
     return tmp_path / "remote"
 
 
-def test_follow_fails_for_the_author_until_the_approval_has_reached_their_checkout(alone, remote, monkeypatch):
+def test_follow_fails_for_the_author_until_the_approval_has_reached_their_checkout(
+    ann_without_review, remote, monkeypatch
+):
     async def land_at_once(*_, **__):
         return []
 
     monkeypatch.setattr(follow_command, "_follow", land_at_once)
-    alone.run("review", "on", "bob", "--key", get_public_key("bob"), "--yes")
-    alone.propose("users", "staff", "-m", "VLAN für Gäste")
-    bob = alone.clone(remote, "bob")
-    data = alone.run("follow", "-o", "json", code=1).json
+    ann_without_review.run("review", "on", "bob", "--key", get_public_key("bob"), "--yes")
+    ann_without_review.propose("users", "staff", "-m", "VLAN für Gäste")
+    bob = ann_without_review.clone(remote, "bob")
+    data = ann_without_review.run("follow", "-o", "json", code=1).json
     assert (data["result"], data["notApproved"]) == ("NotApproved", ["vlan-fur-gaste"])
-    alone.run("follow", "HEAD")
+    ann_without_review.run("follow", "HEAD")
     assert "vlan-fur-gaste" in bob.run("follow").err, "it is only a note for others"
 
-    hints = alone.run("follow", code=1).out
+    hints = ann_without_review.run("follow", code=1).out
     bob.follow_hint(hints, "gitops-ctl review approve", "--yes")
-    alone.follow_hint(hints, "git pull")
-    assert alone.run("follow", "-o", "json").json["result"] == "Landed"
+    ann_without_review.follow_hint(hints, "git pull")
+    assert ann_without_review.run("follow", "-o", "json").json["result"] == "Landed"
 
 
 def test_a_change_is_proposed_shown_as_by_commit_and_approved_in_the_same_checkout(ann):
@@ -181,18 +183,18 @@ def test_with_a_remote_each_step_is_pushed_and_an_undo_and_turning_review_off_ar
     assert ann.git("ls-remote", "--heads").split() == [ann.git("rev-parse", "main"), "refs/heads/main"]
 
 
-def test_review_cannot_be_turned_on_without_a_second_person(alone):
-    assert "review on NAME --key FILE" in alone.refuse("review", "on", "--yes").err
-    alone.refuse("review", "on", "ann", "--key", get_public_key("ann-laptop"), "--yes")
-    assert "GC1111" in alone.refuse("review", "on", "bob", "--key", get_public_key("ann"), "--yes").err
+def test_review_cannot_be_turned_on_without_a_second_person(ann_without_review):
+    assert "review on NAME --key FILE" in ann_without_review.refuse("review", "on", "--yes").err
+    ann_without_review.refuse("review", "on", "ann", "--key", get_public_key("ann-laptop"), "--yes")
+    assert "GC1111" in ann_without_review.refuse("review", "on", "bob", "--key", get_public_key("ann"), "--yes").err
 
 
-def test_a_change_that_nobody_could_approve_is_refused_before_it_is_signed(alone):
-    alone.run("trust", "add-rule", "--verb", "enforce", "--path", "site/*", "--kind", "AnyDeviceConfig", "--role", "lead", "--member", "ann", code=2)  # fmt: skip
-    alone.run("commit", "--yes")
-    alone.run("trust", "add-person", "bob", "--key", get_public_key("bob"), "--role", "policy-admin", "--role", "merger", "--role", "author", code=2)  # fmt: skip
-    alone.run("review", "on", "--yes")
-    assert "bob is not authorized for the verb enforce" in alone.refuse("commit", "--enforce", "--yes").err
+def test_a_change_that_nobody_could_approve_is_refused_before_it_is_signed(ann_without_review):
+    ann_without_review.run("trust", "add-rule", "--verb", "enforce", "--path", "site/*", "--kind", "AnyDeviceConfig", "--role", "lead", "--member", "ann", code=2)  # fmt: skip
+    ann_without_review.run("commit", "--yes")
+    ann_without_review.run("trust", "add-person", "bob", "--key", get_public_key("bob"), "--role", "policy-admin", "--role", "merger", "--role", "author", code=2)  # fmt: skip
+    ann_without_review.run("review", "on", "--yes")
+    assert "bob is not authorized for the verb enforce" in ann_without_review.refuse("commit", "--enforce", "--yes").err
 
 
 @pytest.mark.parametrize(("path", "old"), [(GROUP, "users"), ("site/sw1.yaml", "name: users")], ids=["stale", "edited"])
@@ -294,10 +296,10 @@ def test_nothing_is_approved_if_main_moves_while_the_reviewer_reads(remote, ann,
     assert "GC1122" in bob.refuse("review", "approve", "--yes").err, "the main branch is blocked"
 
 
-def test_a_commit_from_before_review_was_turned_on_is_not_sent_onto_the_main_branch(remote, alone):
-    late = alone.clone(remote, "ann-late")
+def test_a_commit_from_before_review_was_turned_on_is_not_sent_onto_the_main_branch(remote, ann_without_review):
+    late = ann_without_review.clone(remote, "ann-late")
     late.sign_as("ann")
-    alone.run("review", "on", "bob", "--key", get_public_key("bob"), "--yes")
+    ann_without_review.run("review", "on", "bob", "--key", get_public_key("bob"), "--yes")
     late.checkout.edit(GROUP, "users", "staff")
     hint = late.run("commit", "--yes", "--push", code=1).err
     for start in ("git rebase", "git reset"):
@@ -307,22 +309,24 @@ def test_a_commit_from_before_review_was_turned_on_is_not_sent_onto_the_main_bra
     assert "staff" in late.read("site/sw1.yaml")
 
 
-def test_a_branch_from_before_review_is_rebased_and_one_made_with_git_is_proposed(alone):
-    alone.git("branch", "old")
-    alone.run("review", "on", "bob", "--key", get_public_key("bob"), "--yes")
-    alone.git("switch", "-qc", "review/old", "old")
-    alone.checkout.edit(GROUP, "users", "staff")
-    alone.follow_hint(alone.refuse("commit", "--yes").err, "git rebase")
-    alone.run("commit", "--yes")
-    alone.approve_as("bob")
-    alone.refuse("review", "propose")
-    alone.git("switch", "-qc", "endorse")
-    alone.git("commit", "-qS", "--allow-empty", "-m", f"Endorse\n\nEndorse-Input: {GROUP}")
-    alone.git("switch", "-q", "main")
-    alone.run("review", "propose", "endorse")
-    alone.run("review", "propose", "--again", "--yes")  # has no file to carry over, and must keep the proposal
-    assert f"Endorse-Input: {GROUP}" in alone.approve_as("bob", "endorse").out
-    assert "staff" in alone.read(GROUP)
+def test_a_branch_from_before_review_is_rebased_and_one_made_with_git_is_proposed(ann_without_review):
+    ann_without_review.git("branch", "old")
+    ann_without_review.run("review", "on", "bob", "--key", get_public_key("bob"), "--yes")
+    ann_without_review.git("switch", "-qc", "review/old", "old")
+    ann_without_review.checkout.edit(GROUP, "users", "staff")
+    ann_without_review.follow_hint(ann_without_review.refuse("commit", "--yes").err, "git rebase")
+    ann_without_review.run("commit", "--yes")
+    ann_without_review.approve_as("bob")
+    ann_without_review.refuse("review", "propose")
+    ann_without_review.git("switch", "-qc", "endorse")
+    ann_without_review.git("commit", "-qS", "--allow-empty", "-m", f"Endorse\n\nEndorse-Input: {GROUP}")
+    ann_without_review.git("switch", "-q", "main")
+    ann_without_review.run("review", "propose", "endorse")
+    ann_without_review.run(
+        "review", "propose", "--again", "--yes"
+    )  # has no file to carry over, and must keep the proposal
+    assert f"Endorse-Input: {GROUP}" in ann_without_review.approve_as("bob", "endorse").out
+    assert "staff" in ann_without_review.read(GROUP)
 
 
 @pytest.mark.parametrize("action", ["revert", "ratify"])

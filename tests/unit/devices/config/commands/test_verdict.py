@@ -106,7 +106,7 @@ def test_status_does_not_pass_a_device_whose_last_check_is_too_old():
 
 
 @pytest.fixture
-def explained(monkeypatch, tmp_path, capsys):
+def run_explain(monkeypatch, tmp_path, capsys):
     """Return the exit code and the output of `explain`, for a cluster with one device that rolled back."""
     config = failed("RolledBack")
 
@@ -126,17 +126,17 @@ def explained(monkeypatch, tmp_path, capsys):
 
 
 @pytest.mark.parametrize("name", ["access-1", "Access-1", "device/access-1", "iosxeconfig/access-1"])
-def test_explain_of_a_device_begins_with_the_state_the_cause_and_the_next_command(explained, name):
-    code, out = explained(name)
+def test_explain_of_a_device_begins_with_the_state_the_cause_and_the_next_command(run_explain, name):
+    code, out = run_explain(name)
     state, cause, step = out.splitlines()[:3]
     assert (code, "RolledBack" in state, "no login worked" in cause, REVERT in step) == (0, True, True, True)
-    assert json.loads(explained(name, "-o", "json")[1])["configuration"]["nextSteps"][0]["command"] == REVERT
+    assert json.loads(run_explain(name, "-o", "json")[1])["configuration"]["nextSteps"][0]["command"] == REVERT
 
 
-def test_explain_of_a_device_names_its_kubernetes_object_only_on_request(explained):
-    assert ["IOSXEConfig" in explained("access-1", "-o", form)[1] for form in ("table", "wide")] == [False, True]
+def test_explain_of_a_device_names_its_kubernetes_object_only_on_request(run_explain):
+    assert ["IOSXEConfig" in run_explain("access-1", "-o", form)[1] for form in ("table", "wide")] == [False, True]
 
 
-def test_explain_of_an_unknown_word_still_suggests_a_reason(explained):
-    code, out = explained("ManagmentPathLost")
+def test_explain_of_an_unknown_word_still_suggests_a_reason(run_explain):
+    code, out = run_explain("ManagmentPathLost")
     assert (code, "GC9002" in out, "ManagementPathLost" in out) == (1, True, True)

@@ -27,7 +27,7 @@ def to_xml(tree):
 
 
 @pytest.fixture
-def teach(monkeypatch):
+def add_behavior(monkeypatch):
     """Give the switch a rewrite of `<native>`, or a parser that sees it before and after a change."""
 
     def teach(*, rewrite=None, parser=None):
@@ -107,7 +107,7 @@ FORMS = {
 )
 @pytest.mark.parametrize(("inline", "rewrite"), FORMS.values(), ids=FORMS)
 def test_D07_an_unknown_form_is_written_once_and_removed_when_it_leaves_git(
-    tmp_path, teach, inline, rewrite, mode, at_once
+    tmp_path, add_behavior, inline, rewrite, mode, at_once
 ):
     async def scenario(rig):
         if at_once:
@@ -120,11 +120,11 @@ def test_D07_an_unknown_form_is_written_once_and_removed_when_it_leaves_git(
         assert (status["phase"], len(status["rewritten"]), count_edits(rig)) == ("InSync", 1, 1)
         assert ((await commit(rig, {}))["phase"], rig.read_xml()) == ("InSync", first)
 
-    teach(rewrite=rewrite)
+    add_behavior(rewrite=rewrite)
     run_with_worker(tmp_path, scenario, capabilities=mode)
 
 
-def test_a_change_by_hand_is_drift_beside_a_form_and_right_after_a_write(tmp_path, teach):
+def test_a_change_by_hand_is_drift_beside_a_form_and_right_after_a_write(tmp_path, add_behavior):
     def describe(rig, text):
         rig.switch.edit(f"<interface><Loopback><name>9</name><description>{text}</description></Loopback></interface>")
 
@@ -141,7 +141,7 @@ def test_a_change_by_hand_is_drift_beside_a_form_and_right_after_a_write(tmp_pat
         status = await rig.wait_for_reason("InSync")
         assert ("UPLINK" in rig.read_xml(), status["history"][0]["trigger"]) == (True, "Drift")
 
-    teach(rewrite=FORMS["text"][1])
+    add_behavior(rewrite=FORMS["text"][1])
     run_with_worker(tmp_path, scenario)
 
 
@@ -160,7 +160,7 @@ LOST = {
 
 @pytest.mark.parametrize(("inline", "rewrite", "key"), LOST.values(), ids=LOST)
 def test_D07_a_value_that_does_not_come_back_is_named_and_left_until_git_accepts_it(
-    tmp_path, teach, inline, rewrite, key
+    tmp_path, add_behavior, inline, rewrite, key
 ):
     async def scenario(rig):
         status = await commit(rig, inline | WITNESS)
@@ -176,7 +176,7 @@ def test_D07_a_value_that_does_not_come_back_is_named_and_left_until_git_accepts
         assert (status["phase"], status["drift"]["total"], count_edits(rig)) == ("InSync", 0, edits)
         assert key in find_condition(status).message
 
-    teach(rewrite=rewrite)
+    add_behavior(rewrite=rewrite)
     run_with_worker(tmp_path, scenario)
 
 
@@ -199,16 +199,16 @@ MISLEADING = {
 
 
 @pytest.mark.parametrize(("inline", "rewrite", "left"), MISLEADING.values(), ids=MISLEADING)
-def test_what_may_be_another_setting_is_not_taken_for_a_form(tmp_path, teach, inline, rewrite, left):
+def test_what_may_be_another_setting_is_not_taken_for_a_form(tmp_path, add_behavior, inline, rewrite, left):
     async def scenario(rig):
         assert find_condition(await commit(rig, inline)).reason == "ValueUnverified"
         assert ((await commit(rig, {}))["phase"], set(rig.read_vlans())) == ("InSync", left)
 
-    teach(rewrite=rewrite)
+    add_behavior(rewrite=rewrite)
     run_with_worker(tmp_path, scenario)
 
 
-def test_a_value_that_a_form_overwrote_is_restored(tmp_path, teach):
+def test_a_value_that_a_form_overwrote_is_restored(tmp_path, add_behavior):
     def rewrite(native):
         if find(native, "snmp-server/contact"):
             drop("snmp-server/chassis-id")(native)
@@ -221,11 +221,11 @@ def test_a_value_that_a_form_overwrote_is_restored(tmp_path, teach):
             assert (await commit(rig, inline))["phase"] == "InSync"
         assert rig.read_xml() == first
 
-    teach(rewrite=rewrite)
+    add_behavior(rewrite=rewrite)
     run_with_worker(tmp_path, scenario)
 
 
-def test_a_change_of_which_nothing_takes_effect_fails_by_its_key(tmp_path, teach):
+def test_a_change_of_which_nothing_takes_effect_fails_by_its_key(tmp_path, add_behavior):
     async def scenario(rig):
         rewrite_at_once(rig)
         status = await commit(rig, {"snmp_server": {"contact": "desk"}})
@@ -234,20 +234,20 @@ def test_a_change_of_which_nothing_takes_effect_fails_by_its_key(tmp_path, teach
             "/snmp_server/contact",
         )
 
-    teach(rewrite=drop("snmp-server/contact"))
+    add_behavior(rewrite=drop("snmp-server/contact"))
     run_with_worker(tmp_path, scenario)
 
 
-def test_a_default_that_a_device_of_unknown_platform_omits_is_in_sync(tmp_path, teach):
+def test_a_default_that_a_device_of_unknown_platform_omits_is_in_sync(tmp_path, add_behavior):
     async def scenario(rig):
         port = {"type": "GigabitEthernet", "id": "1/0/7", "switchport": {"enable": True, "mode": "access"}}
         assert ((await commit(rig, {"interfaces": {"ethernets": [port]}}))["phase"], count_edits(rig)) == ("InSync", 1)
 
-    teach(rewrite=drop("interface/GigabitEthernet/switchport-conf"))
+    add_behavior(rewrite=drop("interface/GigabitEthernet/switchport-conf"))
     run_with_worker(tmp_path, scenario)
 
 
-def test_a_rollback_without_a_timer_undoes_what_the_device_made_of_the_edit(tmp_path, teach):
+def test_a_rollback_without_a_timer_undoes_what_the_device_made_of_the_edit(tmp_path, add_behavior):
     async def scenario(rig):
         rewrite_at_once(rig)
         first = rig.read_xml()
@@ -255,7 +255,7 @@ def test_a_rollback_without_a_timer_undoes_what_the_device_made_of_the_edit(tmp_
         status = await commit(rig, FORMS["key"][0] | FORMS["place"][0] | {"interfaces": {"ethernets": [port]}})
         assert (status["outcome"]["result"], rig.read_xml()) == ("RolledBack", first)
 
-    teach(rewrite=lambda native: (FORMS["key"][1](native), move_contact(native)))
+    add_behavior(rewrite=lambda native: (FORMS["key"][1](native), move_contact(native)))
     run_with_worker(tmp_path, scenario, capabilities=WRITABLE_RUNNING)
 
 
@@ -275,7 +275,9 @@ ROUTING = {"system": {"ip_routing": True}, "routing": {"ospf_processes": [{"id":
 
 @BOTH_MODES
 @pytest.mark.parametrize("is_ever_taken", [True, False])
-def test_a_refused_command_is_tried_after_the_rest_and_all_or_nothing_stays(tmp_path, teach, mode, is_ever_taken):
+def test_a_refused_command_is_tried_after_the_rest_and_all_or_nothing_stays(
+    tmp_path, add_behavior, mode, is_ever_taken
+):
     def parser(old, new):
         if find(new, "router/router-ospf") and not (is_ever_taken and find(old, "vlan")):
             raise build_refusal("router ospf 7", "% IP routing not enabled")
@@ -287,11 +289,11 @@ def test_a_refused_command_is_tried_after_the_rest_and_all_or_nothing_stays(tmp_
         assert "router-ospf" in rig.read_xml() if is_ever_taken else rig.read_xml() == first
         assert not rig.switch.has_pending_commit()
 
-    teach(parser=parser)
+    add_behavior(parser=parser)
     run_with_worker(tmp_path, scenario, capabilities=mode)
 
 
-def test_renumbered_acl_entries_are_removed_before_they_are_added(tmp_path, teach):
+def test_renumbered_acl_entries_are_removed_before_they_are_added(tmp_path, add_behavior):
     def parser(old, new):
         ports = [[node.text for node in side.iter("{*}dst-eq")] for side in (old, new)]
         if ports == [["80", "22"], ["443", "80", "22"]]:
@@ -301,7 +303,7 @@ def test_renumbered_acl_entries_are_removed_before_they_are_added(tmp_path, teac
         await commit(rig, acl(web(80), web(22)))
         assert (await commit(rig, acl(web(443), web(80), web(22))))["phase"] == "InSync"
 
-    teach(parser=parser)
+    add_behavior(parser=parser)
     run_with_worker(tmp_path, scenario)
 
 

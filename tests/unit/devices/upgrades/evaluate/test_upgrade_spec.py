@@ -146,7 +146,7 @@ NAME = "topology.cisco.vk/network-worker-pod-name"
 
 
 @pytest.fixture
-async def bound() -> AdmissionHarness:
+async def bound_harness() -> AdmissionHarness:
     """An upgrade that names its network worker."""
     harness = AdmissionHarness(1)
     _bind(harness, "worker-1", "pod-uid")
@@ -168,32 +168,32 @@ async def renewing(harness: AdmissionHarness) -> bool:
         return await renew_binding(ports, upgrade)
 
 
-async def test_another_proven_pod_is_named_and_nothing_else_changes(bound: AdmissionHarness) -> None:
-    assert not await renewing(bound)
-    before = bound.upgrade()
-    _bind(bound, "worker-2", "pod-2")
-    bound.change(DEVICES, "edge-1", "status", "networkWorkerRevision", "podUID", to="pod-2")
+async def test_another_proven_pod_is_named_and_nothing_else_changes(bound_harness: AdmissionHarness) -> None:
+    assert not await renewing(bound_harness)
+    before = bound_harness.upgrade()
+    _bind(bound_harness, "worker-2", "pod-2")
+    bound_harness.change(DEVICES, "edge-1", "status", "networkWorkerRevision", "podUID", to="pod-2")
 
-    assert await renewing(bound)
-    after = bound.upgrade()
+    assert await renewing(bound_harness)
+    after = bound_harness.upgrade()
     assert after["metadata"]["annotations"] == before["metadata"]["annotations"] | {NAME: "worker-2", POD: "pod-2"}
     assert (after["spec"], after["status"]) == (before["spec"], before["status"])
-    assert bound.plan().diff(after) == ""
-    assert not await renewing(bound)
+    assert bound_harness.plan().diff(after) == ""
+    assert not await renewing(bound_harness)
 
 
-async def test_a_pod_that_is_not_proven_yet_is_not_named(bound: AdmissionHarness) -> None:
-    _bind(bound, "worker-2", "pod-2")
+async def test_a_pod_that_is_not_proven_yet_is_not_named(bound_harness: AdmissionHarness) -> None:
+    _bind(bound_harness, "worker-2", "pod-2")
 
-    assert not await renewing(bound)
+    assert not await renewing(bound_harness)
 
 
-async def test_a_settled_upgrade_keeps_its_names(bound: AdmissionHarness) -> None:
-    bound.change(LEAVES, bound.target().child_name, "status", "managerAdmission", "state", to="Settled")
-    _bind(bound, "worker-2", "pod-2")
-    bound.change(DEVICES, "edge-1", "status", "networkWorkerRevision", "podUID", to="pod-2")
+async def test_a_settled_upgrade_keeps_its_names(bound_harness: AdmissionHarness) -> None:
+    bound_harness.change(LEAVES, bound_harness.target().child_name, "status", "managerAdmission", "state", to="Settled")
+    _bind(bound_harness, "worker-2", "pod-2")
+    bound_harness.change(DEVICES, "edge-1", "status", "networkWorkerRevision", "podUID", to="pod-2")
 
-    assert not await renewing(bound)
+    assert not await renewing(bound_harness)
 
 
 PARENT = f"00-{'a1' * 16}-{'b2' * 8}-01"

@@ -194,7 +194,7 @@ def _accept(harness: AdmissionHarness, **changes) -> None:
 
 
 @pytest.fixture
-async def watched() -> AdmissionHarness:
+async def gated_harness() -> AdmissionHarness:
     """The same for a rollout with a network gate."""
     harness = AdmissionHarness(1, samples={"edge-1": a_sample()}, health=GATED)
     await admitting(harness)
@@ -202,43 +202,43 @@ async def watched() -> AdmissionHarness:
     return harness
 
 
-async def test_a_grant_with_a_network_gate_rests_on_the_accepteda_sample(watched: AdmissionHarness) -> None:
-    response = await granting(watched)
+async def test_a_grant_with_a_network_gate_rests_on_the_accepteda_sample(gated_harness: AdmissionHarness) -> None:
+    response = await granting(gated_harness)
 
     assert isinstance(response, GrantResult)
-    admission = watched.admission()
+    admission = gated_harness.admission()
     assert admission["protocolVersion"] == "rollout-network-evidence-v1"
-    assert watched.upgrade()["spec"]["requireNetworkEvidence"] is True
+    assert gated_harness.upgrade()["spec"]["requireNetworkEvidence"] is True
     assert admission["networkEvidenceSampleSequence"] == 7
     assert admission["networkEvidenceWorkerPodUID"] == "pod-uid"
     assert admission["networkEvidenceNotAfter"] == ago(20 - 300)
 
 
-async def test_an_interface_that_is_not_seen_any_more_refuses_the_grant(watched: AdmissionHarness) -> None:
-    _accept(watched, interfaces=[])
+async def test_an_interface_that_is_not_seen_any_more_refuses_the_grant(gated_harness: AdmissionHarness) -> None:
+    _accept(gated_harness, interfaces=[])
 
-    refusal = refused(await granting(watched), BlockReason.TARGET_UNAVAILABLE)
+    refusal = refused(await granting(gated_harness), BlockReason.TARGET_UNAVAILABLE)
     assert "InterfaceEvidenceMissing" in refusal.message
-    assert watched.states() == ["Bound"]
+    assert gated_harness.states() == ["Bound"]
 
 
-async def test_an_authority_is_renewed_only_by_a_later_one(watched: AdmissionHarness) -> None:
-    await granting(watched)
-    first = watched.admission()
+async def test_an_authority_is_renewed_only_by_a_later_one(gated_harness: AdmissionHarness) -> None:
+    await granting(gated_harness)
+    first = gated_harness.admission()
 
     async def renew() -> bool:
-        async with watched.client() as client:
-            target = watched.target()
+        async with gated_harness.client() as client:
+            target = gated_harness.target()
             return await renew_network_authorization(
-                watched.ports(client), watched.campaign(), target, upgrade_name=target.child_name
+                gated_harness.ports(client), gated_harness.campaign(), target, upgrade_name=target.child_name
             )
 
     assert not await renew()
-    _accept(watched, sampleSequence=8, collectionStartedAt=ago(25))
+    _accept(gated_harness, sampleSequence=8, collectionStartedAt=ago(25))
     assert not await renew()
-    assert watched.admission() == first
-    _accept(watched, sampleSequence=9, collectionStartedAt=ago(10), collectionEndedAt=ago(6), observedAt=ago(6))
+    assert gated_harness.admission() == first
+    _accept(gated_harness, sampleSequence=9, collectionStartedAt=ago(10), collectionEndedAt=ago(6), observedAt=ago(6))
     assert await renew()
-    assert watched.admission()["networkEvidenceSampleSequence"] == 9
-    assert watched.admission()["networkEvidenceNotAfter"] == ago(10 - 300)
+    assert gated_harness.admission()["networkEvidenceSampleSequence"] == 9
+    assert gated_harness.admission()["networkEvidenceNotAfter"] == ago(10 - 300)
     assert not await renew()

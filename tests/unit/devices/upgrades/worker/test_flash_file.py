@@ -12,7 +12,7 @@ ONCE = ["Add", "Activate", "Commit"]
 
 
 @pytest.fixture
-def granted(build):
+def build_granted(build):
     async def make(*, name="cat9k.bin", **settings):
         harness = build(**settings)
         await harness.grant()
@@ -26,8 +26,8 @@ def outcome(harness):
     return harness.status["phase"], harness.status.get("failureReason"), harness.mutations()
 
 
-async def test_the_file_is_verified_added_and_activated(granted):
-    harness = await granted(name="images/cat9k.bin")
+async def test_the_file_is_verified_added_and_activated(build_granted):
+    harness = await build_granted(name="images/cat9k.bin")
     await harness.run()
     assert outcome(harness) == ("Succeeded", None, ONCE)
     assert (harness.switch.read()["committed"], harness.downloads) == (NEW, 0)
@@ -36,21 +36,21 @@ async def test_the_file_is_verified_added_and_activated(granted):
     assert harness.status["sourceDigest"] == f"sha256:{harness.package.sha256}"
 
 
-async def test_a_file_without_a_digest_changes_nothing(granted):
-    harness = await granted()
+async def test_a_file_without_a_digest_changes_nothing(build_granted):
+    harness = await build_granted()
     harness.set_upgrade("spec", "imageSource", to={"localPath": "flash:cat9k.bin"})
     await harness.run()
     assert outcome(harness) == ("PreflightFailed", "SourceUnsupported", [])
 
 
-async def test_one_add_serves_supervisors_that_are_activated_one_by_one(granted):
-    harness = await granted(layout="individual")
+async def test_one_add_serves_supervisors_that_are_activated_one_by_one(build_granted):
+    harness = await build_granted(layout="individual")
     await harness.run()
     assert outcome(harness) == ("Succeeded", None, ["Add", "Activate", "Activate", "Commit"])
 
 
-async def test_a_version_that_is_installed_is_only_activated(granted):
-    harness = await granted()
+async def test_a_version_that_is_installed_is_only_activated(build_granted):
+    harness = await build_granted()
     with harness.switch.change() as device:
         switch.store(device, NEW, standby=False, size=0, failing=False, now=0)
     await harness.run()
@@ -86,16 +86,16 @@ def refuse_get(device, _size):
     ],
     ids=["missing", "other content", "no File.Get", "full", "member is full", "room for the packages"],
 )
-async def test_a_file_that_cannot_be_used_changes_nothing(granted, change, reason):
-    harness = await granted(filler=20_000)
+async def test_a_file_that_cannot_be_used_changes_nothing(build_granted, change, reason):
+    harness = await build_granted(filler=20_000)
     with harness.switch.change() as device:
         change(device, harness.package.size)
     await harness.run()
     assert outcome(harness) == (("PreflightFailed", reason, []) if reason else ("Succeeded", None, ONCE))
 
 
-async def test_a_file_that_is_replaced_while_the_claim_waits_is_not_added(granted):
-    harness = await granted()
+async def test_a_file_that_is_replaced_while_the_claim_waits_is_not_added(build_granted):
+    harness = await build_granted()
     harness.maintenance.acknowledged = False
     await harness.run(hours=0.05)
     assert "sourceDigest" in harness.status
@@ -110,8 +110,8 @@ async def test_a_file_that_is_replaced_while_the_claim_waits_is_not_added(grante
     ("version", "fields", "end"),
     [(ODD, {}, ("ValidationFailed", "WrongVersion")), (NEW, {"platform": "N9K"}, ("Failed", "InstallFailed"))],
 )
-async def test_a_file_with_another_image_is_never_activated(granted, tmp_path, version, fields, end):
-    harness, other = await granted(), write_package(tmp_path / "other", version, **fields)
+async def test_a_file_with_another_image_is_never_activated(build_granted, tmp_path, version, fields, end):
+    harness, other = await build_granted(), write_package(tmp_path / "other", version, **fields)
     harness.set_upgrade("spec", "imageSource", "localPathSHA256", to=other.sha256)
     with harness.switch.change() as device:
         put_file(device, "cat9k.bin", other.path.read_bytes(), now=0)
@@ -129,16 +129,16 @@ async def test_a_file_with_another_image_is_never_activated(granted, tmp_path, v
     ],
     ids=["reply lost", "request lost", "rejected"],
 )
-async def test_an_add_is_never_sent_again(granted, fault, end):
-    harness = await granted()
+async def test_an_add_is_never_sent_again(build_granted, fault, end):
+    harness = await build_granted()
     harness.switch.fault(on="install", **fault)
     await harness.run()
     assert outcome(harness) == end
     assert (harness.condition("DeviceMutationSettled")["status"], harness.maintenance.held) == ("True", "")
 
 
-async def test_a_version_that_somebody_else_added_meanwhile_is_not_activated(granted):
-    harness = await granted()
+async def test_a_version_that_somebody_else_added_meanwhile_is_not_activated(build_granted):
+    harness = await build_granted()
     harness.switch.fault("drop-before", on="install")
     await harness.run(hours=0.05)
     with harness.switch.change() as device:
