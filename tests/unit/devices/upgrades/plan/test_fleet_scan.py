@@ -163,19 +163,19 @@ class Shelf:
 
 async def test_devices_of_a_plan_are_read_again_only_in_another_version():
     shelf, policy = Shelf(fleet(3)), policy_record().policy
-    fleet_view = FleetView(shelf, clock=SystemClock(), on_ready=lambda: None)
-    first = await fleet_view.for_planning(policy, rollout())
+    view = FleetView(shelf, clock=SystemClock(), on_ready=lambda: None)
+    first = await view.for_planning(policy, rollout())
     assert sorted(shelf.reads) == ["edge-1", "edge-1", "edge-2", "edge-2", "edge-3", "edge-3"], "to judge and to plan"
     shelf.reads.clear()
-    again = await fleet_view.for_planning(policy, rollout())
+    again = await view.for_planning(policy, rollout())
     assert (again.devices, again.nodes) == (first.devices, first.nodes)
     assert shelf.reads == []
     shelf.versions[NamespacedName("prod", "edge-2")] = "2"
-    await fleet_view.for_planning(policy, rollout())
+    await view.for_planning(policy, rollout())
     assert shelf.reads == ["edge-2", "edge-2"]
-    fleet_view.forget()
+    view.forget()
     shelf.reads.clear()
-    await fleet_view.for_planning(policy, rollout())
+    await view.for_planning(policy, rollout())
     assert len(shelf.reads) == 3, "to plan: the fleet stays judged"
 
 
@@ -184,23 +184,23 @@ async def test_a_large_fleet_is_evaluated_before_the_first_plan_and_new_evidence
     monkeypatch.setattr(fleet_view, "BATCH_SIZE", 1)
     shelf, learned = Shelf(fleet(3)), asyncio.Event()
     shelf.forms = dict.fromkeys(shelf.trees, 1)
-    fleet_view = FleetView(shelf, clock=SystemClock(), on_ready=learned.set)
+    view = FleetView(shelf, clock=SystemClock(), on_ready=learned.set)
     for _ in shelf.trees:
-        fleet_view.note_change()
+        view.note_change()
     await asyncio.wait_for(learned.wait(), 10)
     shelf.versions = dict.fromkeys(shelf.trees, "2")
-    assert await fleet_view.for_planning(shelf.policy(), rollout()) is not None
-    assert fleet_view.scan(shelf.policy()) is None, "nothing is admitted by evidence that was not read"
-    await fleet_view.close()
+    assert await view.for_planning(shelf.policy(), rollout()) is not None
+    assert view.scan(shelf.policy()) is None, "nothing is admitted by evidence that was not read"
+    await view.close()
 
 
 async def test_a_plan_sees_a_device_that_lost_its_form_and_none_that_is_gone():
     shelf, key = Shelf(fleet(3)), NamespacedName("prod", "edge-2")
     shelf.forms = dict.fromkeys(shelf.trees, 1)
-    fleet_view = FleetView(shelf, clock=SystemClock(), on_ready=lambda: None)
+    view = FleetView(shelf, clock=SystemClock(), on_ready=lambda: None)
 
     async def problems():
-        return [problem.device for problem in (await fleet_view.for_planning(shelf.policy(), rollout())).scan.problems]
+        return [problem.device for problem in (await view.for_planning(shelf.policy(), rollout())).scan.problems]
 
     assert await problems() == []
     shelf.trees[key], shelf.forms[key] = changed(shelf.trees[key], "spec", "physicalIdentity", to="OTHER"), 2
