@@ -8,7 +8,7 @@ from gitops_ctl.core.next_step import FILE, Step, build_checkout_step, build_clu
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.names import CAMPAIGN_UID
 from gitops_ctl.devices.model.upgrade import decode_upgrade
-from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.explain.inputs import ExplainInputs, UnmetCondition
 from gitops_ctl.devices.upgrades.explain.rollout import explain_rollout
 from gitops_ctl.kube import resources
@@ -16,7 +16,7 @@ from gitops_ctl.web.snapshot import Snapshot, get_key
 from gitops_ctl.web.steps import Wait
 
 _SIGN: Final = "then sign and push the change"
-_CLEAR_UNATTENDED: Final = ("AdmissionBlocked", BlockReason.PREFLIGHT, BlockReason.WINDOW_NOT_OPEN)
+_CLEAR_UNATTENDED: Final = ("AdmissionBlocked", RolloutBlockReason.PREFLIGHT, RolloutBlockReason.WINDOW_NOT_OPEN)
 """Reasons of a blocked device that waits for a budget, for its checks or for a time."""
 
 

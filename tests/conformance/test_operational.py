@@ -8,7 +8,7 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.devices.access.netconf.client import NetconfReply
-from gitops_ctl.devices.apps.model import Step, Workload
+from gitops_ctl.devices.apps.model import AppStep, AppWorkload
 from gitops_ctl.devices.drivers.iosxe.apps.files import get_package_path
 from gitops_ctl.devices.drivers.iosxe.apps.hosting import build_delete_request, build_request
 from gitops_ctl.devices.drivers.iosxe.apps.translate import translate_pod
@@ -121,12 +121,12 @@ def build_largest_workload(**network):
     requests = {"cpu": "20", "memory": "16Gi", "ephemeral-storage": "65535Mi"}
     variables = [{"name": f"V{number:02}", "value": "a" * 228} for number in range(27)]
     pod = a_pod("edge", {"resources": {"requests": requests}, "env": variables}, name="a" * 253)
-    return Workload(name=get_app_name("f" * 32), spec=translate_pod(pod, a_hosting("edge", **network)))
+    return AppWorkload(name=get_app_name("f" * 32), spec=translate_pod(pod, a_hosting("edge", **network)))
 
 
 @pytest.mark.parametrize("network", [{}, {"vlan": 0}, {"interface": "VirtualPortGroup"}, {"interface": "Management"}])
 def test_the_configuration_of_an_application_is_valid(app_validator, network):
-    config = build_request(Step.CONFIGURE, build_largest_workload(**network))
+    config = build_request(AppStep.CONFIGURE, build_largest_workload(**network))
     config[0][0].attrib.clear()
     assert len(config.findall(".//{*}run-opts")) == 30
     assert app_validator.find_error(config) is None
@@ -135,7 +135,7 @@ def test_the_configuration_of_an_application_is_valid(app_validator, network):
 def test_the_steps_of_an_application_and_the_simulator_after_each_are_valid(app_validator):
     workload, device = build_largest_workload(), new_device("FOC1234")
     device["iox"]["failure"] = {"app": "other", "message": "no package"}
-    for step in (Step.INSTALL, Step.ACTIVATE, Step.START, Step.STOP, Step.DEACTIVATE, Step.UNINSTALL):
+    for step in (AppStep.INSTALL, AppStep.ACTIVATE, AppStep.START, AppStep.STOP, AppStep.DEACTIVATE, AppStep.UNINSTALL):
         request = build_request(step, workload)
         assert app_validator.find_rpc_error(request) is None
         app_hosting.run_lifecycle(device, request, now=0.0)

@@ -29,7 +29,7 @@ from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.health import conditions_hash
 from gitops_ctl.devices.model.identity import canonical_identity, device_identity_hash, device_key, mutation_lease_name
 from gitops_ctl.devices.model.policy.evaluate import parse_policy
-from gitops_ctl.devices.model.projection import Projection, projected_labels
+from gitops_ctl.devices.model.projection import LabelProjection, projected_labels
 from gitops_ctl.devices.model.worker_revision import worker_revision
 from gitops_ctl.devices.nodes.admission_check import build_probes
 from tests.doubles.apiserver import FakeApiServer
@@ -346,7 +346,7 @@ class Copies:
     def _project(self, device: Tree, node: Tree) -> None:
         """The labels of the copy on its Node, with their hash where it stands."""
         projection = projected_labels(decode_device(device), self._policy)
-        assert isinstance(projection, Projection), projection
+        assert isinstance(projection, LabelProjection), projection
         node["metadata"]["labels"] |= projection.labels
         node["metadata"]["annotations"][names.PROJECTION_HASH] = projection.hash
         status = device["status"]

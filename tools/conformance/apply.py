@@ -9,7 +9,7 @@ from gitops_ctl.devices.drivers.iosxe.config.profile import Profile
 from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
 from gitops_ctl.devices.yang.encoding.tree import parse_tree
 from gitops_ctl.devices.yang.plan.diff import compute_plan, is_applied, settle_ownership
-from gitops_ctl.devices.yang.plan.model import Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.ownership import encode_ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -35,7 +35,7 @@ class ManagedDevice:
         self._mask = SecretMask(b"conformance")
         self._ownership = ""
 
-    def plan(self, configuration: dict[str, Any]) -> Plan:
+    def plan(self, configuration: dict[str, Any]) -> ConfigPlan:
         """Plan from one filtered read."""
         desired = render_configuration(configuration, self._profile, mask=self._mask)
         ownership = self._profile.dialect.read_ownership(self._ownership)

@@ -19,8 +19,8 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import FACTS, FACTS_FILE, PLA
 from gitops_ctl.devices.drivers.iosxe.config.profile import TABLES
 from gitops_ctl.devices.yang.facts import OTHER_PLATFORM, NodeRecord, Target
 from gitops_ctl.devices.yang.schema import Converter, YangType
-from gitops_ctl.devices.yang.tables.syntax import OWN_VALUE, PathTemplate, StepTemplate, TableError, Template
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, TableSet, find_shape
+from gitops_ctl.devices.yang.tables.syntax import OWN_VALUE, PathTemplate, StepTemplate, TableError, TableTemplate
+from gitops_ctl.devices.yang.tables.table import Shape, TableGroup, TableRow, TableSet, find_shape
 from tools.yang.releases import MergedNode, load_releases
 from tools.yang.types import resolve_default, resolve_type
 
@@ -38,14 +38,14 @@ class FactsBuilder:
 
     def add_variants(
         self,
-        variants: Iterable[Row | Group],
+        variants: Iterable[TableRow | TableGroup],
         shape: Shape,
         scopes: tuple[Shape, ...],
         bases: list[MergedNode],
         where: str,
     ) -> None:
         for variant in variants:
-            inner = (*scopes, shape) if isinstance(variant, Group) else scopes
+            inner = (*scopes, shape) if isinstance(variant, TableGroup) else scopes
             label = f"{where}: {variant.path.text}"
             try:
                 targets = self._resolve(variant, shape, inner, bases)
@@ -53,7 +53,7 @@ class FactsBuilder:
                 self._errors.setdefault(label, str(error))
                 continue
             self._resolved.add(label)
-            if isinstance(variant, Group):
+            if isinstance(variant, TableGroup):
                 for key, children in variant.children.items():
                     self.add_variants(children, shape.children[key], inner, targets, f"{where}.{key}")
                 self.add_variants(variant.also, Shape(), inner, targets, f"{where}.$also")
@@ -64,7 +64,7 @@ class FactsBuilder:
         """Return the rows that name no node in any release, below any form of their group."""
         return [f"{label}: {error}" for label, error in self._errors.items() if label not in self._resolved]
 
-    def _add_row(self, row: Row, shape: Shape, scopes: tuple[Shape, ...], targets: list[MergedNode]) -> None:
+    def _add_row(self, row: TableRow, shape: Shape, scopes: tuple[Shape, ...], targets: list[MergedNode]) -> None:
         is_secret = shape.secret if row.value is None else _has_secret(row.value, shape, scopes)
         for target in targets:
             self._use(target)
@@ -74,7 +74,7 @@ class FactsBuilder:
                 self._compare[target] = next(name for name, known in self._converters.items() if known is row.converter)
 
     def _resolve(
-        self, variant: Row | Group, shape: Shape, scopes: tuple[Shape, ...], bases: list[MergedNode]
+        self, variant: TableRow | TableGroup, shape: Shape, scopes: tuple[Shape, ...], bases: list[MergedNode]
     ) -> list[MergedNode]:
         nodes = list(dict.fromkeys(self._find_start(variant.path, base) for base in bases))
         for step in variant.path.steps:
@@ -83,7 +83,7 @@ class FactsBuilder:
                 for key in step.keys:
                     if _has_secret(step.keys[key], shape, scopes):
                         self._secret.add(node.children[key])
-        if isinstance(variant, Group):
+        if isinstance(variant, TableGroup):
             nodes = [node for node in nodes if not node.kind.startswith("leaf") or not variant.children]
             for node in nodes:
                 if node.kind != "container":
@@ -193,7 +193,7 @@ def _format_targets(targets: set[Target], among: set[Target]) -> str:
     return " ".join(words)
 
 
-def _has_secret(template: Template, shape: Shape, scopes: tuple[Shape, ...]) -> bool:
+def _has_secret(template: TableTemplate, shape: Shape, scopes: tuple[Shape, ...]) -> bool:
     return any(find_shape(placeholder.variable, shape, scopes).secret for placeholder in template.placeholders)
 
 
@@ -212,7 +212,7 @@ def _find_children(step: StepTemplate, parents: list[MergedNode]) -> list[Merged
     return nodes
 
 
-def _can_write(row: Row, node: MergedNode) -> bool:
+def _can_write(row: TableRow, node: MergedNode) -> bool:
     if node.kind == "container" or (node.parent is not None and node.name in node.parent.key_sets[0]):
         return False
     last = row.path.steps[-1].name.placeholders if row.path.steps else ()

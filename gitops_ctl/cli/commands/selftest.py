@@ -34,9 +34,9 @@ from gitops_ctl.devices.selftest.model import (
     LOGIN,
     READS,
     TABLES,
-    CheckResult,
     SelftestReport,
-    Verdict,
+    SelftestResult,
+    SelftestVerdict,
 )
 from gitops_ctl.devices.selftest.reads import check_reads, describe_error
 from gitops_ctl.devices.selftest.run import check_writes, describe_writes, plan_writes, restore_device
@@ -45,10 +45,10 @@ from gitops_ctl.devices.selftest.trials import SelftestTimers
 from gitops_ctl.kube.telemetry.logs import configure_logs
 
 _WORDS: Final = {
-    Verdict.HOLDS: "holds",
-    Verdict.DIFFERS: "differs",
-    Verdict.FAILS: "FAILS",
-    Verdict.NOT_TRIED: "not tried",
+    SelftestVerdict.HOLDS: "holds",
+    SelftestVerdict.DIFFERS: "differs",
+    SelftestVerdict.FAILS: "FAILS",
+    SelftestVerdict.NOT_TRIED: "not tried",
 }
 _MIN_DETAIL_WIDTH: Final = 24
 _GAPS_AND_RESULT: Final = 15
@@ -108,7 +108,7 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
     report = device.report
     try:
         if failure:
-            report.add(LOGIN, Verdict.FAILS, failure)
+            report.add(LOGIN, SelftestVerdict.FAILS, failure)
             report.skip_after((*READS, *ALL_WRITES), LOGIN)
         else:
             with recorder.listen() if recorder else nullcontext(), asyncio.Runner() as runner:
@@ -120,8 +120,8 @@ def selftest(*, address: str, port: int | None, record: Path | None, output: Out
             write = recorder.write(device, endpoint, driver=report.driver, results=results, public_texts=public)
             echo(*asyncio.run(write), err=True)
     asked = [item for item, is_asked in ((AVAILABLE, request.write), (TABLES, request.tables)) if is_asked]
-    has_started = all(report.get_verdict(item) is not Verdict.NOT_TRIED for item in asked)
-    return 0 if has_started and not report.count(Verdict.FAILS) else 1
+    has_started = all(report.get_verdict(item) is not SelftestVerdict.NOT_TRIED for item in asked)
+    return 0 if has_started and not report.count(SelftestVerdict.FAILS) else 1
 
 
 def _check_request(request: _Request) -> None:
@@ -201,11 +201,11 @@ def _build_unreached_endpoint(device: OnboardedDevice, access: AccessOptions) ->
     return SshEndpoint(host, host, device.port, (), Login(access.username), jump_host=jump_host)
 
 
-def _fold_untried(results: Sequence[CheckResult]) -> Iterator[tuple[str, CheckResult]]:
+def _fold_untried(results: Sequence[SelftestResult]) -> Iterator[tuple[str, SelftestResult]]:
     """Yield the title and the result of each row. A long run of untried rows is one, so that a failure stays in view."""
     for (verdict, _), group in groupby(results, key=lambda result: (result.verdict, result.seen)):
         alike = list(group)
-        if verdict is Verdict.NOT_TRIED and len(alike) > _MAX_UNTRIED_ROWS:
+        if verdict is SelftestVerdict.NOT_TRIED and len(alike) > _MAX_UNTRIED_ROWS:
             yield f"{len(alike)} more; -o wide lists them", alike[0]
         else:
             yield from ((result.assumption.text, result) for result in alike)
@@ -227,7 +227,7 @@ def _write_report(report: SelftestReport, form: OutputFormat) -> None:
         rows += [(result.assumption.id, title, _WORDS[result.verdict], first), *(("", "", "", line) for line in rest)]
     first_column = 0 if form is OutputFormat.WIDE else 1
     table = Table(("ID", "ASSUMPTION", "RESULT", "DETAIL")[first_column:], tuple(row[first_column:] for row in rows))
-    failed = tuple(result.assumption.id for result in results if result.verdict is Verdict.FAILS)
+    failed = tuple(result.assumption.id for result in results if result.verdict is SelftestVerdict.FAILS)
     form = OutputFormat.WIDE if form.is_table else form
     write_result(CommandResult("Selftest", report.to_json(), table, failed), form=form)
     if form.is_table:

@@ -16,7 +16,7 @@ from gitops_ctl.devices.model.health import is_in_fleet
 from gitops_ctl.devices.model.names import POLICY_KEY
 from gitops_ctl.devices.model.policy.evaluate import parse_policy
 from gitops_ctl.devices.upgrades.explain.preview_inputs import ClusterReader, require_one_policy
-from gitops_ctl.devices.upgrades.graph.compare import GraphReport, Severity, compare_graph
+from gitops_ctl.devices.upgrades.graph.compare import GraphReport, GraphSeverity, compare_graph
 from gitops_ctl.kube.resources import DEVICE
 
 EXIT_UNKNOWN: Final = 1
@@ -56,7 +56,13 @@ def graph(
         links = f"{report.observed} of {report.declared} declared links are observed"
         echo(f"{links if report.declared else f'{GRAPH_KEY} declares no link'}; the fleet has {len(members)} devices.")
     severities = {item.severity for item in report.findings}
-    return EXIT_DIFFERS if Severity.ERROR in severities else EXIT_UNKNOWN if Severity.UNKNOWN in severities else 0
+    return (
+        EXIT_DIFFERS
+        if GraphSeverity.ERROR in severities
+        else EXIT_UNKNOWN
+        if GraphSeverity.UNKNOWN in severities
+        else 0
+    )
 
 
 async def _read_cluster(
@@ -74,5 +80,5 @@ def _build_result(report: GraphReport) -> CommandResult:
         "findings": [{name: str(text) for name, text in item._asdict().items() if text} for item in report.findings],
     }
     table = Table(_COLUMNS, tuple(tuple(map(str, item)) for item in report.findings), droppable=("SEVERITY",))
-    devices = (item.device for item in report.findings if item.device and item.severity is not Severity.WARNING)
+    devices = (item.device for item in report.findings if item.device and item.severity is not GraphSeverity.WARNING)
     return CommandResult("GraphVerification", data, table, tuple(dict.fromkeys(devices)))

@@ -19,7 +19,7 @@ _FROM_BASE64: Final = str.maketrans(
 _TYPE_7_KEY: Final = b"dsfd;kfoA,.iyewrkldJKDHSUBsgvca69834ncxv9873254k;fg87"
 
 
-def draw_salt() -> str:
+def generate_salt() -> str:
     """Return a random salt for `encode_password`."""
     return "".join(secrets.choice(_CISCO_ALPHABET) for _ in range(_SALT_LENGTH))
 

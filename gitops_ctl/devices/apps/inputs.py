@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
-from gitops_ctl.devices.apps.model import CONFIG_ERROR, PodInputs, Problem
+from gitops_ctl.devices.apps.model import CONFIG_ERROR, AppProblem, PodInputs
 from gitops_ctl.devices.apps.pod_status import get_container
 
 SECRET: Final = "Secret"  # noqa: S105  a kind
@@ -79,12 +79,12 @@ def list_sources(pod: JsonObject) -> list[InputSource]:
     return sorted(list_variable_sources(pod) | {reference.source for _, _, reference in iter_mounts(pod)})
 
 
-def resolve_inputs(pod: JsonObject, data: SourceData) -> PodInputs | Problem:
+def resolve_inputs(pod: JsonObject, data: SourceData) -> PodInputs | AppProblem:
     """Return the Pod's variables and files, or the first thing that is missing."""
     try:
         return PodInputs(variables=dict(_iter_variables(pod, data)), files=dict(_iter_files(pod, data)))
     except _InputMissing as error:
-        return Problem(CONFIG_ERROR, f"{error}: create it, or mark the reference as optional")
+        return AppProblem(CONFIG_ERROR, f"{error}: create it, or mark the reference as optional")
 
 
 def _iter_variables(pod: JsonObject, data: SourceData) -> Iterator[tuple[str, str]]:

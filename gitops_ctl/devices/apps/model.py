@@ -19,7 +19,7 @@ CONFIG_ERROR: Final = "CreateContainerConfigError"
 DAEMON_SET: Final = "DaemonSetNotSupported"
 
 
-class Step(StrEnum):
+class AppStep(StrEnum):
     """One request that changes the device."""
 
     CONFIGURE = "Configure"
@@ -39,13 +39,13 @@ class Step(StrEnum):
     SAVE = "Save"
 
 
-CONFIGURING: Final = frozenset({Step.CONFIGURE, Step.CONFIGURE_WITHOUT_SAVE})
-UNCONFIGURING: Final = frozenset({Step.UNCONFIGURE, Step.UNCONFIGURE_WITHOUT_SAVE})
-FILE_STEPS: Final = frozenset({Step.TRANSFER, Step.COPY_FILES, Step.DELETE_FILES})
+CONFIGURING: Final = frozenset({AppStep.CONFIGURE, AppStep.CONFIGURE_WITHOUT_SAVE})
+UNCONFIGURING: Final = frozenset({AppStep.UNCONFIGURE, AppStep.UNCONFIGURE_WITHOUT_SAVE})
+FILE_STEPS: Final = frozenset({AppStep.TRANSFER, AppStep.COPY_FILES, AppStep.DELETE_FILES})
 """The inventory does not show their effect, so the device's reply is recorded."""
 
 
-class StepOutcome(StrEnum):
+class AppStepOutcome(StrEnum):
     """What is known about a step. The values are those of a condition's status."""
 
     SENT = "Unknown"
@@ -58,25 +58,25 @@ class StepOutcome(StrEnum):
 class StepRecord:
     """The latest step of an application. It is stored before the step is sent."""
 
-    step: Step
-    outcome: StepOutcome
+    step: AppStep
+    outcome: AppStepOutcome
     at: datetime
     message: str = ""
 
     @property
     def is_start(self) -> bool:
         """True if the application was seen running, since `at`."""
-        return self.outcome is StepOutcome.DONE and self.step not in FILE_STEPS
+        return self.outcome is AppStepOutcome.DONE and self.step not in FILE_STEPS
 
 
-class Problem(NamedTuple):
+class AppProblem(NamedTuple):
     """Why an application does not run."""
 
     reason: str
     message: str
 
 
-class Resources(NamedTuple):
+class AppResources(NamedTuple):
     """CPU units, and megabytes of memory and disk. One CPU unit counts as one millicore."""
 
     cpu: int = 0
@@ -118,7 +118,7 @@ class AppSpec:
     """
 
     package: str
-    resources: Resources
+    resources: AppResources
     vcpus: int
     options: tuple[str, ...] = field(repr=False)
     interface: str
@@ -130,7 +130,7 @@ class AppSpec:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Workload:
+class AppWorkload:
     """An application that should exist or be removed.
 
     Attributes:
@@ -142,9 +142,9 @@ class Workload:
 
     name: str
     pod: JsonObject = field(default_factory=lambda: EMPTY)
-    spec: AppSpec | Problem | None = None
+    spec: AppSpec | AppProblem | None = None
     record: StepRecord | None = None
-    failure: Problem | None = None
+    failure: AppProblem | None = None
     is_ending: bool = True
     was_ready: bool = False
     restarts: int = 0
@@ -167,7 +167,7 @@ class DeviceApp:
     uses_flash: bool = False
     is_healthy: bool | None = None
     address: str = ""
-    reserved: Resources = field(default_factory=Resources)
+    reserved: AppResources = field(default_factory=AppResources)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -181,8 +181,8 @@ class AppInventory:
 
     apps: Mapping[str, DeviceApp]
     is_saved: bool = False
-    quota: Resources | None = None
-    available: Resources | None = None
+    quota: AppResources | None = None
+    available: AppResources | None = None
     failed_installs: Mapping[str, str] = field(default_factory=dict)
 
     def list_late_installs(self) -> set[str]:

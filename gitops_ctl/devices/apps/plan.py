@@ -16,34 +16,39 @@ from gitops_ctl.devices.apps.model import (
     FILE_STEPS,
     UNCONFIGURING,
     AppInventory,
+    AppProblem,
     AppSpec,
+    AppStep,
+    AppStepOutcome,
+    AppWorkload,
     DeviceApp,
-    Problem,
-    Step,
-    StepOutcome,
     StepRecord,
-    Workload,
 )
 
-_STARTING: Final = {"": Step.INSTALL, "DEPLOYED": Step.ACTIVATE, "ACTIVATED": Step.START, "STOPPED": Step.START}
-_REMOVING: Final = {"RUNNING": Step.STOP, "ACTIVATED": Step.DEACTIVATE, "STOPPED": Step.DEACTIVATE}
+_STARTING: Final = {
+    "": AppStep.INSTALL,
+    "DEPLOYED": AppStep.ACTIVATE,
+    "ACTIVATED": AppStep.START,
+    "STOPPED": AppStep.START,
+}
+_REMOVING: Final = {"RUNNING": AppStep.STOP, "ACTIVATED": AppStep.DEACTIVATE, "STOPPED": AppStep.DEACTIVATE}
 _STATES_AFTER: Final = {
-    Step.INSTALL: ("DEPLOYED", "ACTIVATED", "RUNNING", "STOPPED"),
-    Step.ACTIVATE: ("ACTIVATED", "RUNNING", "STOPPED"),
-    Step.START: ("RUNNING",),
-    Step.STOP: ("STOPPED", "ACTIVATED", "DEPLOYED", ""),
-    Step.DEACTIVATE: ("DEPLOYED", ""),
-    Step.UNINSTALL: ("",),
+    AppStep.INSTALL: ("DEPLOYED", "ACTIVATED", "RUNNING", "STOPPED"),
+    AppStep.ACTIVATE: ("ACTIVATED", "RUNNING", "STOPPED"),
+    AppStep.START: ("RUNNING",),
+    AppStep.STOP: ("STOPPED", "ACTIVATED", "DEPLOYED", ""),
+    AppStep.DEACTIVATE: ("DEPLOYED", ""),
+    AppStep.UNINSTALL: ("",),
 }
 _FIRST_BACKOFF_S: Final = 10
 _MAX_BACKOFF_S: Final = 300
 
 
 @dataclass(frozen=True, slots=True)
-class Wait:
+class AppWait:
     """Do nothing yet. While `is_in_flight`, the device may still act on a step, so the mutation Lease is kept."""
 
-    problem: Problem
+    problem: AppProblem
     is_in_flight: bool = False
 
 
@@ -51,135 +56,150 @@ class Wait:
 class GiveUp:
     """Remove the application, and then fail the Pod."""
 
-    problem: Problem
+    problem: AppProblem
 
 
 @dataclass(frozen=True, slots=True)
-class Running:
+class AppRunning:
     """The application runs. `unready` says why its readiness probe keeps it from being Ready."""
 
     address: str
-    unready: Problem | None = None
+    unready: AppProblem | None = None
 
 
 @dataclass(frozen=True, slots=True)
-class Removed:
+class AppRemoved:
     """The device has nothing of the application."""
 
 
-AppAction: TypeAlias = Step | Wait | GiveUp | Running | Removed
+AppAction: TypeAlias = AppStep | AppWait | GiveUp | AppRunning | AppRemoved
 
 
-def plan_untouched(workload: Workload) -> Wait | GiveUp | Removed | None:
+def plan_without_device(workload: AppWorkload) -> AppWait | GiveUp | AppRemoved | None:
     """Decide without the device, if possible: nothing was sent for a Pod without a record."""
     if workload.record is not None:
         return None
     if workload.is_ending:
-        return Removed()
-    if not isinstance(workload.spec, Problem):
+        return AppRemoved()
+    if not isinstance(workload.spec, AppProblem):
         return None
     # A ReplicaSet would replace a failed Pod at once and for ever. A DaemonSet backs off, and its Pod must not stay.
-    return GiveUp(workload.spec) if workload.spec.reason == DAEMON_SET else Wait(workload.spec)
+    return GiveUp(workload.spec) if workload.spec.reason == DAEMON_SET else AppWait(workload.spec)
 
 
-def plan_app(workload: Workload, inventory: AppInventory, *, now: datetime) -> AppAction:
+def plan_app(workload: AppWorkload, inventory: AppInventory, *, now: datetime) -> AppAction:
     """Return the next action for an application."""
     app, record = inventory.apps.get(workload.name, DeviceApp()), workload.record
-    if record is not None and record.outcome is not StepOutcome.DONE:
+    if record is not None and record.outcome is not AppStepOutcome.DONE:
         age_s = (now - record.at).total_seconds()
         if not _has_effect(record.step, app):
             if action := _plan_unfinished(workload, record, inventory, age_s=age_s):
                 return action
         elif (
-            record.step in (Step.CONFIGURE, Step.UNCONFIGURE) and age_s < workload.timeout_s and not inventory.is_saved
+            record.step in (AppStep.CONFIGURE, AppStep.UNCONFIGURE)
+            and age_s < workload.timeout_s
+            and not inventory.is_saved
         ):
-            return Step.SAVE
+            return AppStep.SAVE
     if workload.is_ending:
         return _plan_removal(workload, app, inventory)
-    if isinstance(workload.spec, Problem):
+    if isinstance(workload.spec, AppProblem):
         return GiveUp(workload.spec)
     if app.state == "RUNNING":
         return _plan_running(workload, app, now=now)
     return _plan_start(workload, app, inventory, now=now)
 
 
-def _has_effect(step: Step, app: DeviceApp) -> bool:
+def _has_effect(step: AppStep, app: DeviceApp) -> bool:
     if step in FILE_STEPS:
         return False
     if step in _STATES_AFTER:
         return app.state in _STATES_AFTER[step]
-    return step is Step.SAVE or app.is_configured == (step in CONFIGURING)
+    return step is AppStep.SAVE or app.is_configured == (step in CONFIGURING)
 
 
 def _plan_unfinished(
-    workload: Workload, record: StepRecord, inventory: AppInventory, *, age_s: float
-) -> Wait | GiveUp | None:
+    workload: AppWorkload, record: StepRecord, inventory: AppInventory, *, age_s: float
+) -> AppWait | GiveUp | None:
     """Handle a step without an effect. None lets the removal go on."""
     is_recent = age_s < workload.timeout_s
-    rejection = record.message if record.outcome is StepOutcome.REJECTED else ""
-    if record.step is Step.INSTALL:
+    rejection = record.message if record.outcome is AppStepOutcome.REJECTED else ""
+    if record.step is AppStep.INSTALL:
         rejection = rejection or inventory.failed_installs.get(workload.name, "")
     if is_recent and not rejection:
-        return Wait(Problem("StepInProgress", f"waiting for the effect of step {record.step}"), is_in_flight=True)
-    problem = Problem("StepFailed", f"{record.step}: {rejection or f'no effect within {workload.timeout_s} s'}")
+        return AppWait(AppProblem("StepInProgress", f"waiting for the effect of step {record.step}"), is_in_flight=True)
+    problem = AppProblem("StepFailed", f"{record.step}: {rejection or f'no effect within {workload.timeout_s} s'}")
     if not workload.is_ending:
         # Waiting out the timeout keeps a controller from replacing the Pod in a tight loop.
-        return Wait(problem) if is_recent else GiveUp(problem)
-    is_removal = record.step in (Step.STOP, Step.DEACTIVATE, Step.UNINSTALL, Step.DELETE_FILES, *UNCONFIGURING)
-    return Wait(problem) if is_removal and age_s < 2 * workload.timeout_s else None
+        return AppWait(problem) if is_recent else GiveUp(problem)
+    is_removal = record.step in (
+        AppStep.STOP,
+        AppStep.DEACTIVATE,
+        AppStep.UNINSTALL,
+        AppStep.DELETE_FILES,
+        *UNCONFIGURING,
+    )
+    return AppWait(problem) if is_removal and age_s < 2 * workload.timeout_s else None
 
 
-def _plan_removal(workload: Workload, app: DeviceApp, inventory: AppInventory) -> Step | Removed:
+def _plan_removal(workload: AppWorkload, app: DeviceApp, inventory: AppInventory) -> AppStep | AppRemoved:
     """The configuration goes last, because it marks the application as ours."""
     if app.state:
-        return _REMOVING.get(app.state, Step.UNINSTALL)
-    if app.uses_flash and not _is_confirmed(workload, Step.DELETE_FILES):
-        return Step.DELETE_FILES
+        return _REMOVING.get(app.state, AppStep.UNINSTALL)
+    if app.uses_flash and not _is_confirmed(workload, AppStep.DELETE_FILES):
+        return AppStep.DELETE_FILES
     if app.is_configured:
-        return Step.UNCONFIGURE if inventory.is_saved else Step.UNCONFIGURE_WITHOUT_SAVE
-    return Removed()
+        return AppStep.UNCONFIGURE if inventory.is_saved else AppStep.UNCONFIGURE_WITHOUT_SAVE
+    return AppRemoved()
 
 
-def _is_confirmed(workload: Workload, step: Step) -> bool:
-    return workload.record is not None and (workload.record.step, workload.record.outcome) == (step, StepOutcome.DONE)
+def _is_confirmed(workload: AppWorkload, step: AppStep) -> bool:
+    return workload.record is not None and (workload.record.step, workload.record.outcome) == (
+        step,
+        AppStepOutcome.DONE,
+    )
 
 
-def _compute_restart_backoff_s(workload: Workload) -> float:
+def _compute_restart_backoff_s(workload: AppWorkload) -> float:
     return compute_backoff_s(workload.restarts + 1, first_s=_FIRST_BACKOFF_S, cap_s=_MAX_BACKOFF_S)
 
 
-def _plan_running(workload: Workload, app: DeviceApp, *, now: datetime) -> Step | Running:
+def _plan_running(workload: AppWorkload, app: DeviceApp, *, now: datetime) -> AppStep | AppRunning:
     """A Pod becomes Ready only by a probe that passed, and stays so until the device counts the probe as failed."""
     probe, record = workload.spec.probe if isinstance(workload.spec, AppSpec) else None, workload.record
     if probe is None:
-        return Running(app.address)
+        return AppRunning(app.address)
     age_s = (now - record.at).total_seconds() if record is not None and record.is_start else 0.0
     restart_s, has_failed = probe.restart_after_s, app.is_healthy is False
     if has_failed and restart_s is not None and age_s >= max(restart_s, _compute_restart_backoff_s(workload)):
-        return Step.STOP
+        return AppStep.STOP
     if probe.ready_after_s is None:
-        return Running(app.address)
+        return AppRunning(app.address)
     is_due = age_s >= probe.ready_after_s
     if is_due and has_failed:
-        return Running(app.address, Problem("ProbeFailed", "the device reports that the readinessProbe fails"))
+        return AppRunning(app.address, AppProblem("ProbeFailed", "the device reports that the readinessProbe fails"))
     if is_due and (app.is_healthy or workload.was_ready):
-        return Running(app.address)
-    return Running(app.address, Problem("ProbePending", "the device has not reported that the readinessProbe passed"))
+        return AppRunning(app.address)
+    return AppRunning(
+        app.address, AppProblem("ProbePending", "the device has not reported that the readinessProbe passed")
+    )
 
 
-def _plan_start(workload: Workload, app: DeviceApp, inventory: AppInventory, *, now: datetime) -> AppAction:
+def _plan_start(workload: AppWorkload, app: DeviceApp, inventory: AppInventory, *, now: datetime) -> AppAction:
     record, spec = workload.record, workload.spec if isinstance(workload.spec, AppSpec) else None
     if inventory.quota is None:
-        return Wait(Problem("IOxUnavailable", "IOx is not running on the device"))
+        return AppWait(AppProblem("IOxUnavailable", "IOx is not running on the device"))
     if record is not None and record.is_start:
         backoff_s = _compute_restart_backoff_s(workload)
         if (now - record.at).total_seconds() < backoff_s:
-            return Wait(Problem("CrashLoopBackOff", f"the application stopped within {backoff_s:g} s of its start"))
+            return AppWait(
+                AppProblem("CrashLoopBackOff", f"the application stopped within {backoff_s:g} s of its start")
+            )
     if not app.is_configured:
-        return Step.CONFIGURE if inventory.is_saved else Step.CONFIGURE_WITHOUT_SAVE
-    if spec and spec.source and not app.state and not _is_confirmed(workload, Step.TRANSFER):
-        return Step.TRANSFER
+        return AppStep.CONFIGURE if inventory.is_saved else AppStep.CONFIGURE_WITHOUT_SAVE
+    if spec and spec.source and not app.state and not _is_confirmed(workload, AppStep.TRANSFER):
+        return AppStep.TRANSFER
     # IOx mounts the application's storage when it activates it, and rejects files before that.
-    if spec and spec.has_files and app.state == "ACTIVATED" and not _is_confirmed(workload, Step.COPY_FILES):
-        return Step.COPY_FILES
-    return _STARTING.get(app.state) or Wait(Problem("UnknownAppState", f"the application is {app.state}"))
+    if spec and spec.has_files and app.state == "ACTIVATED" and not _is_confirmed(workload, AppStep.COPY_FILES):
+        return AppStep.COPY_FILES
+    return _STARTING.get(app.state) or AppWait(AppProblem("UnknownAppState", f"the application is {app.state}"))

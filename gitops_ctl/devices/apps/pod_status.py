@@ -12,14 +12,14 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.apps.model import (
     DAEMON_SET,
     STEP_TIMEOUT_S,
+    AppProblem,
     AppSpec,
-    Problem,
-    Step,
-    StepOutcome,
+    AppStep,
+    AppStepOutcome,
+    AppWorkload,
     StepRecord,
-    Workload,
 )
-from gitops_ctl.devices.apps.plan import Removed, Running
+from gitops_ctl.devices.apps.plan import AppRemoved, AppRunning
 from gitops_ctl.devices.model.apps import DEVICE_CLEAN, get_app_name, get_container_id
 
 APP_STEP: Final = "cisco.vk/AppStep"
@@ -32,15 +32,15 @@ _MAX_TIMEOUT_S: Final = 1800
 _TIMEOUT: Final = re.compile(r"([0-9]{1,5})([sm]?)")
 
 
-def find_refusal(pod: JsonObject, hosting: JsonObject) -> Problem | None:
+def find_refusal(pod: JsonObject, hosting: JsonObject) -> AppProblem | None:
     """Return why a device with this `spec.appHosting` refuses a Pod, whatever its driver."""
     if any(get_str(owner, "kind") == "DaemonSet" for owner in get_objects(pod, "metadata", "ownerReferences")):
-        return Problem(DAEMON_SET, "a device runs no DaemonSet: add nodeSelector {kubernetes.io/os: linux} to it")
+        return AppProblem(DAEMON_SET, "a device runs no DaemonSet: add nodeSelector {kubernetes.io/os: linux} to it")
     namespace = get_str(pod, "metadata", "namespace")
     if namespace not in get_list(hosting, "namespaces"):
-        return Problem("NamespaceNotAllowed", f"spec.appHosting.namespaces of the CiscoDevice lacks {namespace}")
+        return AppProblem("NamespaceNotAllowed", f"spec.appHosting.namespaces of the CiscoDevice lacks {namespace}")
     waiting = get_object(_get_container_status(pod), "state", "waiting")
-    earlier = Problem(get_str(waiting, "reason"), get_str(waiting, "message"))
+    earlier = AppProblem(get_str(waiting, "reason"), get_str(waiting, "message"))
     # These fields of a Pod never change. A release that supports more of them must not start old Pods by itself.
     is_final = earlier.reason == "UnsupportedPod" or (earlier.reason, earlier.message[:9]) == (
         "InvalidPod",
@@ -49,16 +49,16 @@ def find_refusal(pod: JsonObject, hosting: JsonObject) -> Problem | None:
     return earlier if is_final else None
 
 
-def read_workload(pod: JsonObject, spec: AppSpec | Problem | None) -> Workload:
+def read_workload(pod: JsonObject, spec: AppSpec | AppProblem | None) -> AppWorkload:
     """Return the workload of a Pod. `spec` is the Pod as the driver translates it."""
     status = get_object(pod, "status")
     failed = get_condition(status, APP_FAILED)
-    return Workload(
+    return AppWorkload(
         name=get_app_name(get_str(pod, "metadata", "uid")),
         pod=pod,
         spec=spec,
         record=_parse_record(get_condition(status, APP_STEP) or EMPTY),
-        failure=Problem(get_str(failed, "reason"), get_str(failed, "message")) if failed else None,
+        failure=AppProblem(get_str(failed, "reason"), get_str(failed, "message")) if failed else None,
         is_ending=bool(failed or is_terminating(pod)) or get_str(status, "phase") in _ENDED,
         was_ready=is_true(status, "Ready"),
         restarts=get_int(_get_container_status(pod), "restartCount"),
@@ -68,28 +68,32 @@ def read_workload(pod: JsonObject, spec: AppSpec | Problem | None) -> Workload:
 
 def _parse_record(condition: JsonObject) -> StepRecord | None:
     at, step = get_time(condition, "lastTransitionTime"), get_str(condition, "reason")
-    if at is None or step not in tuple(Step):
+    if at is None or step not in tuple(AppStep):
         return None
-    return StepRecord(Step(step), StepOutcome(get_str(condition, "status")), at, get_str(condition, "message"))
+    return StepRecord(AppStep(step), AppStepOutcome(get_str(condition, "status")), at, get_str(condition, "message"))
 
 
-def build_pod_status(workload: Workload, state: Problem | Running | Removed, *, now: datetime) -> JsonObject:
+def build_pod_status(
+    workload: AppWorkload, state: AppProblem | AppRunning | AppRemoved, *, now: datetime
+) -> JsonObject:
     """Return the merge patch for the status of the workload's Pod."""
     old = get_object(workload.pod, "status")
     status: dict[str, JsonValue] = {
-        "phase": "Running" if isinstance(state, Running) else get_str(old, "phase", default="Pending"),
+        "phase": "Running" if isinstance(state, AppRunning) else get_str(old, "phase", default="Pending"),
         "startTime": get_str(old, "startTime") or to_rfc3339(now),
         "conditions": _build_conditions(workload, state, now=now),
         "containerStatuses": [_build_container_status(workload, state, now=now)],
     }
-    if isinstance(state, Running) and state.address:
+    if isinstance(state, AppRunning) and state.address:
         status |= {"podIP": state.address, "podIPs": [{"ip": state.address}]}
-    if isinstance(state, Removed) and status["phase"] not in _ENDED:
+    if isinstance(state, AppRemoved) and status["phase"] not in _ENDED:
         status |= {"phase": "Failed", **workload.failure._asdict()} if workload.failure else {"phase": "Succeeded"}
     return status
 
 
-def _build_conditions(workload: Workload, state: Problem | Running | Removed, *, now: datetime) -> list[JsonValue]:
+def _build_conditions(
+    workload: AppWorkload, state: AppProblem | AppRunning | AppRemoved, *, now: datetime
+) -> list[JsonValue]:
     conditions = {get_str(item, "type"): item for item in get_objects(workload.pod, "status", "conditions")}
 
     def put(kind: str, status: str, reason: str = "", message: str = "", at: datetime | None = None) -> None:
@@ -102,8 +106,8 @@ def _build_conditions(workload: Workload, state: Problem | Running | Removed, *,
 
     put("Initialized", "True")
     # The container's state has the message of a Pod that waits.
-    cause = Problem(state.reason if isinstance(state, Problem) else "", "")
-    if isinstance(state, Running) and state.unready:
+    cause = AppProblem(state.reason if isinstance(state, AppProblem) else "", "")
+    if isinstance(state, AppRunning) and state.unready:
         cause = state.unready
     for kind in ("ContainersReady", "Ready"):
         put(kind, str(_is_ready(state)), *cause)
@@ -113,17 +117,19 @@ def _build_conditions(workload: Workload, state: Problem | Running | Removed, *,
         conditions.pop(APP_STEP, None)
     if workload.failure:
         put(APP_FAILED, "True", *workload.failure)
-    if isinstance(state, Removed):
+    if isinstance(state, AppRemoved):
         put(DEVICE_CLEAN, "True", "Removed" if workload.record else "NeverInstalled")
     return list(conditions.values())
 
 
-def _build_container_status(workload: Workload, state: Problem | Running | Removed, *, now: datetime) -> JsonObject:
+def _build_container_status(
+    workload: AppWorkload, state: AppProblem | AppRunning | AppRemoved, *, now: datetime
+) -> JsonObject:
     old, container = _get_container_status(workload.pod), get_container(workload.pod)
     details: JsonObject
-    if isinstance(state, Running):
+    if isinstance(state, AppRunning):
         details = {"running": {"startedAt": to_rfc3339(workload.record.at if workload.record else now)}}
-    elif isinstance(state, Removed):
+    elif isinstance(state, AppRemoved):
         reason = workload.failure.reason if workload.failure else "Completed"
         details = {"terminated": {"exitCode": int(workload.failure is not None), "reason": reason}}
     else:
@@ -135,14 +141,14 @@ def _build_container_status(workload: Workload, state: Problem | Running | Remov
         "imageID": "",
         "containerID": get_container_id(workload.name),
         "ready": _is_ready(state),
-        "started": isinstance(state, Running),
+        "started": isinstance(state, AppRunning),
         "restartCount": workload.restarts,
         "state": details,
     }
 
 
-def _is_ready(state: Problem | Running | Removed) -> bool:
-    return isinstance(state, Running) and state.unready is None
+def _is_ready(state: AppProblem | AppRunning | AppRemoved) -> bool:
+    return isinstance(state, AppRunning) and state.unready is None
 
 
 def _get_container_status(pod: JsonObject) -> JsonObject:

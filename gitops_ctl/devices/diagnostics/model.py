@@ -6,7 +6,7 @@ from gitops_ctl.api.cisco.device_operation import OperationOutput, OperationPhas
 
 
 @dataclass(frozen=True, slots=True)
-class OperationState:
+class DiagnosticState:
     """A phase with its reason, as docs/reference/reasons.md lists them."""
 
     phase: OperationPhase

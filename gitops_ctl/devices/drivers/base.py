@@ -14,9 +14,9 @@ from gitops_ctl.devices.access.netconf.editor import Datastore
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry, PingTarget, RouteQuery
 from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.drivers.model import Payload, SyncState, TransactionMode
-from gitops_ctl.devices.drivers.registry import Capability
-from gitops_ctl.devices.yang.plan.model import Change, EditNode, EditStages, Plan
+from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload, TransactionMode
+from gitops_ctl.devices.drivers.registry import DriverCapability
+from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -65,7 +65,7 @@ class ConfigSession(Protocol):
 
     async def discard_changes(self) -> None: ...
 
-    async def read_sync_state(self) -> SyncState: ...
+    async def read_sync_state(self) -> DeviceSyncState: ...
 
     async def start_sync(self) -> None:
         """Make the device read its running configuration into the datastore again."""
@@ -190,7 +190,7 @@ class ConfigDriver(Protocol):
 
     def split_edit(self, edit: EditNode) -> EditStages: ...
 
-    def list_resends(self, plan: Plan) -> list[tuple[ResendCause, Change]]:
+    def list_resends(self, plan: ConfigPlan) -> list[tuple[ResendCause, Change]]:
         """Return what the edits hold besides the plan's changes."""
 
     def list_unwritable(self, edit: EditNode, profile: DeviceProfile) -> Iterable[str]:
@@ -205,4 +205,4 @@ class ConfigDriver(Protocol):
         """Find what carries the access to the device at `address`. `running` is its whole configuration."""
 
 
-CONFIG: Final[Capability[ConfigDriver]] = Capability("config")
+CONFIG: Final[DriverCapability[ConfigDriver]] = DriverCapability("config")

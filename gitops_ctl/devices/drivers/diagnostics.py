@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Final, Protocol
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.devices.access.operational.health import HealthEntry, PingTarget
 from gitops_ctl.devices.access.operational.model import DeviceReading
-from gitops_ctl.devices.drivers.registry import Capability
+from gitops_ctl.devices.drivers.registry import DriverCapability
 
 if TYPE_CHECKING:
     from gitops_ctl.devices.access.netconf.client import NetconfSession
@@ -42,4 +42,4 @@ class Diagnostics(Protocol):
         """Ping as the network checks do. None if the device cannot, in which case no ping was started."""
 
 
-DIAGNOSTICS: Final[Capability[Diagnostics]] = Capability("diagnostics")
+DIAGNOSTICS: Final[DriverCapability[Diagnostics]] = DriverCapability("diagnostics")

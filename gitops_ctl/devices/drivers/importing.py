@@ -13,7 +13,7 @@ from gitops_ctl.devices.drivers.netconf import NetconfDriver
 from gitops_ctl.devices.drivers.registry import (
     DEFAULT_DRIVER,
     DRIVERS,
-    Capability,
+    DriverCapability,
     find_driver,
     load_capability,
     supports,
@@ -86,7 +86,7 @@ class NetconfImporter:
         return profile.dialect.check_data(configuration, profile, ())
 
 
-IMPORT: Final[Capability[NetconfImporter]] = Capability("import")
+IMPORT: Final[DriverCapability[NetconfImporter]] = DriverCapability("import")
 
 
 def load_importer(driver: str) -> NetconfImporter:

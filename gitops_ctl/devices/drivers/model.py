@@ -27,7 +27,7 @@ class TransactionMode(StrEnum):
         return self.has_rollback_timer or self is TransactionMode.CANDIDATE_WITHOUT_TIMER
 
 
-class SyncState(Enum):
+class DeviceSyncState(Enum):
     """Whether a device has copied the changes of its command line into the datastore."""
 
     DONE = auto()

@@ -14,12 +14,12 @@ from gitops_ctl.devices.access.netconf.reply import NetconfRefused, RpcError
 from gitops_ctl.devices.access.netconf.unreadable import drop_unreadable
 from gitops_ctl.devices.access.operational.health import ChangeImpact
 from gitops_ctl.devices.drivers.base import ManagementPath
-from gitops_ctl.devices.drivers.model import SyncState, TransactionMode
+from gitops_ctl.devices.drivers.model import DeviceSyncState, TransactionMode
 from gitops_ctl.devices.yang.encoding.compare import compute_digest, list_differences, list_lines
 from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
 from gitops_ctl.devices.yang.encoding.masking import format_masked
 from gitops_ctl.devices.yang.encoding.tree import build_xml, parse_tree
-from gitops_ctl.devices.yang.plan.model import Change, EditNode, EditStages, Plan
+from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.resends import ResendLister
 from gitops_ctl.devices.yang.profile import DeviceProfile
@@ -84,8 +84,8 @@ class NetconfConfigSession(NetconfEditor, ABC):
         """True if `read_sync_state` and `start_sync` reach the device."""
         return False
 
-    async def read_sync_state(self) -> SyncState:
-        return SyncState.DONE
+    async def read_sync_state(self) -> DeviceSyncState:
+        return DeviceSyncState.DONE
 
     async def start_sync(self) -> None:
         """Do nothing: the command line of such a device writes to the datastore itself."""
@@ -166,7 +166,7 @@ class NetconfDriver(ABC):
     def split_edit(self, edit: EditNode) -> EditStages:
         return EditStages(edit)
 
-    def list_resends(self, plan: Plan) -> list[tuple[ResendCause, Change]]:
+    def list_resends(self, plan: ConfigPlan) -> list[tuple[ResendCause, Change]]:
         return ResendLister(plan).list_resends()
 
     def list_unwritable(self, edit: EditNode, profile: DeviceProfile) -> Iterable[str]:

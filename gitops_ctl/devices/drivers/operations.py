@@ -23,8 +23,8 @@ from gitops_ctl.devices.access.operational.model import (
 from gitops_ctl.devices.access.outcome import CallOutcome
 from gitops_ctl.devices.access.preflight import PreflightCheck
 from gitops_ctl.devices.access.shell import DeviceShell
-from gitops_ctl.devices.apps.model import AppInventory, AppSpec, Step, Workload
-from gitops_ctl.devices.drivers.registry import Capability, load_capability, supports
+from gitops_ctl.devices.apps.model import AppInventory, AppSpec, AppStep, AppWorkload
+from gitops_ctl.devices.drivers.registry import DriverCapability, load_capability, supports
 
 T = TypeVar("T")
 
@@ -86,7 +86,7 @@ class AppHost(Protocol):
     """Runs applications on a device. A driver that offers it also offers `INSTALL` and `PODS`."""
 
     async def read_inventory(self, session: NetconfSession) -> DeviceReading[AppInventory]: ...
-    async def send_step(self, session: NetconfSession, step: Step, workload: Workload) -> CallOutcome:
+    async def send_step(self, session: NetconfSession, step: AppStep, workload: AppWorkload) -> CallOutcome:
         """Send one step, once.
 
         Raises:
@@ -102,13 +102,13 @@ class AppHost(Protocol):
         """Put `spec.files` into an activated application. Raises GitopsError if that is not confirmed."""
 
 
-STATE: Final[Capability[StateReader]] = Capability("state")
-INSTALL: Final[Capability[InstallReader]] = Capability("install")
-UPGRADE: Final[Capability[UpgradeDriver]] = Capability("upgrade")
-APPS: Final[Capability[AppHost]] = Capability("apps")
+STATE: Final[DriverCapability[StateReader]] = DriverCapability("state")
+INSTALL: Final[DriverCapability[InstallReader]] = DriverCapability("install")
+UPGRADE: Final[DriverCapability[UpgradeDriver]] = DriverCapability("upgrade")
+APPS: Final[DriverCapability[AppHost]] = DriverCapability("apps")
 
 
-def require_capability(driver: str, capability: Capability[T]) -> T:
+def require_capability(driver: str, capability: DriverCapability[T]) -> T:
     """Load a capability, or raise Unavailable, which a worker reports as it does a device that it cannot reach."""
     if not supports(driver, capability.name):
         raise Unavailable(f"driver {driver or 'none'} does not support the capability {capability.name}")

@@ -29,7 +29,7 @@ DRIVERS: Final[dict[str, str]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Capability(Generic[T]):
+class DriverCapability(Generic[T]):
     """Something that a driver may offer. It is declared next to `T`, the protocol that the driver then implements."""
 
     name: str
@@ -52,7 +52,7 @@ class Driver:
     rollback_advice: str = "enable confirmed commits on it so that it can roll back"
     yang_prefix: str = ""
 
-    def load(self, capability: Capability[T]) -> T:
+    def load(self, capability: DriverCapability[T]) -> T:
         return cast("T", resolve_name(self.capabilities[capability.name]))
 
 
@@ -103,7 +103,7 @@ def list_drivers(capability: str) -> list[str]:
     return [name for name in list_driver_paths() if supports(name, capability)]
 
 
-def load_capability(name: str, capability: Capability[T]) -> T:
+def load_capability(name: str, capability: DriverCapability[T]) -> T:
     """Load a capability of a driver. The caller has checked `supports`, and refused the device in its own words."""
     driver = find_driver(name)
     if driver is None or capability.name not in driver.capabilities:

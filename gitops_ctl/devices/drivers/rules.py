@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterable
 from typing import Final, Protocol, TypeVar
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.apps.model import AppSpec, PodInputs, Problem
-from gitops_ctl.devices.drivers.registry import Capability, list_drivers, load_capability
+from gitops_ctl.devices.apps.model import AppProblem, AppSpec, PodInputs
+from gitops_ctl.devices.drivers.registry import DriverCapability, list_drivers, load_capability
 
 T = TypeVar("T")
 P = TypeVar("P")
@@ -27,7 +27,9 @@ class ReleaseRules(Protocol):
 class PodTranslator(Protocol):
     """Turns Pods into applications. A field that the device cannot honor is refused, not ignored."""
 
-    def translate_pod(self, pod: JsonObject, hosting: JsonObject, inputs: PodInputs | None = None) -> AppSpec | Problem:
+    def translate_pod(
+        self, pod: JsonObject, hosting: JsonObject, inputs: PodInputs | None = None
+    ) -> AppSpec | AppProblem:
         """Return the application for a Pod on a device with this `spec.appHosting`.
 
         Without `inputs`, it lacks what comes from Secrets and ConfigMaps, and serves only to plan.
@@ -40,11 +42,11 @@ class PodTranslator(Protocol):
         """Return the JSON pointer and a message for each value that devices cannot take."""
 
 
-RELEASES: Final[Capability[ReleaseRules]] = Capability("releases")
-PODS: Final[Capability[PodTranslator]] = Capability("pods")
+RELEASES: Final[DriverCapability[ReleaseRules]] = DriverCapability("releases")
+PODS: Final[DriverCapability[PodTranslator]] = DriverCapability("pods")
 
 
-def list_problems(capability: Capability[T], check: Callable[[T], Iterable[P]]) -> list[P]:
+def list_problems(capability: DriverCapability[T], check: Callable[[T], Iterable[P]]) -> list[P]:
     """Check a document that names no driver. Return nothing if a driver accepts it, else what the first one finds."""
     results = [list(check(load_capability(name, capability))) for name in list_drivers(capability.name)]
     return results[0] if results and all(results) else []

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.drivers.registry import Capability
+from gitops_ctl.devices.drivers.registry import DriverCapability
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -37,4 +37,4 @@ def build_shut_loopback(number: int, description: str) -> JsonObject:
     return {"interfaces": {"loopbacks": [{"id": number, "description": description, "shutdown": True}]}}
 
 
-SELFTEST: Final[Capability[SelftestGuide]] = Capability("selftest")
+SELFTEST: Final[DriverCapability[SelftestGuide]] = DriverCapability("selftest")

@@ -33,7 +33,7 @@ class Occupant(Struct, frozen=True):
     groups: Collection[str]
 
 
-class Scope(NamedTuple):
+class BudgetScope(NamedTuple):
     """The devices that share a budget: those with one value of a topology key, a risk group, or else the fleet."""
 
     key: str = ""
@@ -50,11 +50,11 @@ class Scope(NamedTuple):
         return {item.device: item.name for item in occupants}.values()
 
 
-FLEET: Final = Scope()
+FLEET: Final = BudgetScope()
 
 
-def list_scopes(keys: Iterable[str], domains: Mapping[str, str], groups: Iterable[str]) -> Iterator[Scope]:
+def list_scopes(keys: Iterable[str], domains: Mapping[str, str], groups: Iterable[str]) -> Iterator[BudgetScope]:
     """Yield the scopes of a device: the fleet, its domain for each of the `keys`, and its risk groups."""
     yield FLEET
-    yield from (Scope(key, domains.get(key, "")) for key in sorted(keys))
-    yield from (Scope(group=name) for name in groups)
+    yield from (BudgetScope(key, domains.get(key, "")) for key in sorted(keys))
+    yield from (BudgetScope(group=name) for name in groups)

@@ -12,7 +12,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import canonical_identity, observed_identity
 from gitops_ctl.devices.model.node import DeviceNode
-from gitops_ctl.devices.model.upgrade import Admission, ManagerControl, Upgrade
+from gitops_ctl.devices.model.upgrade import ManagerControl, Upgrade, UpgradeAdmission
 
 VERIFIED_BY_HAND: Final = "OutcomeVerifiedByHand"
 PROTOCOLS: Final = frozenset({names.PROTOCOL, names.PROTOCOL_PACING, names.PROTOCOL_EVIDENCE, names.PROTOCOL_STAGED})
@@ -70,7 +70,7 @@ class BindingProblems:
     runtime: str = ""
 
 
-def hold_gate(upgrade: Upgrade, state: str = "Paused") -> ClaimGate:
+def build_held_gate(upgrade: Upgrade, state: str = "Paused") -> ClaimGate:
     """Return the gate of a granted upgrade that may start nothing, as while the writes to its device are paused."""
     return ClaimGate("Claimed", may_progress=True) if upgrade.has_unresolved_claim else ClaimGate(state)
 
@@ -119,7 +119,7 @@ def _evaluate_granted(upgrade: Upgrade) -> ClaimGate:
         state = "Paused"
     if state == "Ready":
         return ClaimGate("Ready", may_progress=True, may_claim=True)
-    return hold_gate(upgrade, state)
+    return build_held_gate(upgrade, state)
 
 
 def _evaluate_revoked(upgrade: Upgrade) -> ClaimGate:
@@ -187,7 +187,7 @@ def _check_node(upgrade: Upgrade, device: Device, node: DeviceNode | None) -> It
         )
 
 
-def _check_admission(upgrade: Upgrade, admission: Admission | None) -> Iterator[str]:
+def _check_admission(upgrade: Upgrade, admission: UpgradeAdmission | None) -> Iterator[str]:
     """Without an admission there is nothing to compare, and `evaluate_gate` denies the upgrade."""
     if admission is None:
         return

@@ -34,7 +34,7 @@ def _read_headroom(interface: JsonObject, name: str) -> int | None:
     return get_int(interface, name, default=-1) if name in interface else None
 
 
-class Interface(Record, frozen=True):
+class SampledInterface(Record, frozen=True):
     """An interface. `headroom` is in percent, or None if unknown."""
 
     name: str
@@ -42,7 +42,7 @@ class Interface(Record, frozen=True):
     headroom: Annotated[int | None, _read_headroom] = field(name="headroomPercent")
 
 
-class Neighbor(Record, frozen=True):
+class SampledNeighbor(Record, frozen=True):
     """An adjacency. `identity` includes the local interface; `id` names the remote device."""
 
     identity: str
@@ -63,8 +63,8 @@ class NetworkSample(Record, frozen=True):
     unknown_reason: str
     producer_revision: str
     device_identity_hash: str
-    interfaces: tuple[Interface, ...]
-    neighbors: tuple[Neighbor, ...]
+    interfaces: tuple[SampledInterface, ...]
+    neighbors: tuple[SampledNeighbor, ...]
     invalid_reason: str
 
 
@@ -123,7 +123,9 @@ def parse_sample(obj: JsonObject) -> NetworkSample:
     return replace(sample, invalid_reason=_validate_lists(obj, sample.interfaces, sample.neighbors))
 
 
-def _validate_lists(obj: JsonObject, interfaces: tuple[Interface, ...], neighbors: tuple[Neighbor, ...]) -> str:
+def _validate_lists(
+    obj: JsonObject, interfaces: tuple[SampledInterface, ...], neighbors: tuple[SampledNeighbor, ...]
+) -> str:
     for name, count_read in (("interfaces", len(interfaces)), ("neighbors", len(neighbors))):
         value = obj.get(name, [])
         if not isinstance(value, (list, tuple)) or len(value) != count_read or count_read > MAX_ENTRIES:

@@ -20,7 +20,7 @@ _LEGACY: Final = (("region", names.REGION), ("zone", names.ZONE))
 
 
 @dataclass(frozen=True, slots=True)
-class Projection:
+class LabelProjection:
     """A Node's projected and identity labels, sorted by key, and their hash."""
 
     labels: Mapping[str, str]
@@ -39,7 +39,7 @@ class ProjectionProblem:
         return self.reason == LABELS_DISAGREE
 
 
-def projected_labels(device: Device, policy: FleetPolicy) -> Projection | ProjectionProblem:
+def projected_labels(device: Device, policy: FleetPolicy) -> LabelProjection | ProjectionProblem:
     """Combine the identity labels, `spec.labels` and the metadata labels that the policy projects."""
     missing = [key for key in policy.required_keys if not device.labels.get(key)]
     if missing:
@@ -49,7 +49,7 @@ def projected_labels(device: Device, policy: FleetPolicy) -> Projection | Projec
     if conflict:
         return ProjectionProblem(LABELS_DISAGREE, conflict)
     labels = {**_get_ordinary_labels(device), **{key: device.labels[key] for key in policy.projected_keys}, **identity}
-    return Projection(sorted_map(labels), projection_hash(labels))
+    return LabelProjection(sorted_map(labels), projection_hash(labels))
 
 
 def projection_hash(labels: Mapping[str, str]) -> str:

@@ -16,7 +16,7 @@ MAX_KEY_LENGTH: Final = 96
 
 
 @dataclass(frozen=True, slots=True)
-class Expression:
+class SelectorRequirement:
     """One requirement. `values` is empty for Exists and DoesNotExist."""
 
     key: str
@@ -33,7 +33,7 @@ class Selector:
     """A validated label selector. An empty one matches everything."""
 
     match_labels: Mapping[str, str] = field(default_factory=dict)
-    expressions: tuple[Expression, ...] = ()
+    expressions: tuple[SelectorRequirement, ...] = ()
 
     @property
     def is_empty(self) -> bool:
@@ -89,7 +89,7 @@ def _read_labels(reader: StrictReader) -> dict[str, str]:
     return labels
 
 
-def _parse_expression(value: JsonValue, pointer: str) -> Expression:
+def _parse_expression(value: JsonValue, pointer: str) -> SelectorRequirement:
     reader = StrictReader(value, pointer, nulls=True)
     key = reader.read_str("key")
     check_key(key, reader.pointer_for("key"))
@@ -105,7 +105,7 @@ def _parse_expression(value: JsonValue, pointer: str) -> Expression:
         raise MalformedError(pointer_to(pointer, "values"), f"the operator {operator} {rule}")
     for index, text in enumerate(values):
         _check_value(text, pointer_to(pointer_to(pointer, "values"), index))
-    return Expression(key, operator, values)
+    return SelectorRequirement(key, operator, values)
 
 
 def check_key(key: str, pointer: str) -> None:

@@ -102,7 +102,7 @@ def _read_network_authorization(admission: JsonObject, _name: str) -> NetworkAut
     return None if is_absent else decode_record(NetworkAuthorization, admission)
 
 
-class Admission(Record, frozen=True):
+class UpgradeAdmission(Record, frozen=True):
     """`status.managerAdmission`. `control_revision` is None if absent."""
 
     state: str
@@ -209,7 +209,7 @@ class Upgrade:
     max_bytes_per_s: int
     binding: UpgradeBinding
     phase: str
-    admission: Admission | None
+    admission: UpgradeAdmission | None
     manager_control: ManagerControl | None
     worker_control: WorkerControl | None
     claims: tuple[MutationClaim, ...]
@@ -345,7 +345,7 @@ def decode_upgrade(obj: JsonObject) -> Upgrade:
         max_bytes_per_s=get_int(spec, "maxTransferBytesPerSecond"),
         binding=parse_binding(annotations),
         phase=get_str(status, "phase"),
-        admission=decode_optional(Admission, status, "managerAdmission"),
+        admission=decode_optional(UpgradeAdmission, status, "managerAdmission"),
         manager_control=decode_optional(ManagerControl, status, "managerControl"),
         worker_control=decode_optional(WorkerControl, status, "workerControl"),
         claims=decode_list(MutationClaim, status, "managedMutationClaims"),

@@ -53,7 +53,7 @@ _MESSAGE_ID: Final = re.compile(r"""\smessage-id=["'][^"']*["']""")
 StateRead = Callable[[NetconfSession], Awaitable[DeviceReading[Any]]]
 
 
-class _Heard(NamedTuple):
+class _RawExchange(NamedTuple):
     """An exchange as it was on the wire. Without any text, it is the end of its session."""
 
     at_s: float
@@ -85,8 +85,8 @@ class DeviceRecorder:
         self._path, self._clock, self._random = path, clock or SystemClock(), random
         self._start_s = self._clock.boot_s()
         self._hello: frozenset[str] = frozenset()
-        self._exchanges: list[_Heard] = []
-        self._state: list[_Heard] = []
+        self._exchanges: list[_RawExchange] = []
+        self._state: list[_RawExchange] = []
         self._texts: dict[str, str] = {}
         """Each request and reply once, because a test reads the same configuration again and again."""
         self._size = self._dropped = 0
@@ -111,9 +111,9 @@ class DeviceRecorder:
     def _add_session_end(self, session_id: int, capabilities: frozenset[str]) -> None:
         self._add_exchange(NetconfExchange(session_id, capabilities, "", ""))
 
-    def _convert(self, exchange: NetconfExchange) -> _Heard:
+    def _convert(self, exchange: NetconfExchange) -> _RawExchange:
         at_s, reply = round(self._clock.boot_s() - self._start_s, 2), _MESSAGE_ID.sub("", exchange.reply, count=1)
-        return _Heard(at_s, exchange.session_id, exchange.request, reply, exchange.error)
+        return _RawExchange(at_s, exchange.session_id, exchange.request, reply, exchange.error)
 
     async def write(
         self,

@@ -18,9 +18,9 @@ from gitops_ctl.devices.access.suppression import log_and_suppress
 from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.drivers.base import ConfigDriver, ConfigSession
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
-from gitops_ctl.devices.selftest.model import CONNECTIONS, SelftestReport, Verdict
+from gitops_ctl.devices.selftest.model import CONNECTIONS, SelftestReport, SelftestVerdict
 from gitops_ctl.devices.yang.plan.diff import compute_plan
-from gitops_ctl.devices.yang.plan.model import Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -89,9 +89,9 @@ class DeviceUnderTest:
         self._repeated_connections += bool(failure)
         if failure:
             seen = f"{self._repeated_connections} worked only at a later try: {failure}"
-            self.report.add(CONNECTIONS, Verdict.DIFFERS, seen)
+            self.report.add(CONNECTIONS, SelftestVerdict.DIFFERS, seen)
         elif not self._repeated_connections:
-            self.report.add(CONNECTIONS, Verdict.HOLDS)
+            self.report.add(CONNECTIONS, SelftestVerdict.HOLDS)
         return session
 
     def connect(self) -> AbstractAsyncContextManager[ConfigSession]:
@@ -115,6 +115,6 @@ class DeviceUnderTest:
         """Return the filter with which the worker reads what some data declares."""
         return self.driver.build_filter(desired, Ownership(), self.profile)
 
-    def plan(self, desired: DesiredConfig, payload: Payload | None) -> Plan:
+    def plan(self, desired: DesiredConfig, payload: Payload | None) -> ConfigPlan:
         """Plan as for a new configuration, which owns nothing and so removes nothing."""
         return compute_plan(desired, self.parse(payload), Ownership())

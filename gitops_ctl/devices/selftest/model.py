@@ -8,7 +8,7 @@ from typing import Final
 from gitops_ctl.core.json_value import JsonObject
 
 
-class Verdict(StrEnum):
+class SelftestVerdict(StrEnum):
     """Whether an assumption holds on the device."""
 
     HOLDS = "Holds"
@@ -27,7 +27,7 @@ class Assumption:
     consequence: str
 
     @property
-    def need(self) -> str:
+    def skip_reason(self) -> str:
         """Why a check that builds on this one is not tried."""
         return f'it needs "{self.text}"'
 
@@ -165,7 +165,7 @@ ALL_WRITES: Final = (*WRITES, TABLES, RESTORED)
 
 
 @dataclass(frozen=True, slots=True)
-class CheckResult:
+class SelftestResult:
     """One row of the report.
 
     Attributes:
@@ -174,13 +174,13 @@ class CheckResult:
     """
 
     assumption: Assumption
-    verdict: Verdict
+    verdict: SelftestVerdict
     seen: str
     items: tuple[str, ...] = ()
 
     @property
     def meaning(self) -> str:
-        return self.assumption.consequence if self.verdict in (Verdict.DIFFERS, Verdict.FAILS) else ""
+        return self.assumption.consequence if self.verdict in (SelftestVerdict.DIFFERS, SelftestVerdict.FAILS) else ""
 
 
 @dataclass(slots=True)
@@ -192,35 +192,36 @@ class SelftestReport:
     release: str = ""
     platform: str = ""
     mode: str = ""
-    results: dict[str, CheckResult] = field(default_factory=dict)
+    results: dict[str, SelftestResult] = field(default_factory=dict)
 
-    def add(self, assumption: Assumption, verdict: Verdict, seen: str = "", items: Iterable[str] = ()) -> None:
-        self.results[assumption.id] = CheckResult(assumption, verdict, seen, tuple(items))
+    def add(self, assumption: Assumption, verdict: SelftestVerdict, seen: str = "", items: Iterable[str] = ()) -> None:
+        self.results[assumption.id] = SelftestResult(assumption, verdict, seen, tuple(items))
 
     def skip(self, assumptions: Iterable[Assumption], why: str) -> None:
         """Say why these assumptions are not tried. Those that have a verdict or a reason keep it."""
         for assumption in assumptions:
             if assumption.id not in self.results:
-                self.add(assumption, Verdict.NOT_TRIED, why)
+                self.add(assumption, SelftestVerdict.NOT_TRIED, why)
 
     def skip_after(self, assumptions: Iterable[Assumption], needed: Assumption) -> None:
         """Skip these assumptions, because one that they need does not hold."""
-        self.skip(assumptions, needed.need)
+        self.skip(assumptions, needed.skip_reason)
 
-    def get_verdict(self, assumption: Assumption) -> Verdict:
+    def get_verdict(self, assumption: Assumption) -> SelftestVerdict:
         result = self.results.get(assumption.id)
-        return result.verdict if result else Verdict.NOT_TRIED
+        return result.verdict if result else SelftestVerdict.NOT_TRIED
 
-    def list_results(self) -> list[CheckResult]:
+    def list_results(self) -> list[SelftestResult]:
         """Return a row for every assumption, in the order of the table. Those of single tables are before the last."""
         known = {
-            item.id: CheckResult(item, Verdict.NOT_TRIED, "the run ended before") for item in (*READS, *ALL_WRITES)
+            item.id: SelftestResult(item, SelftestVerdict.NOT_TRIED, "the run ended before")
+            for item in (*READS, *ALL_WRITES)
         }
         rows = known | self.results
         last = rows.pop(RESTORED.id)
         return [*rows.values(), last]
 
-    def count(self, verdict: Verdict) -> int:
+    def count(self, verdict: SelftestVerdict) -> int:
         return sum(result.verdict is verdict for result in self.list_results())
 
     def list_public_texts(self) -> set[str]:
@@ -228,8 +229,8 @@ class SelftestReport:
         results = self.list_results()
         texts = {LOGIN_REJECTED}
         for item in (result.assumption for result in results):
-            texts |= {item.id, item.text, item.consequence, item.need}
-        if self.get_verdict(RELEASE) is Verdict.HOLDS:
+            texts |= {item.id, item.text, item.consequence, item.skip_reason}
+        if self.get_verdict(RELEASE) is SelftestVerdict.HOLDS:
             texts.add(self.results[RELEASE.id].seen)
         return texts
 

@@ -15,12 +15,12 @@ from gitops_ctl.devices.config.worker.value_names import name_value
 from gitops_ctl.devices.drivers import operations
 from gitops_ctl.devices.drivers.base import ConfigSession
 from gitops_ctl.devices.drivers.importing import IMPORT, detect_driver, load_importer
-from gitops_ctl.devices.drivers.model import Payload, SyncState, TransactionMode
+from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload, TransactionMode
 from gitops_ctl.devices.drivers.netconf import NetconfConfigSession, NetconfDriver
 from gitops_ctl.devices.drivers.registry import find_driver, load_capability, supports
 from gitops_ctl.devices.selftest import model
 from gitops_ctl.devices.selftest.device import DeviceUnderTest
-from gitops_ctl.devices.selftest.model import Assumption, Verdict
+from gitops_ctl.devices.selftest.model import Assumption, SelftestVerdict
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration
 
 _StateRead: TypeAlias = Callable[[NetconfSession], Awaitable[DeviceReading[Any]]]
@@ -37,7 +37,9 @@ async def check_reads(device: DeviceUnderTest, *, driver: str = "", allows_uncon
         device.progress.update("logging in")
         async with device.session(device.endpoint) as session:
             report.driver = driver or detect_driver(session.capabilities)
-            report.add(model.LOGIN, Verdict.HOLDS, f"{len(session.capabilities)} capabilities, driver {report.driver}")
+            report.add(
+                model.LOGIN, SelftestVerdict.HOLDS, f"{len(session.capabilities)} capabilities, driver {report.driver}"
+            )
             await _check_state(device, session)
         current = model.READ
         async with device.connect() as first:
@@ -46,9 +48,9 @@ async def check_reads(device: DeviceUnderTest, *, driver: str = "", allows_uncon
             await _check_configuration(device, first)
             current = model.SECOND_SESSION
             async with device.connect():
-                report.add(model.SECOND_SESSION, Verdict.HOLDS)
+                report.add(model.SECOND_SESSION, SelftestVerdict.HOLDS)
     except GitopsError as error:
-        report.add(current, Verdict.FAILS, describe_error(error))
+        report.add(current, SelftestVerdict.FAILS, describe_error(error))
         report.skip_after((*model.READS, *model.ALL_WRITES), current)
 
 
@@ -65,12 +67,12 @@ def _check_mode(device: DeviceUnderTest, mode: TransactionMode, *, allows_unconf
     assert driver is not None
     device.mode, report.mode = mode, mode.value
     if mode.has_rollback_timer:
-        report.add(model.TIMER_OFFERED, Verdict.HOLDS, f"mode {mode}")
+        report.add(model.TIMER_OFFERED, SelftestVerdict.HOLDS, f"mode {mode}")
     elif mode is TransactionMode.READ_ONLY:
-        report.add(model.TIMER_OFFERED, Verdict.FAILS, "it offers no datastore that can be written")
+        report.add(model.TIMER_OFFERED, SelftestVerdict.FAILS, "it offers no datastore that can be written")
     else:
         seen = f"mode {mode}: {driver.rollback_advice}, or else writes need spec.allowUnconfirmedWrites"
-        report.add(model.TIMER_OFFERED, Verdict.DIFFERS if allows_unconfirmed else Verdict.FAILS, seen)
+        report.add(model.TIMER_OFFERED, SelftestVerdict.DIFFERS if allows_unconfirmed else SelftestVerdict.FAILS, seen)
 
 
 async def _check_configuration(device: DeviceUnderTest, session: ConfigSession) -> None:
@@ -80,17 +82,17 @@ async def _check_configuration(device: DeviceUnderTest, session: ConfigSession) 
     took = f"{device.clock.boot_s() - started_s:.1f} s"
     if running is None:
         seen = f"it shows no {device.profile.product} configuration; check the account's rights, or pass --driver"
-        report.add(model.READ, Verdict.FAILS, seen)
+        report.add(model.READ, SelftestVerdict.FAILS, seen)
         report.skip_after((model.TEXT, model.RELEASE, model.IMPORT, model.IMPORT_PLAN), model.READ)
     else:
-        report.add(model.READ, Verdict.HOLDS, took)
+        report.add(model.READ, SelftestVerdict.HOLDS, took)
         paths = device.driver.list_differences(running, device.driver.drop_unreadable(running))
         seen = f"other bytes at {format_list(paths, limit=3)}" if paths else ""
-        report.add(model.TEXT, Verdict.DIFFERS if paths else Verdict.HOLDS, seen, paths)
+        report.add(model.TEXT, SelftestVerdict.DIFFERS if paths else SelftestVerdict.HOLDS, seen, paths)
         report.release, report.platform = (await session.read_release(running)).strip(), session.platform
         profile = device.profile
         doubt = profile.release_note if profile.release else "the device names no release"
-        report.add(model.RELEASE, Verdict.DIFFERS if doubt else Verdict.HOLDS, doubt or str(profile))
+        report.add(model.RELEASE, SelftestVerdict.DIFFERS if doubt else SelftestVerdict.HOLDS, doubt or str(profile))
         await _check_import(device, session, running)
     await _check_sync_state(device, session)
 
@@ -103,14 +105,16 @@ async def _check_sync_state(device: DeviceUnderTest, session: ConfigSession) -> 
     try:
         state = await session.read_sync_state()
     except NetconfRefused as refusal:
-        report.add(model.SYNC_STATE, Verdict.NOT_TRIED, f"the device refused the question: {refusal.message}")
+        report.add(model.SYNC_STATE, SelftestVerdict.NOT_TRIED, f"the device refused the question: {refusal.message}")
         return
-    if state is SyncState.CANDIDATE_DIRTY:
-        report.add(model.SYNC_STATE, Verdict.FAILS, "its sync waits until someone commits or discards the candidate")
-    elif state is SyncState.BUSY:
-        report.add(model.SYNC_STATE, Verdict.DIFFERS, "it is copying command-line changes into its datastore")
+    if state is DeviceSyncState.CANDIDATE_DIRTY:
+        report.add(
+            model.SYNC_STATE, SelftestVerdict.FAILS, "its sync waits until someone commits or discards the candidate"
+        )
+    elif state is DeviceSyncState.BUSY:
+        report.add(model.SYNC_STATE, SelftestVerdict.DIFFERS, "it is copying command-line changes into its datastore")
     else:
-        report.add(model.SYNC_STATE, Verdict.HOLDS)
+        report.add(model.SYNC_STATE, SelftestVerdict.HOLDS)
 
 
 async def _check_import(device: DeviceUnderTest, session: ConfigSession, running: Payload) -> None:
@@ -125,21 +129,23 @@ async def _check_import(device: DeviceUnderTest, session: ConfigSession, running
     coverage = importer.measure_coverage(running, imported.unmapped, profile)
     seen = f"{coverage.percent}%, {coverage.imported} of {coverage.leaves} values"
     if coverage.imported == coverage.leaves:
-        report.add(model.IMPORT, Verdict.HOLDS, seen)
+        report.add(model.IMPORT, SelftestVerdict.HOLDS, seen)
     else:
         sections = list(dict.fromkeys(line.split()[0] for line in coverage.lines if line[:1].strip()))
-        report.add(model.IMPORT, Verdict.DIFFERS, f"{seen}; not all of {format_list(sections, limit=3)}", sections)
+        report.add(
+            model.IMPORT, SelftestVerdict.DIFFERS, f"{seen}; not all of {format_list(sections, limit=3)}", sections
+        )
     device.parse(running)  # the mask learns the secrets, which the text of an error may quote
     try:
         desired = device.render(imported.configuration)
         plan = device.plan(desired, await session.read("running", device.build_filter(desired)))
     except (InvalidConfiguration, NetconfRefused) as error:
-        report.add(model.IMPORT_PLAN, Verdict.FAILS, error.message)
+        report.add(model.IMPORT_PLAN, SelftestVerdict.FAILS, error.message)
         return
     if keys := list(dict.fromkeys(name_value(change) for change in plan.changes if not change.is_unchanged_type)):
-        report.add(model.IMPORT_PLAN, Verdict.FAILS, f"it would write {format_list(keys, limit=3)}", keys)
+        report.add(model.IMPORT_PLAN, SelftestVerdict.FAILS, f"it would write {format_list(keys, limit=3)}", keys)
     else:
-        report.add(model.IMPORT_PLAN, Verdict.HOLDS)
+        report.add(model.IMPORT_PLAN, SelftestVerdict.HOLDS)
 
 
 def _list_readers(driver: str) -> Mapping[Assumption, _StateRead]:
@@ -174,20 +180,23 @@ async def _check_state(device: DeviceUnderTest, session: NetconfSession) -> None
             try:
                 reading = await read(session)
             except GitopsError as error:
-                report.add(assumption, Verdict.FAILS, error.message)
+                report.add(assumption, SelftestVerdict.FAILS, error.message)
                 continue
             slowest_s = max(slowest_s or 0.0, device.clock.boot_s() - started_s)
             if isinstance(reading.value, Connectivity):
                 device.interface_names = tuple(interface.name for interface in reading.value.interfaces)
             if reading.is_complete:
-                report.add(assumption, Verdict.HOLDS)
+                report.add(assumption, SelftestVerdict.HOLDS)
             else:
                 is_blind = assumption is model.HEALTH and not reading.value
                 report.add(
-                    assumption, Verdict.FAILS if is_blind else Verdict.DIFFERS, reading.gap_summary, reading.gaps
+                    assumption,
+                    SelftestVerdict.FAILS if is_blind else SelftestVerdict.DIFFERS,
+                    reading.gap_summary,
+                    reading.gaps,
                 )
     if slowest_s is None:
         report.skip((model.STATE_TIME,), "no state was read")
     else:
-        verdict = Verdict.DIFFERS if slowest_s > _SLOW_READ_S else Verdict.HOLDS
+        verdict = SelftestVerdict.DIFFERS if slowest_s > _SLOW_READ_S else SelftestVerdict.HOLDS
         report.add(model.STATE_TIME, verdict, f"the slowest read took {slowest_s:.1f} s")

@@ -12,7 +12,7 @@ from gitops_ctl.devices.drivers.selftest import SELFTEST
 from gitops_ctl.devices.selftest import model
 from gitops_ctl.devices.selftest.device import DeviceUnderTest
 from gitops_ctl.devices.selftest.loopback import MARKER, NUMBERS, choose_loopback, find_marked
-from gitops_ctl.devices.selftest.model import Verdict
+from gitops_ctl.devices.selftest.model import SelftestVerdict
 from gitops_ctl.devices.selftest.tables import TableChecks
 from gitops_ctl.devices.selftest.trials import SelftestTimers, TrialWriter
 from gitops_ctl.devices.selftest.writes import WriteChecks
@@ -24,7 +24,7 @@ def plan_writes(device: DeviceUnderTest, timers: SelftestTimers, *, allows_uncon
     """Choose the loopback, after the reads. If nothing can be written, say why in the report and return None."""
     report = device.report
     for needed in (model.LOGIN, model.READ, model.SECOND_SESSION):
-        if report.get_verdict(needed) is not Verdict.HOLDS:
+        if report.get_verdict(needed) is not SelftestVerdict.HOLDS:
             report.skip_after(model.ALL_WRITES, needed)
             return None
     if not (why := _find_obstacle(device, allows_unconfirmed=allows_unconfirmed)):
@@ -79,7 +79,7 @@ async def check_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> None:
     await WriteChecks(writer).run()
     if not tables:
         report.skip((model.TABLES,), "it needs --tables")
-    elif any(report.get_verdict(needed) is not Verdict.HOLDS for needed in (model.CANCEL, model.EXPIRY)):
+    elif any(report.get_verdict(needed) is not SelftestVerdict.HOLDS for needed in (model.CANCEL, model.EXPIRY)):
         report.skip((model.TABLES,), "it needs a cancel and a timer that work")
     else:
         await TableChecks(writer).run(tables)
@@ -97,12 +97,14 @@ async def restore_device(writer: TrialWriter) -> None:
     except (DeviceBusy, GitopsError) as error:
         why = error.message if isinstance(error, GitopsError) else str(error)
         seen = f"{writer.loopback.name} may be left, which the next run with --write removes: {why}"
-        report.add(model.RESTORED, Verdict.FAILS, seen)
+        report.add(model.RESTORED, SelftestVerdict.FAILS, seen)
         return
     notes = [f"removed {name} of an earlier run" for name in writer.removed]
     notes += [f"{name} stays, because {use}" for name, use in writer.kept.items()]
     if paths:
         seen = "; ".join((f"it differs at {format_list(paths, limit=3)}", *notes))
-        report.add(model.RESTORED, Verdict.FAILS, seen, paths)
+        report.add(model.RESTORED, SelftestVerdict.FAILS, seen, paths)
     else:
-        report.add(model.RESTORED, Verdict.HOLDS, "; ".join(("the whole configuration is equal", *notes)), writer.kept)
+        report.add(
+            model.RESTORED, SelftestVerdict.HOLDS, "; ".join(("the whole configuration is equal", *notes)), writer.kept
+        )

@@ -17,17 +17,17 @@ from gitops_ctl.devices.access.netconf.client import NetconfRefused
 from gitops_ctl.devices.config.worker.transaction.steps import DeviceBusy
 from gitops_ctl.devices.config.worker.value_names import name_value
 from gitops_ctl.devices.drivers.base import ConfigSession
-from gitops_ctl.devices.drivers.model import Payload, SyncState
+from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload
 from gitops_ctl.devices.drivers.selftest import SelftestGuide
 from gitops_ctl.devices.selftest import model
 from gitops_ctl.devices.selftest.loopback import list_lines
-from gitops_ctl.devices.selftest.model import Assumption, Verdict
+from gitops_ctl.devices.selftest.model import Assumption, SelftestVerdict
 from gitops_ctl.devices.selftest.rows.cases import generate_cases
 from gitops_ctl.devices.selftest.rows.model import RowCase
 from gitops_ctl.devices.selftest.rows.prerequisites import find_prerequisites, read_prerequisites
 from gitops_ctl.devices.selftest.trials import TrialWriter
 from gitops_ctl.devices.yang.plan.diff import compute_plan
-from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.review import WriteReview
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -96,7 +96,7 @@ class RowSelector:
         groups = [*(members for _, members in batches), *([case] for case in samples if self.plan(case) is not None)]
         return groups, len(cases) + len(samples) - sum(map(len, groups))
 
-    def plan(self, case: RowCase) -> Plan | None:
+    def plan(self, case: RowCase) -> ConfigPlan | None:
         """Return the plan of some rows, or None if it may not be sent."""
         data, driver = case.build_configuration(), self._device.driver
         if self._takes_used_address(data):
@@ -168,10 +168,10 @@ class TableChecks:
                 self._report_table(table, findings)
         except (DeviceBusy, GitopsError) as error:
             why = error.message if isinstance(error, GitopsError) else str(error)
-            report.add(model.TABLES, Verdict.FAILS, f"stopped at {table}: {why}")
+            report.add(model.TABLES, SelftestVerdict.FAILS, f"stopped at {table}: {why}")
             return
         others = sorted(set(self._device.profile.dialect.tables.keys) - set(tables))
-        report.add(model.TABLES, Verdict.HOLDS, f"{len(others)} other tables were left out", others)
+        report.add(model.TABLES, SelftestVerdict.HOLDS, f"{len(others)} other tables were left out", others)
 
     async def _try_batch(self, batch: list[RowCase], findings: _TableFindings) -> None:
         """Send some rows. If they are refused, halve them until the refusal names its row."""
@@ -191,7 +191,7 @@ class TableChecks:
             await self._try_batch(batch[: len(batch) // 2], findings)
             await self._try_batch(batch[len(batch) // 2 :], findings)
 
-    async def _write(self, plan: Plan, findings: _TableFindings) -> str:
+    async def _write(self, plan: ConfigPlan, findings: _TableFindings) -> str:
         """Commit, judge and cancel. Returns the device's refusal, if any."""
         writer, device, refused = self._writer, self._device, ""
         async with device.connect() as session:
@@ -210,7 +210,7 @@ class TableChecks:
                 after = await writer.read_all(session)
                 if device.clock.boot_s() >= deadline_s:
                     raise Refused("the timer ended before the rows were read back")
-                self._judge(plan, after, findings)
+                self._review_read(plan, after, findings)
         self._require_unchanged(await writer.clear(), "the cancel did not restore the device")
         return refused
 
@@ -218,7 +218,7 @@ class TableChecks:
         """Make the device show the form in which it keeps the rows. Returns False if it does not under the timer."""
 
         async def is_done() -> bool:
-            return await session.read_sync_state() is SyncState.DONE
+            return await session.read_sync_state() is DeviceSyncState.DONE
 
         if self._forces_sync:
             self._forces_sync, clock, timers = False, self._device.clock, self._writer.timers
@@ -232,7 +232,7 @@ class TableChecks:
         if paths := self._device.driver.list_differences(self._writer.found, config):
             raise Refused(f"{problem} at {format_list(paths, limit=3)}")
 
-    def _judge(self, plan: Plan, after: Payload, findings: _TableFindings) -> None:
+    def _review_read(self, plan: ConfigPlan, after: Payload, findings: _TableFindings) -> None:
         """Review the read as the worker does, which tells another form of a value from a lost one."""
         observed = self._device.parse(after)
         missing = compute_plan(plan.declared, observed, Ownership()).changes
@@ -260,14 +260,14 @@ class TableChecks:
             f"{findings.left_out} left out": findings.left_out,
             "read before the device's sync": not findings.is_synced,
         }
-        verdict = Verdict.HOLDS if findings.written else Verdict.NOT_TRIED
+        verdict = SelftestVerdict.HOLDS if findings.written else SelftestVerdict.NOT_TRIED
         consequence = "the worker knows or learns these forms"
         if rewritten or findings.refused:
-            verdict = Verdict.DIFFERS
+            verdict = SelftestVerdict.DIFFERS
         if findings.refused:
             consequence = "the device lacks these keys, or needs others beside them; see -o json"
         if lost:
-            verdict = Verdict.FAILS
+            verdict = SelftestVerdict.FAILS
             consequence = "such a key is unverified; see spec.acceptUnverified"
         items = [*(f"{key} is not shown" for key in lost), *(f"{key} has another form" for key in rewritten)]
         seen = "; ".join(text for text, is_said in parts.items() if is_said) or "the release has no such rows"

@@ -37,7 +37,7 @@ from gitops_ctl.devices.drivers.selftest import SelftestGuide
 from gitops_ctl.devices.selftest import model
 from gitops_ctl.devices.selftest.device import DeviceUnderTest
 from gitops_ctl.devices.selftest.loopback import ScratchLoopback, find_marked, list_lines
-from gitops_ctl.devices.selftest.model import Verdict
+from gitops_ctl.devices.selftest.model import SelftestVerdict
 
 _WORKER: Final = TransactionOptions()
 
@@ -239,7 +239,7 @@ class TrialWriter:
                         raise
                     device.progress.update(f"waiting for the device: {busy}")
                     if self._pending is None:
-                        device.report.add(model.AVAILABLE, Verdict.DIFFERS, f"it had to be waited for: {busy}")
+                        device.report.add(model.AVAILABLE, SelftestVerdict.DIFFERS, f"it had to be waited for: {busy}")
                 await device.clock.sleep(timers.poll_s)
             await session.unlock()
         self._pending = None

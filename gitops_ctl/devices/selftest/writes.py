@@ -25,9 +25,9 @@ from gitops_ctl.devices.config.worker.transaction.model import (
 from gitops_ctl.devices.config.worker.transaction.state import SYNC_POLL_S, SYNC_POLLS
 from gitops_ctl.devices.config.worker.transaction.steps import DeviceBusy
 from gitops_ctl.devices.drivers.base import ChangeSession, ConfigSession, HealthSession
-from gitops_ctl.devices.drivers.model import Payload, SyncState, TransactionMode
+from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload, TransactionMode
 from gitops_ctl.devices.selftest import model
-from gitops_ctl.devices.selftest.model import Assumption, Verdict
+from gitops_ctl.devices.selftest.model import Assumption, SelftestVerdict
 from gitops_ctl.devices.selftest.trials import TrialWriter
 from gitops_ctl.devices.yang.tree import DesiredConfig
 
@@ -35,7 +35,7 @@ _BUSY_TRIES: Final = 3
 _SLOW_COMMIT_S: Final = 30.0
 
 
-class _Dropped(Exception):
+class _SessionDropped(Exception):
     """Ends a session without `close-session`, as a killed worker does."""
 
 
@@ -66,8 +66,8 @@ class WriteChecks:
         try:
             self._begin(model.AVAILABLE)
             await self._writer.clear()
-            if self._report.get_verdict(model.AVAILABLE) is Verdict.NOT_TRIED:
-                self._report.add(model.AVAILABLE, Verdict.HOLDS)
+            if self._report.get_verdict(model.AVAILABLE) is SelftestVerdict.NOT_TRIED:
+                self._report.add(model.AVAILABLE, SelftestVerdict.HOLDS)
             await self._try(self._check_locks)
             if not self._device.mode.has_rollback_timer:
                 self._report.skip(model.TIMER_CHECKS, "the device has no rollback timer")
@@ -78,20 +78,22 @@ class WriteChecks:
             await self._check_permanent_change()
         except (DeviceBusy, GitopsError) as error:
             failed = model.AVAILABLE if isinstance(error, DeviceBusy) else self._current
-            self._report.add(failed, Verdict.FAILS, error.message if isinstance(error, GitopsError) else str(error))
+            self._report.add(
+                failed, SelftestVerdict.FAILS, error.message if isinstance(error, GitopsError) else str(error)
+            )
             self._report.skip_after(model.WRITES, failed)
 
     @property
     def _is_locked_out(self) -> bool:
         """True if our own commit keeps other sessions from reading. The device then only looks busy."""
-        return self._report.get_verdict(model.READ_UNDER_TIMER) in (Verdict.DIFFERS, Verdict.FAILS)
+        return self._report.get_verdict(model.READ_UNDER_TIMER) in (SelftestVerdict.DIFFERS, SelftestVerdict.FAILS)
 
     def _begin(self, assumption: Assumption) -> None:
         self._current = assumption
         position = model.WRITES.index(assumption)
         self._device.progress.update(f"trying {assumption.id}", done=position + 1, total=len(model.WRITES))
 
-    def _conclude(self, verdict: Verdict = Verdict.HOLDS, seen: str = "") -> None:
+    def _conclude(self, verdict: SelftestVerdict = SelftestVerdict.HOLDS, seen: str = "") -> None:
         self._report.add(self._current, verdict, seen)
 
     async def _try(self, check: Callable[[], Awaitable[None]], *, clears: bool = True) -> None:
@@ -106,12 +108,12 @@ class WriteChecks:
                 if isinstance(error, NetconfRefused) and self._device.driver.is_busy_refusal(error):
                     busy = DeviceBusy(TransactionReason.LOCK_HELD, error.message)
                 else:
-                    self._conclude(Verdict.FAILS, error.message)
+                    self._conclude(SelftestVerdict.FAILS, error.message)
             if busy is None:
                 break
             if not tries_left:
                 raise busy
-            self._report.add(model.AVAILABLE, Verdict.DIFFERS, f"{self._current.id} had to be repeated: {busy}")
+            self._report.add(model.AVAILABLE, SelftestVerdict.DIFFERS, f"{self._current.id} had to be repeated: {busy}")
             await self._clock.sleep(self._timers.margin_s / 2)
             if clears:
                 await self._writer.clear()
@@ -124,10 +126,10 @@ class WriteChecks:
             if self._writer.running_locked:
                 self._conclude()
             else:
-                self._conclude(Verdict.DIFFERS, "it refuses the lock on running, and names no holder")
+                self._conclude(SelftestVerdict.DIFFERS, "it refuses the lock on running, and names no holder")
             self._begin(model.LOCK_EXCLUSIVE)
             if not self._writer.running_locked and not self._device.mode.has_candidate:
-                self._conclude(Verdict.NOT_TRIED, "it grants no lock")
+                self._conclude(SelftestVerdict.NOT_TRIED, "it grants no lock")
                 return
             async with self._device.connect() as other:
                 try:
@@ -135,7 +137,7 @@ class WriteChecks:
                 except NetconfRefused:
                     self._conclude()
                 else:
-                    self._conclude(Verdict.DIFFERS, "a second session got the same lock")
+                    self._conclude(SelftestVerdict.DIFFERS, "a second session got the same lock")
 
     # Under the timer
 
@@ -143,19 +145,19 @@ class WriteChecks:
         """Return False if the device takes no confirmed commit."""
         await self._try(self._check_commit_and_cancel)
         if (took_s := self._writer.slowest_commit_s) is not None:
-            verdict = Verdict.DIFFERS if took_s > _SLOW_COMMIT_S else Verdict.HOLDS
+            verdict = SelftestVerdict.DIFFERS if took_s > _SLOW_COMMIT_S else SelftestVerdict.HOLDS
             self._report.add(model.COMMIT_TIME, verdict, f"{took_s:.1f} s")
-        if self._report.get_verdict(model.COMMIT) is not Verdict.HOLDS:
+        if self._report.get_verdict(model.COMMIT) is not SelftestVerdict.HOLDS:
             return False
         if not self._writer.guide.takes_follow_ups:
             self._report.skip((model.FOLLOW_UP,), "the driver sends each change as one commit")
-        elif self._report.get_verdict(model.CANCEL) is not Verdict.HOLDS:
+        elif self._report.get_verdict(model.CANCEL) is not SelftestVerdict.HOLDS:
             self._report.skip((model.FOLLOW_UP,), "it needs a cancel that works")
         else:
             await self._try(self._check_follow_up)
         await self._try(self._check_closed_session)
         await self._try(partial(self._check_expiry, model.EXPIRY_LOCKED))
-        if self._report.get_verdict(model.EXPIRY) is Verdict.NOT_TRIED:
+        if self._report.get_verdict(model.EXPIRY) is SelftestVerdict.NOT_TRIED:
             await self._try(partial(self._check_expiry, model.EXPIRY))
         return True
 
@@ -180,13 +182,13 @@ class WriteChecks:
             await self._check_second_login()
             self._begin(model.CANCEL)
             if self._device.mode is TransactionMode.SESSION_BOUND_COMMIT:
-                self._conclude(Verdict.NOT_TRIED, "confirmed commit 1.0 has no cancel")
+                self._conclude(SelftestVerdict.NOT_TRIED, "confirmed commit 1.0 has no cancel")
             elif self._clock.boot_s() + self._timers.margin_s >= deadline_s:
-                self._conclude(Verdict.NOT_TRIED, "the steps before it used up the timer")
+                self._conclude(SelftestVerdict.NOT_TRIED, "the steps before it used up the timer")
             elif await self._cancel(session):
                 self._conclude()
             else:
-                self._conclude(Verdict.FAILS, "the device accepted the cancel, and kept the change")
+                self._conclude(SelftestVerdict.FAILS, "the device accepted the cancel, and kept the change")
 
     async def _cancel(self, session: ConfigSession) -> bool:
         await self._writer.cancel(session)
@@ -204,22 +206,22 @@ class WriteChecks:
                 if self._loopback.shows(self._loopback.created, await self._writer.read_loopback(other)):
                     self._conclude()
                 else:
-                    self._conclude(Verdict.FAILS, "the second session does not see the change")
+                    self._conclude(SelftestVerdict.FAILS, "the second session does not see the change")
                 self._begin(model.STATE_UNDER_TIMER)
                 await self._check_state(other)
         except GitopsError as error:
             is_refused_read = isinstance(error, NetconfRefused) and self._current is model.READ_UNDER_TIMER
-            self._conclude(Verdict.DIFFERS if is_refused_read else Verdict.FAILS, error.message)
+            self._conclude(SelftestVerdict.DIFFERS if is_refused_read else SelftestVerdict.FAILS, error.message)
             self._report.skip_after((model.READ_UNDER_TIMER, model.STATE_UNDER_TIMER), self._current)
 
     async def _check_state(self, session: ConfigSession) -> None:
-        is_readable = self._report.get_verdict(model.HEALTH) in (Verdict.HOLDS, Verdict.DIFFERS)
+        is_readable = self._report.get_verdict(model.HEALTH) in (SelftestVerdict.HOLDS, SelftestVerdict.DIFFERS)
         if not isinstance(session, HealthSession) or not is_readable:
-            self._conclude(Verdict.NOT_TRIED, model.HEALTH.need)
+            self._conclude(SelftestVerdict.NOT_TRIED, model.HEALTH.skip_reason)
             return
         known = self._report.results[model.HEALTH.id].items
         gaps = [gap for gap in (await session.read_health(())).gaps if gap not in known]
-        self._conclude(Verdict.FAILS if gaps else Verdict.HOLDS, gaps[0] if gaps else "")
+        self._conclude(SelftestVerdict.FAILS if gaps else SelftestVerdict.HOLDS, gaps[0] if gaps else "")
 
     async def _check_follow_up(self) -> None:
         self._begin(model.FOLLOW_UP)
@@ -228,22 +230,24 @@ class WriteChecks:
             try:
                 await self._commit(session, self._loopback.changed, self._timers.timer_s, follows=True)
             except NetconfRefused as refusal:
-                self._conclude(Verdict.FAILS, f"it refuses a second commit under the timer: {refusal.message}")
+                self._conclude(SelftestVerdict.FAILS, f"it refuses a second commit under the timer: {refusal.message}")
                 return
             if await self._cancel(session):
                 self._conclude()
             else:
-                self._conclude(Verdict.DIFFERS, "the cancel left a part, which the worker has to reverse itself")
+                self._conclude(
+                    SelftestVerdict.DIFFERS, "the cancel left a part, which the worker has to reverse itself"
+                )
 
     async def _check_closed_session(self) -> None:
         """Drop a session that has the locks and a pending commit, and take over as a restarted worker does."""
         self._begin(model.CLOSED_SESSION)
         mode = self._device.mode
-        with suppress(_Dropped):
+        with suppress(_SessionDropped):
             async with self._writer.open_locked() as session:
                 if mode.has_rollback_timer:
                     await self._commit(session, self._loopback.created, self._timers.timer_s)
-                raise _Dropped
+                raise _SessionDropped
         await self._clock.sleep(self._timers.poll_s)
         async with self._device.connect() as session:
             if (
@@ -251,13 +255,13 @@ class WriteChecks:
                 and not self._is_locked_out
                 and await self._writer.is_gone(session)
             ):
-                self._conclude(Verdict.DIFFERS, "the commit ended with its session, although it had `persist`")
+                self._conclude(SelftestVerdict.DIFFERS, "the commit ended with its session, although it had `persist`")
             elif mode is TransactionMode.CONFIRMED_COMMIT and not await self._retry(partial(self._cancel, session)):
-                self._conclude(Verdict.DIFFERS, "another session could not cancel the commit")
+                self._conclude(SelftestVerdict.DIFFERS, "another session could not cancel the commit")
             elif not await self._wait_until_gone(session, self._timers.margin_s):
-                self._conclude(Verdict.DIFFERS, "the commit outlived its session")
+                self._conclude(SelftestVerdict.DIFFERS, "the commit outlived its session")
             elif not await self._retry(partial(self._is_unlocked, session)):
-                self._conclude(Verdict.FAILS, "the locks outlived their session")
+                self._conclude(SelftestVerdict.FAILS, "the locks outlived their session")
             else:
                 self._conclude()
 
@@ -290,11 +294,11 @@ class WriteChecks:
             if assumption is not model.EXPIRY_LOCKED:
                 await session.unlock()
             if not await self._wait_until_gone(session, timer_s + timers.margin_s):
-                self._conclude(Verdict.FAILS, f"a timer of {timer_s} s did not roll back")
+                self._conclude(SelftestVerdict.FAILS, f"a timer of {timer_s} s did not roll back")
                 return
             late_s = self._clock.boot_s() - deadline_s
             self._lateness_s = max(late_s, 0.0)
-            verdict = Verdict.FAILS if late_s < -timers.poll_s else Verdict.HOLDS
+            verdict = SelftestVerdict.FAILS if late_s < -timers.poll_s else SelftestVerdict.HOLDS
             seen = f"a timer of {timer_s} s rolled back after {timer_s + late_s:.0f} s"
             self._conclude(verdict, seen)
             self._report.add(model.EXPIRY, verdict, seen)
@@ -303,12 +307,12 @@ class WriteChecks:
 
     async def _check_permanent_change(self) -> None:
         await self._try(self._check_transaction, clears=False)
-        if self._report.get_verdict(model.TRANSACTION) is not Verdict.HOLDS:
+        if self._report.get_verdict(model.TRANSACTION) is not SelftestVerdict.HOLDS:
             self._report.skip_after(model.WRITES, model.TRANSACTION)
             return
         if self._device.mode.has_rollback_timer:
             await self._try(self._check_confirm, clears=False)
-            if self._report.get_verdict(model.CONFIRM) is not Verdict.HOLDS:
+            if self._report.get_verdict(model.CONFIRM) is not SelftestVerdict.HOLDS:
                 self._report.skip_after(model.WRITES, model.CONFIRM)
                 return
         await self._try(self._check_undo, clears=False)
@@ -341,7 +345,7 @@ class WriteChecks:
         ):
             self._conclude()
         else:
-            self._conclude(Verdict.FAILS, f"{outcome.result}, {outcome.reason}: {outcome.message}")
+            self._conclude(SelftestVerdict.FAILS, f"{outcome.result}, {outcome.reason}: {outcome.message}")
 
     async def _check_confirm(self) -> None:
         """Only the end of the timer shows that a confirm worked. A session idles meanwhile, as in a network check."""
@@ -353,12 +357,12 @@ class WriteChecks:
             await self._clock.sleep(wait_s)
             try:
                 await self._writer.read_loopback(idle)
-                self._report.add(model.IDLE_SESSION, Verdict.HOLDS, f"for {wait_s:.0f} s")
+                self._report.add(model.IDLE_SESSION, SelftestVerdict.HOLDS, f"for {wait_s:.0f} s")
             except GitopsError as error:
-                self._report.add(model.IDLE_SESSION, Verdict.DIFFERS, f"after {wait_s:.0f} s: {error.message}")
+                self._report.add(model.IDLE_SESSION, SelftestVerdict.DIFFERS, f"after {wait_s:.0f} s: {error.message}")
         async with self._device.connect() as session:
             if await self._writer.is_gone(session):
-                self._conclude(Verdict.FAILS, "the device accepted the confirm, and still rolled back")
+                self._conclude(SelftestVerdict.FAILS, "the device accepted the confirm, and still rolled back")
             else:
                 self._conclude()
 
@@ -368,12 +372,12 @@ class WriteChecks:
         if (outcome.result, outcome.reason) == (TransactionResult.ROLLED_BACK, TransactionReason.NETWORK_DEGRADED):
             self._conclude()
         else:
-            self._conclude(Verdict.FAILS, f"{outcome.result}, {outcome.reason}: {outcome.message}")
+            self._conclude(SelftestVerdict.FAILS, f"{outcome.result}, {outcome.reason}: {outcome.message}")
 
     async def _check_sync(self) -> None:
         self._begin(model.SYNC)
         if not self._device.has_sync:
-            self._conclude(Verdict.NOT_TRIED, "the device offers no sync")
+            self._conclude(SelftestVerdict.NOT_TRIED, "the device offers no sync")
             return
         async with self._device.connect() as session:
             started_s = self._clock.boot_s()
@@ -381,12 +385,12 @@ class WriteChecks:
             await self._clock.sleep(self._timers.poll_s)
 
             async def is_done() -> bool:
-                return await session.read_sync_state() is SyncState.DONE
+                return await session.read_sync_state() is DeviceSyncState.DONE
 
             if not await self._writer.wait_until(is_done, started_s + SYNC_POLLS * SYNC_POLL_S):
-                self._conclude(Verdict.FAILS, f"it has not ended after {SYNC_POLLS * SYNC_POLL_S:.0f} s")
+                self._conclude(SelftestVerdict.FAILS, f"it has not ended after {SYNC_POLLS * SYNC_POLL_S:.0f} s")
             elif not self._loopback.shows(self._loopback.created, await self._writer.read_loopback(session)):
-                self._conclude(Verdict.FAILS, "afterwards the loopback is not as it was written")
+                self._conclude(SelftestVerdict.FAILS, "afterwards the loopback is not as it was written")
             else:
                 self._conclude(seen=f"within {self._clock.boot_s() - started_s:.0f} s")
 
@@ -397,15 +401,15 @@ class WriteChecks:
             session = await stack.enter_async_context(self._device.connect())
             try:
                 if not isinstance(session, ChangeSession) or not await session.subscribe():
-                    self._conclude(Verdict.NOT_TRIED, "the device offers none, so the history polls")
+                    self._conclude(SelftestVerdict.NOT_TRIED, "the device offers none, so the history polls")
                     return
             except NetconfRefused as refusal:
-                self._conclude(Verdict.DIFFERS, f"it refused the subscription: {refusal.message}")
+                self._conclude(SelftestVerdict.DIFFERS, f"it refused the subscription: {refusal.message}")
                 return
             await self._writer.clear()
             try:
                 await run_with_timeout(session.wait_for_change(), seconds=self._timers.margin_s, clock=self._clock)
             except TimeoutError:
-                self._conclude(Verdict.DIFFERS, f"none came within {self._timers.margin_s:g} s of a change")
+                self._conclude(SelftestVerdict.DIFFERS, f"none came within {self._timers.margin_s:g} s of a change")
             else:
                 self._conclude()

@@ -9,7 +9,7 @@ import enum
 from dataclasses import dataclass
 
 
-class BlockReason(enum.StrEnum):
+class RolloutBlockReason(enum.StrEnum):
     """Reasons why a step is blocked."""
 
     IDENTITY = "LedgerIdentityMismatch"
@@ -44,19 +44,19 @@ class BlockReason(enum.StrEnum):
 
 BLOCKS_TARGET = frozenset(
     {
-        BlockReason.ALREADY_RESERVED,
-        BlockReason.TARGET_UNAVAILABLE,
-        BlockReason.LEDGER_FULL,
-        BlockReason.LEDGER_TOO_LARGE,
-        BlockReason.UNAVAILABLE_BUDGET,
-        BlockReason.TRANSFER_BUDGET,
-        BlockReason.DEVICE_LOCKED,
-        BlockReason.PREPARED_OWNERSHIP,
-        BlockReason.WORKLOADS,
-        BlockReason.DRAIN,
-        BlockReason.PREFLIGHT,
-        BlockReason.WINDOW_NOT_OPEN,
-        BlockReason.WINDOW_CLOSED,
+        RolloutBlockReason.ALREADY_RESERVED,
+        RolloutBlockReason.TARGET_UNAVAILABLE,
+        RolloutBlockReason.LEDGER_FULL,
+        RolloutBlockReason.LEDGER_TOO_LARGE,
+        RolloutBlockReason.UNAVAILABLE_BUDGET,
+        RolloutBlockReason.TRANSFER_BUDGET,
+        RolloutBlockReason.DEVICE_LOCKED,
+        RolloutBlockReason.PREPARED_OWNERSHIP,
+        RolloutBlockReason.WORKLOADS,
+        RolloutBlockReason.DRAIN,
+        RolloutBlockReason.PREFLIGHT,
+        RolloutBlockReason.WINDOW_NOT_OPEN,
+        RolloutBlockReason.WINDOW_CLOSED,
     }
 )
 
@@ -74,7 +74,7 @@ class Blocker:
         check: a more specific reason, or "".
     """
 
-    reason: BlockReason
+    reason: RolloutBlockReason
     message: str
     scope: str = ""
     used: int = 0
@@ -91,13 +91,13 @@ class Blocker:
     def target_reason(self) -> str:
         """The reason shown in the target's status."""
         if self.reason in {
-            BlockReason.PREPARED_OWNERSHIP,
-            BlockReason.WINDOW_NOT_OPEN,
-            BlockReason.WINDOW_CLOSED,
-            BlockReason.DRAIN,
+            RolloutBlockReason.PREPARED_OWNERSHIP,
+            RolloutBlockReason.WINDOW_NOT_OPEN,
+            RolloutBlockReason.WINDOW_CLOSED,
+            RolloutBlockReason.DRAIN,
         }:
             return self.reason
-        if self.reason is BlockReason.PREFLIGHT:
+        if self.reason is RolloutBlockReason.PREFLIGHT:
             return self.check or self.reason
         return self.check if self.check in SURFACED_CHECKS else "AdmissionBlocked"
 

@@ -17,7 +17,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.names import CAMPAIGN_UID, service_account_username
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.active_upgrades import PREPARATION, find_unplanned, select_stage
 from gitops_ctl.devices.upgrades.evaluate.approval import REVOKED, ApprovalDecision, ApprovalState, evaluate_approval
 from gitops_ctl.devices.upgrades.evaluate.authorization import HALTED, RolloutAuthorization
@@ -61,15 +61,15 @@ from gitops_ctl.devices.upgrades.plan.epochs import (
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
-from gitops_ctl.devices.upgrades.steps.fence import Revocation, fence_all
+from gitops_ctl.devices.upgrades.steps.fence import RevocationCause, fence_all
 from gitops_ctl.devices.upgrades.steps.invalidation import invalidate
 from gitops_ctl.devices.upgrades.steps.next_target import admit_next, merge_waiting
 from gitops_ctl.devices.upgrades.steps.propagation import propagate_control
 from gitops_ctl.devices.upgrades.steps.recovery import reconcile_recovery
-from gitops_ctl.devices.upgrades.steps.target import StepResult, TargetSteps
+from gitops_ctl.devices.upgrades.steps.target import TargetStepResult, TargetSteps
 from gitops_ctl.kube.resources import UPGRADE
 
-_NO_RESULTS: Final[Mapping[str, StepResult]] = MappingProxyType({})
+_NO_RESULTS: Final[Mapping[str, TargetStepResult]] = MappingProxyType({})
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,7 +138,7 @@ class RolloutPipeline:
             return await self._fail(failed)
         fence = get_recorded_fence(self._rollout.obj)
         if fence is not None:
-            await self._fence_all(Revocation.SOURCE if fence.kind == SOURCE_CHANGED else Revocation.POLICY)
+            await self._fence_all(RevocationCause.SOURCE if fence.kind == SOURCE_CHANGED else RevocationCause.POLICY)
             return await self._report_fence(fence)
         return await self._handle_policy(self._rollout.decide_epoch(policy))
 
@@ -165,7 +165,7 @@ class RolloutPipeline:
         """Handle a policy change. Nothing else runs until it is dealt with."""
         match decision:
             case FenceRollout(reason, message):
-                await self._fence_all(Revocation.POLICY)
+                await self._fence_all(RevocationCause.POLICY)
                 return await self._report_fence(RolloutFence(POLICY_CHANGED, str(reason), message))
             case BeginEpoch(epoch):
                 self._status_fields["policyTransition"] = self._epoch_to_json(epoch, "startedAt")
@@ -191,7 +191,7 @@ class RolloutPipeline:
 
     async def _cancel(self) -> ReconcileResult:
         """Fence every target, and observe claimed work until its outcome is proven and the device is healthy."""
-        await self._fence_all(Revocation.CANCELLED)
+        await self._fence_all(RevocationCause.CANCELLED)
         self._upgrades = await self._list_upgrades()
         steps = self._build_steps(may_start=False)
         results = [await self._cancel_target(steps, target) for target in self._rollout.targets]
@@ -205,18 +205,18 @@ class RolloutPipeline:
             results,
         )
 
-    async def _cancel_target(self, steps: TargetSteps, target: FrozenTarget) -> StepResult:
+    async def _cancel_target(self, steps: TargetSteps, target: FrozenTarget) -> TargetStepResult:
         upgrade = self._upgrades.get(self._stage.upgrade_name(target))
         unfenced = self._unfenced.get(target.device_uid)
         if upgrade is None:
             phase = TargetPhase.CANCELLING if unfenced is None or unfenced else TargetPhase.CANCELLED
-            return StepResult(build_target_progress(target, phase, "CancelledBeforeAdmission", unfenced or ""))
+            return TargetStepResult(build_target_progress(target, phase, "CancelledBeforeAdmission", unfenced or ""))
         if upgrade.is_released:
             reason = "CancelledAfterOutcome" if upgrade.claims else "CancelledBeforeMutation"
-            return StepResult(build_target_progress(target, TargetPhase.CANCELLED, reason, upgrade=upgrade))
+            return TargetStepResult(build_target_progress(target, TargetPhase.CANCELLED, reason, upgrade=upgrade))
         step = await steps.settle_cancelled(target, upgrade)
         if step.progress.phase in {TargetPhase.SUCCEEDED, TargetPhase.FAILED}:
-            return StepResult(
+            return TargetStepResult(
                 build_target_progress(target, TargetPhase.CANCELLED, "CancelledAfterOutcome", upgrade=upgrade)
             )
         if unfenced and not step.progress.message:
@@ -226,7 +226,7 @@ class RolloutPipeline:
     # ---- policy ----
 
     async def _publish_epoch(self, epoch: Epoch) -> ReconcileResult:
-        if not await self._fence_all(Revocation.EPOCH):
+        if not await self._fence_all(RevocationCause.EPOCH):
             message = f"fencing the epoch before {epoch.number}"
             return self._pause("", message, transition=True, results=await self._observe_upgrades())
         self._status_fields |= {"effectivePolicy": self._epoch_to_json(epoch, "updatedAt"), "policyTransition": None}
@@ -235,9 +235,9 @@ class RolloutPipeline:
     def _epoch_to_json(self, epoch: Epoch, time: str) -> JsonObject:
         return {"epoch": epoch.number, "policy": epoch.policy.to_json(), time: to_rfc3339(self._deps.clock.wall())}
 
-    async def _fence_all(self, revocation: Revocation, *, skip_uid: str = "") -> bool:
+    async def _fence_all(self, revocation: RevocationCause, *, skip_uid: str = "") -> bool:
         """Fence every target except the device `skip_uid`. Return True if all are fully fenced."""
-        if not self._account and revocation is not Revocation.CANCELLED:
+        if not self._account and revocation is not RevocationCause.CANCELLED:
             return True  # no policy and no upgrades, so nothing was ever admitted
         plans = [
             UpgradePlan(self._rollout, target, self._account, self._stage.activation(target))
@@ -287,10 +287,10 @@ class RolloutPipeline:
 
     async def _await_approval(self, decision: ApprovalDecision) -> ReconcileResult:
         """Start nothing, and fence what started under an approval that was since revoked."""
-        results: Mapping[str, StepResult] = {}
+        results: Mapping[str, TargetStepResult] = {}
         if self._upgrades and decision.state is ApprovalState.REQUIRED:
             if decision.reason == REVOKED or not self._auth.halt_message:  # a fence is permanent, a halt is not
-                await self._fence_all(Revocation.APPROVAL)
+                await self._fence_all(RevocationCause.APPROVAL)
             results = await self._observe_upgrades()
         reason = REVOKED if decision.reason == REVOKED else ""
         rollout, get_device = self._rollout, self._deps.get_cached_device
@@ -301,13 +301,13 @@ class RolloutPipeline:
         progress = RolloutProgress(RolloutPhase.AWAITING_APPROVAL, targets, decision.message, reason, approved=False)
         return self._build_result(progress, results.values())
 
-    async def _observe_upgrades(self) -> dict[str, StepResult]:
+    async def _observe_upgrades(self) -> dict[str, TargetStepResult]:
         """Observe, settle and release accepted work. This runs even when nothing may start."""
         self._upgrades = await self._list_upgrades()
         return await self._step_targets(self._build_steps(may_start=False))
 
-    async def _step_targets(self, steps: TargetSteps) -> dict[str, StepResult]:
-        results: dict[str, StepResult] = {}
+    async def _step_targets(self, steps: TargetSteps) -> dict[str, TargetStepResult]:
+        results: dict[str, TargetStepResult] = {}
         for target in self._rollout.targets:
             upgrade = self._upgrades.get(self._stage.upgrade_name(target))
             if upgrade is not None:
@@ -326,7 +326,7 @@ class RolloutPipeline:
             return None
         if not (self._stage.rejection.reason and self._stage.activations):
             return replace(self._build_result(waits.progress, requeue=waits.requeue), soak_ends=waits.until)
-        await self._fence_all(Revocation.APPROVAL)
+        await self._fence_all(RevocationCause.APPROVAL)
         results = await self._observe_upgrades()
         return self._build_result(replace(waits.progress, targets=self._merge_stored(results)), results.values())
 
@@ -389,7 +389,7 @@ class RolloutPipeline:
     async def _fail(self, failed: Upgrade) -> ReconcileResult:
         """Fence before anything else, so that nothing is granted or re-armed after a failure."""
         # A recovery may have ended an upgrade that was never admitted. Fencing gives it an admission to settle.
-        await self._fence_all(Revocation.SIBLING, skip_uid=failed.binding.device_uid if failed.admission else "")
+        await self._fence_all(RevocationCause.SIBLING, skip_uid=failed.binding.device_uid if failed.admission else "")
         results = await self._observe_upgrades()
         ended = failed.recovery.outcome if failed.recovery is not None else failed.phase
         message = (
@@ -400,14 +400,14 @@ class RolloutPipeline:
             results.values(),
         )
 
-    async def _stop(self, blocker: Blocker, results: Mapping[str, StepResult]) -> ReconcileResult:
+    async def _stop(self, blocker: Blocker, results: Mapping[str, TargetStepResult]) -> ReconcileResult:
         """Handle a blocker that affects the whole rollout."""
-        if blocker.reason is BlockReason.SOURCE_CHANGED:
-            await self._fence_all(Revocation.SOURCE)
+        if blocker.reason is RolloutBlockReason.SOURCE_CHANGED:
+            await self._fence_all(RevocationCause.SOURCE)
             return await self._report_fence(RolloutFence(SOURCE_CHANGED, "SourceIdentityChanged", blocker.message))
         reasons = {
-            BlockReason.POLICY_CHANGED: "PolicyChangedIncompatibly",
-            BlockReason.CHILD_CONFLICT: self._stage.conflict_reason,
+            RolloutBlockReason.POLICY_CHANGED: "PolicyChangedIncompatibly",
+            RolloutBlockReason.CHILD_CONFLICT: self._stage.conflict_reason,
         }
         return self._pause(reasons.get(blocker.reason, str(blocker.reason)), blocker.message, results=results)
 
@@ -432,7 +432,7 @@ class RolloutPipeline:
     def _stored_targets(self) -> list[TargetProgress]:
         return [self._before.get(target.device_uid, initial_progress(target)) for target in self._rollout.targets]
 
-    def _merge_stored(self, results: Mapping[str, StepResult]) -> list[TargetProgress]:
+    def _merge_stored(self, results: Mapping[str, TargetStepResult]) -> list[TargetProgress]:
         """Return this reconcile's results, using the stored progress for all other targets."""
         return [
             results[item.device_uid].progress if item.device_uid in results else item for item in self._stored_targets()
@@ -446,7 +446,7 @@ class RolloutPipeline:
         transition: bool | None = None,
         requeue: bool = False,
         keep_phase: bool = False,
-        results: Mapping[str, StepResult] = _NO_RESULTS,
+        results: Mapping[str, TargetStepResult] = _NO_RESULTS,
     ) -> ReconcileResult:
         phase = get_stored_phase(self._rollout.obj) if keep_phase else RolloutPhase.PAUSED
         approved = self._rollout.approved
@@ -461,7 +461,7 @@ class RolloutPipeline:
         if self._approval.reason == REVOKED and self._approval.is_new:
             self._status_fields["approval"] = self._approval.to_json(now=self._deps.clock.wall())
         if REVOKED in (self._approval.reason, self._stage.rejection.reason):  # other fences let claimed work continue
-            await self._fence_all(Revocation.APPROVAL)
+            await self._fence_all(RevocationCause.APPROVAL)
         results = await self._observe_upgrades()
         targets = self._merge_stored(results)
         progress = RolloutProgress(
@@ -470,7 +470,7 @@ class RolloutPipeline:
         return self._build_result(progress, results.values())
 
     def _build_result(
-        self, progress: RolloutProgress, steps: Iterable[StepResult] = (), *, requeue: bool = False
+        self, progress: RolloutProgress, steps: Iterable[TargetStepResult] = (), *, requeue: bool = False
     ) -> ReconcileResult:
         now, unfenced = self._deps.clock.wall(), next(filter(None, self._unfenced.values()), "")
         if unfenced:

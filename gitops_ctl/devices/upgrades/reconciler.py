@@ -14,7 +14,7 @@ from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_FINALIZER, UPGRADE_FINALIZER
 from gitops_ctl.devices.model.upgrade import decode_upgrade, find_retained
-from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.activation import INVALID
 from gitops_ctl.devices.upgrades.evaluate.active_upgrades import has_work_after_prepare
 from gitops_ctl.devices.upgrades.evaluate.approval import HASH_MISMATCH, REVOKED
@@ -221,7 +221,7 @@ class RolloutReconciler:
 
     def _get_requeue_delay(self, result: ReconcileResult) -> float:
         """Return the resync interval, shortened to the end of a soak or the opening of a window."""
-        awaits_window = any(target.reason == BlockReason.WINDOW_NOT_OPEN for target in result.progress.targets)
+        awaits_window = any(target.reason == RolloutBlockReason.WINDOW_NOT_OPEN for target in result.progress.targets)
         intervals = self._deps.intervals
         latest_s = intervals.activation_recheck_s if awaits_window else intervals.resync_s
         if result.soak_ends is None:

@@ -6,14 +6,14 @@ from ipaddress import IPv4Interface, IPv6Interface
 from typing import NamedTuple
 
 
-class Setting(NamedTuple):
+class LinkSetting(NamedTuple):
     """A value in its normal form, and its place in the device's data."""
 
     value: str
     pointer: str
 
 
-class Address(NamedTuple):
+class LinkAddress(NamedTuple):
     """An address of an interface. `is_anycast`: several devices are meant to have it."""
 
     value: IPv4Interface | IPv6Interface
@@ -33,8 +33,8 @@ class LinkEnd:
     name: str
     vrf: str = ""
     channel: str = ""
-    addresses: tuple[Address, ...] = ()
-    settings: Mapping[str, Setting] = field(default_factory=dict)
+    addresses: tuple[LinkAddress, ...] = ()
+    settings: Mapping[str, LinkSetting] = field(default_factory=dict)
 
 
 class BgpNeighbor(NamedTuple):
@@ -42,7 +42,7 @@ class BgpNeighbor(NamedTuple):
 
     address: str
     vrf: str
-    remote_as: Setting
+    remote_as: LinkSetting
     local_as: str = ""
 
 
@@ -54,6 +54,6 @@ class DeviceLinks:
     """
 
     interfaces: tuple[LinkEnd, ...] = ()
-    router_ids: Mapping[str, Setting] = field(default_factory=dict)
+    router_ids: Mapping[str, LinkSetting] = field(default_factory=dict)
     as_number: str = ""
     neighbors: tuple[BgpNeighbor, ...] = ()

@@ -16,7 +16,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.yang.data.tree import DataChange, DataNode
 from gitops_ctl.devices.yang.facts import YangFacts
 from gitops_ctl.devices.yang.links import DeviceLinks
-from gitops_ctl.devices.yang.plan.model import Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import Ownership, decode_ownership
 from gitops_ctl.devices.yang.schema import YangNode
@@ -118,7 +118,7 @@ class Dialect:
         """Decode a stored record, also one that an earlier version of the driver wrote; raises Refused."""
         return decode_ownership(text)
 
-    def list_dropped(self, plan: Plan) -> list[tuple[Trail, str]]:
+    def list_dropped(self, plan: ConfigPlan) -> list[tuple[Trail, str]]:
         """Return the undeclared nodes that the write will drop and must set again, each with its top-level key."""
         return []
 

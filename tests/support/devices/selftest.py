@@ -12,7 +12,7 @@ from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.devices.access.credentials import Login, SshEndpoint
 from gitops_ctl.devices.access.netconf.client import NetconfClient
 from gitops_ctl.devices.selftest.device import DeviceUnderTest
-from gitops_ctl.devices.selftest.model import READS, Verdict
+from gitops_ctl.devices.selftest.model import READS, SelftestVerdict
 from gitops_ctl.devices.selftest.reads import check_reads
 from gitops_ctl.devices.selftest.run import check_writes, plan_writes, restore_device
 from gitops_ctl.devices.selftest.trials import SelftestTimers
@@ -134,12 +134,12 @@ def list_findings(report):
     return {
         name: result.verdict.value
         for name, result in report.results.items()
-        if result.verdict in (Verdict.DIFFERS, Verdict.FAILS)
+        if result.verdict in (SelftestVerdict.DIFFERS, SelftestVerdict.FAILS)
     }
 
 
 def list_untried(report):
-    return {result.assumption.id for result in report.list_results() if result.verdict is Verdict.NOT_TRIED}
+    return {result.assumption.id for result in report.list_results() if result.verdict is SelftestVerdict.NOT_TRIED}
 
 
 async def write_to_server(endpoint, driver, tables=()):
@@ -158,4 +158,4 @@ def list_write_findings(report):
     """Return the verdicts of the checks that write, other than `Holds`."""
     reads = {item.id for item in READS}
     rows = [row for row in report.list_results() if row.assumption.id not in reads]
-    return {row.assumption.id: row.verdict.value for row in rows if row.verdict is not Verdict.HOLDS}
+    return {row.assumption.id: row.verdict.value for row in rows if row.verdict is not SelftestVerdict.HOLDS}

@@ -16,7 +16,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, Refused, TransientError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.access.credentials import Login
-from gitops_ctl.devices.access.passwords import draw_salt, encode_password, is_form_of
+from gitops_ctl.devices.access.passwords import encode_password, generate_salt, is_form_of
 from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
 from gitops_ctl.documents.nac.model import ResolvedDevice
 
@@ -144,7 +144,7 @@ class RotationPlanner:
             taken = {*stored, *self._plan.values}
             free = (key for number in count(1) if (key := f"{_KEY_PREFIX}{number}") not in taken)
             key = self._keys[encryption] = next(same, "") or next(free)
-            self._plan.values[key] = stored.get(key) or encode_password(password, encryption, draw_salt())
+            self._plan.values[key] = stored.get(key) or encode_password(password, encryption, generate_salt())
         return self._keys[encryption]
 
     def _list_stored_values(self) -> Iterator[tuple[str, str]]:

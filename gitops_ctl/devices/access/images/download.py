@@ -16,7 +16,7 @@ IDLE_TIMEOUT_S: Final = 60.0
 
 
 @dataclass(frozen=True, slots=True)
-class Download:
+class ImageDownload:
     """A download attempt that has started.
 
     Attributes:

@@ -22,7 +22,7 @@ from gitops_ctl.core.url_policy import ImageEndpoint
 from gitops_ctl.devices.access.images.download import (
     CONNECT_S,
     IDLE_TIMEOUT_S,
-    Download,
+    ImageDownload,
     build_refused_error,
     build_unreachable_error,
     require_size,
@@ -65,7 +65,7 @@ async def open_https_download(
     max_bytes: int,
     ca_bundle: bytes | None,
     ca_file: Path | None = None,
-) -> AsyncIterator[Download]:
+) -> AsyncIterator[ImageDownload]:
     """Start one download attempt.
 
     Args:
@@ -101,7 +101,7 @@ async def open_https_download(
             size = _check_response(response, endpoint)
             if size is not None:
                 require_size(size, max_bytes=max_bytes, endpoint=endpoint)
-            yield Download(size, _iter_chunks(response, endpoint, max_bytes=max_bytes))
+            yield ImageDownload(size, _iter_chunks(response, endpoint, max_bytes=max_bytes))
     except GitopsError:
         raise
     except (aiohttp.ClientConnectorCertificateError, aiohttp.ClientConnectorSSLError) as error:

@@ -22,7 +22,7 @@ from gitops_ctl.devices.access.credentials import SshEndpoint, is_login_rejected
 from gitops_ctl.devices.access.images.download import (
     CONNECT_S,
     IDLE_TIMEOUT_S,
-    Download,
+    ImageDownload,
     build_refused_error,
     build_unreachable_error,
     require_size,
@@ -40,7 +40,7 @@ _CONNECTION_ERRORS: Final = (OSError, EOFError, paramiko.SSHException, paramiko.
 @asynccontextmanager
 async def open_sftp_download(
     endpoint: ImageEndpoint, login: SshEndpoint, *, addresses: Sequence[str], max_bytes: int
-) -> AsyncIterator[Download]:
+) -> AsyncIterator[ImageDownload]:
     """Start one download attempt.
 
     Args:
@@ -57,7 +57,7 @@ async def open_sftp_download(
     try:
         size = await _open_with_timeout(connection, endpoint, addresses)
         require_size(size, max_bytes=max_bytes, endpoint=endpoint)
-        yield Download(size, _iter_chunks(connection, size))
+        yield ImageDownload(size, _iter_chunks(connection, size))
     finally:
         connection.close()
 

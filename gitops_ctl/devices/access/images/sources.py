@@ -16,7 +16,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.url_policy import AddressRules, ImageEndpoint, Resolver, resolve_allowed_addresses
 from gitops_ctl.devices.access.credentials import SshEndpoint
-from gitops_ctl.devices.access.images.download import MAX_IMAGE_BYTES, Download
+from gitops_ctl.devices.access.images.download import MAX_IMAGE_BYTES, ImageDownload
 from gitops_ctl.devices.access.images.https import open_https_download
 from gitops_ctl.devices.access.images.sftp import open_sftp_download
 
@@ -54,7 +54,7 @@ class ImageSources:
     ca_file: Path | None = None
 
     @asynccontextmanager
-    async def download(self, endpoint: ImageEndpoint, login: SshEndpoint | None) -> AsyncIterator[Download]:
+    async def download(self, endpoint: ImageEndpoint, login: SshEndpoint | None) -> AsyncIterator[ImageDownload]:
         """Start one download attempt.
 
         Args:

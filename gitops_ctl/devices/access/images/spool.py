@@ -20,10 +20,10 @@ from typing import BinaryIO, Final, TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, Unavailable
-from gitops_ctl.devices.access.images.download import Download
+from gitops_ctl.devices.access.images.download import ImageDownload
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
 
-DownloadOpener: TypeAlias = Callable[[], AbstractAsyncContextManager[Download]]
+DownloadOpener: TypeAlias = Callable[[], AbstractAsyncContextManager[ImageDownload]]
 """Starts one download attempt."""
 
 DEFAULT_LIMIT: Final = 16 * 2**30
@@ -177,7 +177,7 @@ class ImageSpool:
             self._reserved.pop(spec.sha256, None)
             _remove(path)
 
-    async def _receive(self, spec: ImageSpec, download: Download, *, path: Path, limiter: ByteRateLimiter) -> None:
+    async def _receive(self, spec: ImageSpec, download: ImageDownload, *, path: Path, limiter: ByteRateLimiter) -> None:
         expected = spec.size if spec.size is not None else download.size
         if download.size not in (None, expected):
             raise _build_mismatch_error(f"the server has {download.size} bytes, expected {expected}")

@@ -84,7 +84,7 @@ class SshConnection:
         self._log_in(transport)
         if self._jump is not None:
             # The jump host acknowledges TCP for a device that is gone.
-            transport.require_answers(_KEEPALIVE_S, _SILENCE_S)
+            transport.require_keepalive_replies(_KEEPALIVE_S, _SILENCE_S)
         return transport
 
     def read_host_key(self) -> HostKey:
@@ -152,7 +152,7 @@ class SshConnection:
                 self._close_own()
         return self._try_transport()
 
-    def _wait_for_turn(self) -> None:
+    def _wait_for_rate_limit(self) -> None:
         """A jump host has no turns, because a whole fleet is reached through it."""
         endpoint, jump_host = self._endpoint, self._endpoint.jump_host
         if not self._is_jump_host:
@@ -161,7 +161,7 @@ class SshConnection:
             raise self._build_unavailable("the connection attempt was aborted")
 
     def _try_transport(self) -> PinnedTransport:
-        self._wait_for_turn()
+        self._wait_for_rate_limit()
         connection = self._connect() if self._jump is None else self._jump.open_tunnel(self._endpoint)
         if self._aborted.is_set():
             # The caller stopped waiting while the name was being resolved.

@@ -81,7 +81,7 @@ class PinnedTransport(paramiko.Transport):
         with suppress(EOFError, OSError):
             super().run()
 
-    def require_answers(self, interval_s: float, limit_s: float) -> None:
+    def require_keepalive_replies(self, interval_s: float, limit_s: float) -> None:
         """Send keepalives that need an answer, and end the connection after `limit_s` without one."""
 
         def send_keepalive() -> None:

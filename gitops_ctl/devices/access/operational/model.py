@@ -31,7 +31,7 @@ class DeviceReading(Generic[T]):
 
 
 @dataclass(frozen=True, slots=True)
-class Interface:
+class ObservedInterface:
     """One interface. A rate or speed that the device does not report is None."""
 
     name: str
@@ -42,7 +42,7 @@ class Interface:
 
 
 @dataclass(frozen=True, slots=True)
-class Neighbor:
+class ObservedNeighbor:
     """One neighbour on one interface; `source` is its protocol in lower case, such as `cdp` or `ospf`."""
 
     source: str
@@ -56,8 +56,8 @@ class Neighbor:
 class Connectivity:
     """Interfaces and neighbours, each sorted. `rate_source` names the counters that the rates come from."""
 
-    interfaces: tuple[Interface, ...] = ()
-    neighbors: tuple[Neighbor, ...] = ()
+    interfaces: tuple[ObservedInterface, ...] = ()
+    neighbors: tuple[ObservedNeighbor, ...] = ()
     rate_source: str = ""
 
 

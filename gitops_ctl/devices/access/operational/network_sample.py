@@ -11,7 +11,7 @@ from typing import Final
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.operational.health import HealthEntry
-from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Interface, Neighbor
+from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, ObservedInterface, ObservedNeighbor
 from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES, FULL
 
 _MAX_ENTRIES: Final = 64
@@ -67,19 +67,19 @@ def add_routing_neighbors(
     reading: DeviceReading[Connectivity], health: DeviceReading[list[HealthEntry]]
 ) -> DeviceReading[Connectivity]:
     """Add the BGP, OSPF and IS-IS neighbours. Each is `full` if all its sessions are up by the rules of its protocol."""
-    found: dict[tuple[str, ...], Neighbor] = {}
+    found: dict[tuple[str, ...], ObservedNeighbor] = {}
     for entry in sorted(health.value, key=lambda entry: not entry.is_up):
         if entry.type in ("BGP", "OSPF", "ISIS"):
             state = FULL if entry.is_up else entry.state.lower()
-            neighbor = Neighbor(entry.type.lower(), entry.name, entry.interface, state, entry.vrf)
+            neighbor = ObservedNeighbor(entry.type.lower(), entry.name, entry.interface, state, entry.vrf)
             found[entry.type, entry.name, entry.interface, entry.vrf] = neighbor
     neighbors = (*reading.value.neighbors, *(found[key] for key in sorted(found)))
     return DeviceReading(replace(reading.value, neighbors=neighbors), (*reading.gaps, *health.gaps))
 
 
-def _deduplicate_neighbors(neighbors: tuple[Neighbor, ...]) -> tuple[Neighbor, ...]:
+def _deduplicate_neighbors(neighbors: tuple[ObservedNeighbor, ...]) -> tuple[ObservedNeighbor, ...]:
     """Keep one entry per device and interface, preferring CDP; two protocols are not two paths."""
-    unique: dict[object, Neighbor] = {}
+    unique: dict[object, ObservedNeighbor] = {}
     for neighbor in neighbors:
         is_discovered = neighbor.source in DISCOVERY_SOURCES
         unique.setdefault((neighbor.id.casefold(), neighbor.interface) if is_discovered else neighbor, neighbor)
@@ -87,15 +87,15 @@ def _deduplicate_neighbors(neighbors: tuple[Neighbor, ...]) -> tuple[Neighbor, .
 
 
 def _select_interfaces(
-    interfaces: tuple[Interface, ...], neighbors: tuple[Neighbor, ...], required: frozenset[str]
-) -> list[Interface]:
+    interfaces: tuple[ObservedInterface, ...], neighbors: tuple[ObservedNeighbor, ...], required: frozenset[str]
+) -> list[ObservedInterface]:
     """Select as many interfaces as fit: required ones, then those with a neighbour, then by name."""
     adjacent = {neighbor.interface for neighbor in neighbors}
     ranked = sorted(interfaces, key=lambda item: (item.name not in required, item.name not in adjacent, item.name))
     return sorted(ranked[:_MAX_ENTRIES], key=lambda item: item.name)
 
 
-def _encode_interface(interface: Interface, rate_source: str) -> JsonObject:
+def _encode_interface(interface: ObservedInterface, rate_source: str) -> JsonObject:
     entry: dict[str, JsonValue] = {"name": interface.name[:_MAX_NAME_LENGTH], "operUp": interface.up}
     headroom = _compute_headroom(interface)
     numbers = {
@@ -109,7 +109,7 @@ def _encode_interface(interface: Interface, rate_source: str) -> JsonObject:
     return entry
 
 
-def _compute_headroom(interface: Interface) -> int | None:
+def _compute_headroom(interface: ObservedInterface) -> int | None:
     """Return the free capacity of the busier direction in percent, rounded down; None if unknown."""
     if not interface.speed or interface.ingress is None or interface.egress is None:
         return None
@@ -117,7 +117,7 @@ def _compute_headroom(interface: Interface) -> int | None:
     return max(0, free * 100 // interface.speed)
 
 
-def _encode_neighbor(neighbor: Neighbor) -> JsonObject:
+def _encode_neighbor(neighbor: ObservedNeighbor) -> JsonObject:
     return {
         "identity": f"{neighbor.source}|{neighbor.id}|{neighbor.interface}|{neighbor.vrf}"[:512],
         "id": neighbor.id[:_MAX_NAME_LENGTH],

@@ -10,7 +10,7 @@ from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tables.reverse import TableReader
-from gitops_ctl.devices.yang.tables.table import Group, Row, TableSet
+from gitops_ctl.devices.yang.tables.table import TableGroup, TableRow, TableSet
 from gitops_ctl.devices.yang.tree import ConfigNode, build_node_id, set_node
 
 
@@ -102,13 +102,13 @@ def _index_tables(tables: TableSet) -> dict[str, tuple[str, ...]]:
     return index
 
 
-def _list_roots(variants: Iterable[Row | Group], depth: int) -> Iterator[str]:
+def _list_roots(variants: Iterable[TableRow | TableGroup], depth: int) -> Iterator[str]:
     """Yield the children of the root that rows write to, if their base is `depth` nodes below it."""
     for variant in variants:
         path = variant.path
         start = 0 if path.absolute else depth - path.up
         if start == 0 and path.steps:
             yield path.steps[0].name.text
-        if isinstance(variant, Group):
+        if isinstance(variant, TableGroup):
             for children in (*variant.children.values(), variant.also):
                 yield from _list_roots(children, start + len(path.steps))

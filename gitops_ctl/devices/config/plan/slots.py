@@ -11,7 +11,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.model import ConfigState, DeviceState, Pace
 from gitops_ctl.devices.config.plan.pace import Pacer, rank_by_cabling
 from gitops_ctl.devices.config.plan.state import FleetState
-from gitops_ctl.devices.model.budgets import FLEET, Occupant, Scope, list_scopes
+from gitops_ctl.devices.model.budgets import FLEET, BudgetScope, Occupant, list_scopes
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, get_protection, get_risk_groups, matches_fleet
 
 Rank = tuple[bool, int, tuple[object, ...]]
@@ -121,7 +121,7 @@ class _WriteBudgets:
         self._domain_limits = policy.domain_unavailable if policy is not None else {}
         self._groups = {group.name: group for group in (policy.risk_groups if policy is not None else ())}
         self._busy: dict[NamespacedName, Occupant] = {}
-        self._used: dict[Scope, int] = {}
+        self._used: dict[BudgetScope, int] = {}
         """The counts of the scopes that were asked for."""
 
     def occupy(self, device: NamespacedName, labels: Labels) -> None:
@@ -160,7 +160,7 @@ class _WriteBudgets:
     def _list_groups(self, labels: Labels) -> list[str]:
         return [name for name, group in self._groups.items() if group.selector.matches(labels)]
 
-    def _has_room(self, scope: Scope) -> bool:
+    def _has_room(self, scope: BudgetScope) -> bool:
         if scope not in self._used:
             self._used[scope] = len(scope.list_holders(self._busy.values()))
         if scope.group:

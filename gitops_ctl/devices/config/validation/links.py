@@ -16,7 +16,7 @@ from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.model.graph import GRAPH_KEY, parse_graph
 from gitops_ctl.devices.model.interfaces import is_same_interface
 from gitops_ctl.devices.model.names import DEVICE_KIND, POLICY_KEY
-from gitops_ctl.devices.yang.links import Address, DeviceLinks, LinkEnd, Setting
+from gitops_ctl.devices.yang.links import DeviceLinks, LinkAddress, LinkEnd, LinkSetting
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.nac.model import ResolvedDevice, build_problem
@@ -49,7 +49,7 @@ class _End(NamedTuple):
 
 class _Owner(NamedTuple):
     end: _End
-    address: Address
+    address: LinkAddress
 
 
 def list_cables(documents: Iterable[Document]) -> list[Cable]:
@@ -172,10 +172,10 @@ def _compare_ends(near: _End, far: _End) -> Iterator[Diagnostic]:
         yield _warn(near.device, ours[name].pointer, message, f"give both ends the same {name}")
 
 
-def _list_settings(interface: LinkEnd) -> dict[str, Setting]:
+def _list_settings(interface: LinkEnd) -> dict[str, LinkSetting]:
     subnets = {}
     for version in (4, 6):
         if own := [address for address in interface.addresses if address.value.version == version]:
             networks = ", ".join(sorted({str(address.value.network) for address in own}))
-            subnets[f"IPv{version} subnet"] = Setting(networks, own[0].pointer)
+            subnets[f"IPv{version} subnet"] = LinkSetting(networks, own[0].pointer)
     return {**subnets, **interface.settings}

@@ -6,7 +6,7 @@ from typing import Final
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.devices.config.driver import build_profile
-from gitops_ctl.devices.drivers.registry import Capability, load_capability, supports
+from gitops_ctl.devices.drivers.registry import DriverCapability, load_capability, supports
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.leaf_types import TableModel
 from gitops_ctl.devices.yang.tables.table import TableSet
@@ -14,7 +14,7 @@ from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.device import ProductModel
 from gitops_ctl.documents.nac.module import DeviceModule
 
-NAC: Final[Capability[DeviceModule]] = Capability("nac")
+NAC: Final[DriverCapability[DeviceModule]] = DriverCapability("nac")
 """The rules of a driver's Network as Code module. Without it, its data follows the rules that all modules share."""
 
 

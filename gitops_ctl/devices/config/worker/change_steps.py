@@ -11,7 +11,7 @@ from gitops_ctl.devices.config.worker.value_names import describe_unverified, is
 from gitops_ctl.devices.drivers.base import ConfigDriver
 from gitops_ctl.devices.drivers.model import Payload
 from gitops_ctl.devices.yang.plan.diff import get_planning_rules
-from gitops_ctl.devices.yang.plan.model import Change, EditNode, EditStages, Plan
+from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.plan.reverse import plan_reverse
 from gitops_ctl.devices.yang.plan.review import WriteReview
@@ -25,7 +25,7 @@ _MAX_UNDO_RESENDS: Final = 2
 class ReversePlanner:
     """Plans the edits that take one plan's write back."""
 
-    def __init__(self, driver: ConfigDriver, plan: Plan, profile: DeviceProfile) -> None:
+    def __init__(self, driver: ConfigDriver, plan: ConfigPlan, profile: DeviceProfile) -> None:
         self._plan = plan
         # Older nodes are sent as the device showed them.
         self._parse = partial(
@@ -77,7 +77,7 @@ class PlanSteps(_StagedEdit):
     def __init__(
         self,
         driver: ConfigDriver,
-        plan: Plan,
+        plan: ConfigPlan,
         profile: DeviceProfile,
         *,
         accepted: Collection[str] = (),

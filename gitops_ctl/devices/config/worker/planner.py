@@ -36,7 +36,7 @@ from gitops_ctl.devices.drivers.base import ManagementPath
 from gitops_ctl.devices.drivers.model import Payload, TransactionMode
 from gitops_ctl.devices.yang.plan.changes import hide_referenced, hide_referenced_keys
 from gitops_ctl.devices.yang.plan.diff import compute_plan, settle_ownership
-from gitops_ctl.devices.yang.plan.model import Change, Plan
+from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan
 from gitops_ctl.devices.yang.plan.ownership import Ownership, encode_ownership, release_keys
 from gitops_ctl.devices.yang.plan.release_change import move_ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
@@ -110,7 +110,7 @@ class ConfigPlanner:
         self._executor = executor
         self._memo = memo or PlanMemo()
         self._desired: DesiredConfig | None = None
-        self._last_plan: LastResult[Plan] = LastResult()
+        self._last_plan: LastResult[ConfigPlan] = LastResult()
         self._last_tree: LastResult[ConfigNode] = LastResult()
         self._driver = load_driver(store.driver)
         self._profile = build_profile(store.driver)
@@ -318,7 +318,7 @@ class ConfigPlanner:
         )
         return self._desired
 
-    def _plan_read(self, payload: Payload | None) -> Plan:
+    def _plan_read(self, payload: Payload | None) -> ConfigPlan:
         """Return the plan for a read and the stored ownership. The last one is kept."""
         inputs = self._digest_read(payload)
         if (plan := self._last_plan.find(inputs)) is None:
@@ -330,7 +330,7 @@ class ConfigPlanner:
         """Forget the top-level keys that another object has taken over, so that they stay on the device."""
         return release_keys(ownership, self._store.sibling_keys - self._store.inline.keys())
 
-    def _summarize(self, plan: Plan) -> PlanSummary:
+    def _summarize(self, plan: ConfigPlan) -> PlanSummary:
         store, profile = self._store, self._profile
         secrets = list_secret_blockers(plan, profile.dialect, store.spec.secret_refs)
         unwritable = self._driver.list_unwritable(plan.edit, profile)
@@ -357,7 +357,7 @@ class ConfigPlanner:
     def _read_ownership(self) -> Ownership:
         return self._profile.dialect.read_ownership(self._store.status.ownership or "")
 
-    def _plan(self, payload: Payload | None, ownership: Ownership) -> Plan:
+    def _plan(self, payload: Payload | None, ownership: Ownership) -> ConfigPlan:
         return compute_plan(self._render(), self._parse(payload), ownership)
 
     async def _run(self, work: Callable[[], T]) -> T:

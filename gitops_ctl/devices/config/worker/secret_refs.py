@@ -9,7 +9,7 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.devices.config.reasons import ConfigReason
 from gitops_ctl.devices.config.worker.model import build_blocker
 from gitops_ctl.devices.worker.secret_reader import ObservedSecret, SecretReader
-from gitops_ctl.devices.yang.plan.model import Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.profile import Dialect
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
@@ -64,7 +64,7 @@ def extract_value(secret: ObservedSecret | None, ref: ConfigSecretRef) -> str | 
     return value or block(ConfigReason.SECRET_MISSING, f"has no value under key {ref.key}; {fix}")
 
 
-def list_secret_blockers(plan: Plan, dialect: Dialect, refs: Sequence[ConfigSecretRef]) -> Iterator[PlanBlocker]:
+def list_secret_blockers(plan: ConfigPlan, dialect: Dialect, refs: Sequence[ConfigSecretRef]) -> Iterator[PlanBlocker]:
     """Yield the secrets to send that cannot be of their type, and those that are to stay on a device that lacks them."""
     paths = {change.pointer: change.path for change in plan.changes if change.is_secret}
     sources = {ref.pointer: f" (the stored secret {ref.name}/{ref.key})" for ref in refs}

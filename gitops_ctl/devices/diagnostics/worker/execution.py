@@ -18,7 +18,7 @@ from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.access.command_client import CommandReply
 from gitops_ctl.devices.access.credentials import SshEndpoint, get_known_hosts, select_ssh_port
-from gitops_ctl.devices.diagnostics.model import OperationState
+from gitops_ctl.devices.diagnostics.model import DiagnosticState
 from gitops_ctl.devices.diagnostics.output import build_output
 from gitops_ctl.devices.diagnostics.worker.dependencies import DiagnosticsDependencies
 from gitops_ctl.devices.drivers.diagnostics import DiagnosticCommand, Diagnostics
@@ -64,50 +64,50 @@ async def prepare_command(
     return PreparedCommand(command, driver, endpoint, command_line, mask)
 
 
-async def read_transcript(deps: DiagnosticsDependencies, device: str, command: str) -> OperationState:
+async def read_transcript(deps: DiagnosticsDependencies, device: str, command: str) -> DiagnosticState:
     """Return the stored transcript, without the values that have been put into Secrets since; raises GitopsError."""
     secrets = compile_search(await deps.fetch_secrets(device))
     try:
         stored = await asyncio.to_thread(deps.read_transcript, device)
     except OSError as error:
-        return OperationState("Failed", "VolumeUnusable", f"the worker cannot read its volume: {error}")
+        return DiagnosticState("Failed", "VolumeUnusable", f"the worker cannot read its volume: {error}")
     text = secrets.sub(REDACTED, stored)[:MAX_OUTPUT_BYTES]
-    return OperationState(
+    return DiagnosticState(
         "Succeeded", "Completed", output=OperationOutput(command=command, output=text, redacted=bool(text))
     )
 
 
-async def read_history(deps: DiagnosticsDependencies, request: OperationRequest) -> OperationState:
+async def read_history(deps: DiagnosticsDependencies, request: OperationRequest) -> DiagnosticState:
     """Return the answer to a question about the configuration history."""
     if deps.answer_history is None:
-        return OperationState("Failed", HISTORY_OFF, "the history is turned off")
+        return DiagnosticState("Failed", HISTORY_OFF, "the history is turned off")
     if request.history is None:
-        return OperationState("Failed", "HistoryUnreadable", "spec.operation.history is missing")
+        return DiagnosticState("Failed", "HistoryUnreadable", "spec.operation.history is missing")
     try:
         text = await deps.answer_history(request.history)
     except GitopsError as error:
-        return OperationState("Failed", "HistoryUnreadable", error.message)
-    return OperationState("Succeeded", "Completed", output=OperationOutput(command=request.commands[0], output=text))
+        return DiagnosticState("Failed", "HistoryUnreadable", error.message)
+    return DiagnosticState("Succeeded", "Completed", output=OperationOutput(command=request.commands[0], output=text))
 
 
-async def send_command(deps: DiagnosticsDependencies, prepared: PreparedCommand) -> OperationState:
+async def send_command(deps: DiagnosticsDependencies, prepared: PreparedCommand) -> DiagnosticState:
     """Send the command once, and return how it ended."""
     try:
         if (state := await _send_ping(deps, prepared)) is not None:
             return state
     except GitopsError as error:
-        return OperationState("Failed", "ConnectionFailed", error.message)
+        return DiagnosticState("Failed", "ConnectionFailed", error.message)
     endpoint, text = prepared.command_line, prepared.command.text
     try:
         reply = await deps.commands.run_command(endpoint, text, limit_bytes=MAX_OUTPUT_BYTES, limit_s=RUN_WITHIN_S)
     except GitopsError as error:
         fix = f"the login needs SSH on port {endpoint.port} (see {ANNOTATION_SSH_PORT}), and its key in known_hosts"
-        return OperationState("Failed", "ConnectionFailed", f"{error.message}; {fix}")
+        return DiagnosticState("Failed", "ConnectionFailed", f"{error.message}; {fix}")
     output = await asyncio.to_thread(build_output, text, reply, prepared.mask)
     return replace(_judge_reply(prepared.driver, reply), output=output)
 
 
-async def _send_ping(deps: DiagnosticsDependencies, prepared: PreparedCommand) -> OperationState | None:
+async def _send_ping(deps: DiagnosticsDependencies, prepared: PreparedCommand) -> DiagnosticState | None:
     """Return None if the command needs the command line."""
     if (target := prepared.command.ping) is None:
         return None
@@ -116,21 +116,21 @@ async def _send_ping(deps: DiagnosticsDependencies, prepared: PreparedCommand) -
     if reading is None:
         return None
     if not reading.value:
-        return OperationState("Failed", "CommandRejected", "; ".join(reading.gaps))
+        return DiagnosticState("Failed", "CommandRejected", "; ".join(reading.gaps))
     entry = reading.value[0]
     output = build_output(prepared.command.text, CommandReply(f"{target.address}: {entry.state}"), prepared.mask)
     if entry.is_up:
-        return OperationState("Succeeded", "Completed", output=output)
-    return OperationState("Failed", "Unanswered", "no echo was answered", output)
+        return DiagnosticState("Succeeded", "Completed", output=output)
+    return DiagnosticState("Failed", "Unanswered", "no echo was answered", output)
 
 
-def _judge_reply(driver: Diagnostics, reply: CommandReply) -> OperationState:
+def _judge_reply(driver: Diagnostics, reply: CommandReply) -> DiagnosticState:
     if reply.end == "timed out":
-        return OperationState("Failed", "CommandTimedOut", f"the command did not end within {RUN_WITHIN_S} s")
+        return DiagnosticState("Failed", "CommandTimedOut", f"the command did not end within {RUN_WITHIN_S} s")
     if reply.end == "connection lost":
-        return OperationState("Failed", "ConnectionFailed", "the connection ended before the command")
+        return DiagnosticState("Failed", "ConnectionFailed", "the connection ended before the command")
     if driver.is_rejected(reply.text):
-        return OperationState("Failed", "CommandRejected", "the device did not run the command")
+        return DiagnosticState("Failed", "CommandRejected", "the device did not run the command")
     if driver.is_unanswered(reply.text):
-        return OperationState("Failed", "Unanswered", "no echo was answered")
-    return OperationState("Succeeded", "Completed")
+        return DiagnosticState("Failed", "Unanswered", "no echo was answered")
+    return DiagnosticState("Succeeded", "Completed")

@@ -17,7 +17,7 @@ from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
-from gitops_ctl.devices.diagnostics.model import OperationState
+from gitops_ctl.devices.diagnostics.model import DiagnosticState
 from gitops_ctl.devices.diagnostics.worker.dependencies import DiagnosticsDependencies
 from gitops_ctl.devices.diagnostics.worker.execution import (
     PreparedCommand,
@@ -68,54 +68,54 @@ class OperationReconciler:
         name = operation.spec.device_ref.name
         if operation.status.phase == "Running":
             message = "the worker lost the result, for example in a restart; the command may have run"
-            return await self._store(obj, OperationState("Failed", "CommandInterrupted", message))
+            return await self._store(obj, DiagnosticState("Failed", "CommandInterrupted", message))
         if self._measure_age_s(operation.metadata.creation_timestamp or "") > START_WITHIN_S:
             cause = operation.status.message or "no worker was running"
             message = f"the command was not sent within {START_WITHIN_S} s: {cause}"
-            return await self._store(obj, OperationState("Failed", "RequestExpired", message))
+            return await self._store(obj, DiagnosticState("Failed", "RequestExpired", message))
         if operation.spec.operation.kind == "Transcript":
             return await self._store(obj, await read_transcript(self._deps, name, operation.spec.operation.commands[0]))
         if operation.spec.operation.kind == "History":
-            obj = await self._store(obj, OperationState("Running", "CommandRunning"))
+            obj = await self._store(obj, DiagnosticState("Running", "CommandRunning"))
             return await self._store(obj, await read_history(self._deps, operation.spec.operation))
         return await self._run_command(obj, operation)
 
     async def _run_command(self, obj: JsonObject, operation: DeviceOperation) -> JsonObject:
         name = operation.spec.device_ref.name
         if name in self._busy:
-            return await self._store(obj, OperationState("Pending", "DeviceBusy", "another command is running"))
+            return await self._store(obj, DiagnosticState("Pending", "DeviceBusy", "another command is running"))
         self._busy.add(name)
         try:
             prepared = await self._prepare(operation)
-            if isinstance(prepared, OperationState):
+            if isinstance(prepared, DiagnosticState):
                 return await self._store(obj, prepared)
-            obj = await self._store(obj, OperationState("Running", "CommandRunning"))
+            obj = await self._store(obj, DiagnosticState("Running", "CommandRunning"))
             return await self._store(obj, await send_command(self._deps, prepared))
         finally:
             self._busy.discard(name)
 
-    async def _prepare(self, operation: DeviceOperation) -> PreparedCommand | OperationState:
+    async def _prepare(self, operation: DeviceOperation) -> PreparedCommand | DiagnosticState:
         """Return the command, or why it is not sent now."""
         key = NamespacedName(operation.metadata.namespace, operation.spec.device_ref.name)
         context = self._deps.devices.find_context(key)
         if context is None or (device := context.device) is None or device.deleting or device.retired is not None:
             message = f"CiscoDevice {key} does not exist, or is retired or released"
-            return OperationState("Failed", "DeviceNotFound", message)
+            return DiagnosticState("Failed", "DeviceNotFound", message)
         if not supports(device.driver, DIAGNOSTICS.name):
-            return OperationState("Failed", "CommandNotAllowed", f"driver {device.driver} runs no commands")
+            return DiagnosticState("Failed", "CommandNotAllowed", f"driver {device.driver} runs no commands")
         driver = load_capability(device.driver, DIAGNOSTICS)
         try:
             command = driver.parse_command(operation.spec.operation.commands[0])
         except Refused as error:
-            return OperationState("Failed", "CommandNotAllowed", f"{error.message}; {error.hint}")
+            return DiagnosticState("Failed", "CommandNotAllowed", f"{error.message}; {error.hint}")
         if holder := _find_holder(context, device):
-            return OperationState("Pending", "DeviceBusy", holder)
+            return DiagnosticState("Pending", "DeviceBusy", holder)
         try:
             return await prepare_command(self._deps, context, device, driver, command)
         except GitopsError as error:
-            return OperationState("Failed", "CredentialsUnusable", error.message)
+            return DiagnosticState("Failed", "CredentialsUnusable", error.message)
 
-    async def _store(self, obj: JsonObject, state: OperationState) -> JsonObject:
+    async def _store(self, obj: JsonObject, state: DiagnosticState) -> JsonObject:
         """Store a state that differs from the stored one, announce it, and return the object."""
         old, now = get_object(obj, "status"), self._client.clock.wall()
         message = truncate(state.message, limit=_MAX_MESSAGE)
@@ -134,10 +134,10 @@ class OperationReconciler:
         path = DEVICE_OPERATION.path(get_str(metadata, "namespace"), get_str(metadata, "name"))
         stored = await patch_status(self._client, path, read, status, manager=FIELD_MANAGER_DEVICE_WORKER)
         if state.phase != "Pending" and get_str(obj, "spec", "operation", "kind") != "History":
-            self._announce(stored, state)
+            self._log_and_emit(stored, state)
         return stored
 
-    def _announce(self, obj: JsonObject, state: OperationState) -> None:
+    def _log_and_emit(self, obj: JsonObject, state: DiagnosticState) -> None:
         """The log keeps who ran what after the object is deleted. Neither it nor the Event has the output."""
         operation = parse(DeviceOperation, obj)
         spec, name = operation.spec, operation.metadata.name

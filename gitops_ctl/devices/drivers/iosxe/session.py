@@ -14,7 +14,7 @@ from gitops_ctl.devices.drivers.iosxe.config.facts import find_platform
 from gitops_ctl.devices.drivers.iosxe.config.roots import NativeEditor
 from gitops_ctl.devices.drivers.iosxe.operational.health import read_health
 from gitops_ctl.devices.drivers.iosxe.operational.ping import ping_targets
-from gitops_ctl.devices.drivers.model import SyncState
+from gitops_ctl.devices.drivers.model import DeviceSyncState
 from gitops_ctl.devices.drivers.netconf import NetconfConfigSession
 
 CISCO_IA: Final = "http://cisco.com/yang/cisco-ia"
@@ -49,16 +49,16 @@ class IosXeSession(NativeEditor, NetconfConfigSession):
     def has_sync(self) -> bool:
         return self.session.offers(CISCO_IA)
 
-    async def read_sync_state(self) -> SyncState:
+    async def read_sync_state(self) -> DeviceSyncState:
         if not self.session.offers(CISCO_IA):
-            return SyncState.DONE
+            return DeviceSyncState.DONE
         output = await self._call_rpc(_build_rpc(CISCO_IA, "is-syncing"))
         # Releases before 17.15 return only a sentence.
         is_in_progress = output.get("result", "").lower().startswith("sync in progress")
         if output.get("candidate-datastore-dirty") == "true":
-            return SyncState.CANDIDATE_DIRTY
+            return DeviceSyncState.CANDIDATE_DIRTY
         is_busy = is_in_progress or "true" in (output.get("syncing"), output.get("syncs-pending"))
-        return SyncState.BUSY if is_busy else SyncState.DONE
+        return DeviceSyncState.BUSY if is_busy else DeviceSyncState.DONE
 
     async def start_sync(self) -> None:
         if self.session.offers(CISCO_IA):

@@ -13,15 +13,15 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.encoding import drop_empty, order_fields, sha256_json, sorted_map
 from gitops_ctl.devices.model.policy.model import FleetPolicy, Protection, RiskGroup, WorkloadDrain
 from gitops_ctl.devices.model.policy.parser import read_policy
-from gitops_ctl.devices.model.selector import Expression, Selector, parse_selector
+from gitops_ctl.devices.model.selector import Selector, SelectorRequirement, parse_selector
 from gitops_ctl.devices.model.strict_json import MalformedError
 
 __all__ = [
-    "Expression",
     "FleetPolicy",
     "Protection",
     "RiskGroup",
     "Selector",
+    "SelectorRequirement",
     "WorkloadDrain",
     "get_protection",
     "get_risk_groups",

@@ -345,7 +345,9 @@ class _DeviceContext:
         for condition in list_changed_conditions(before, status):
             kind, word, reason, message = (get_str(condition, key) for key in ("type", "status", "reason", "message"))
             is_bad = (word == "True") is (kind in (names.TOPOLOGY_INCOMPLETE, names.TOPOLOGY_CONFLICT))
-            if kind == names.MAINTENANCE_READY and _is_about_write(before, status, get_holder(self._get_lease())):
+            if kind == names.MAINTENANCE_READY and _is_caused_by_config_write(
+                before, status, get_holder(self._get_lease())
+            ):
                 continue  # the IOSXEConfig announces its own write
             if is_bad or kind in (names.TOPOLOGY_READY, names.MAINTENANCE_READY):
                 self._deps.emit(self._device, "Warning" if is_bad else "Normal", reason, message)
@@ -406,7 +408,7 @@ def _path(device: JsonObject) -> str:
     return DEVICE.path(get_str(device, "metadata", "namespace"), get_str(device, "metadata", "name"))
 
 
-def _is_about_write(before: JsonObject, after: JsonObject, holder: str) -> bool:
+def _is_caused_by_config_write(before: JsonObject, after: JsonObject, holder: str) -> bool:
     """Return True if MaintenanceReady changes only because a configuration write takes or releases the Lease."""
     if _is_blocked_without_session(after):
         return holder.startswith(names.HOLDER_WRITE)

@@ -144,7 +144,7 @@ class WorkersReconciler:
             return
         if live is not None and covers(live, desired.manifest):
             return
-        if live is not None and desired.resource is PERSISTENT_VOLUME_CLAIM and _is_settled(live):
+        if live is not None and desired.resource is PERSISTENT_VOLUME_CLAIM and _is_volume_claim_fixed(live):
             self._report_storage_class(desired.manifest, live)
             return
         self._deps.require_leader()
@@ -179,7 +179,7 @@ class WorkersReconciler:
         raise error
 
 
-def _is_settled(claim: JsonObject) -> bool:
+def _is_volume_claim_fixed(claim: JsonObject) -> bool:
     """Return True once a claim has a class or a volume. From then on the server refuses another class or a smaller size."""
     spec = get_object(claim, "spec")
     return "storageClassName" in spec or "volumeName" in spec

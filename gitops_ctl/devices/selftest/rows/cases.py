@@ -14,8 +14,15 @@ from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import Converter, YangNode
 from gitops_ctl.devices.yang.tables.engine import InvalidConfiguration
 from gitops_ctl.devices.yang.tables.leaf_types import find_types
-from gitops_ctl.devices.yang.tables.syntax import OWN_VALUE, POSITION, Condition, Placeholder, Template, Variable
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, is_chosen
+from gitops_ctl.devices.yang.tables.syntax import (
+    OWN_VALUE,
+    POSITION,
+    Placeholder,
+    TableCondition,
+    TableTemplate,
+    TableVariable,
+)
+from gitops_ctl.devices.yang.tables.table import Shape, TableGroup, TableRow, is_chosen
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.devices.yang.values import is_valid_value
 
@@ -28,14 +35,14 @@ class _Link:
     """One variant on the way from the top of a table to a row. `scopes` are the mappings that it can refer to."""
 
     key: Key
-    variant: Row | Group
+    variant: TableRow | TableGroup
     scopes: tuple[Key, ...]
 
     @property
     def converter(self) -> Converter | None:
-        return self.variant.converter if isinstance(self.variant, Row) else None
+        return self.variant.converter if isinstance(self.variant, TableRow) else None
 
-    def resolve(self, variable: Variable) -> Key:
+    def resolve(self, variable: TableVariable) -> Key:
         if variable.is_key:
             return (*self.scopes[-1 - variable.up], *variable.keys)
         owner = self.scopes[-1] if self.key[-1] == "$also" else self.key
@@ -47,7 +54,7 @@ class _Slot:
     """A template whose text has to be valid for a leaf, or for no type if `leaf` is None."""
 
     link: _Link
-    template: Template
+    template: TableTemplate
     leaf: YangNode | None
 
     @property
@@ -131,10 +138,12 @@ def generate_cases(
     return cases
 
 
-def _list_chains(key: Key, variants: tuple[Row | Group, ...], above: tuple[_Link, ...]) -> Iterator[tuple[_Link, ...]]:
+def _list_chains(
+    key: Key, variants: tuple[TableRow | TableGroup, ...], above: tuple[_Link, ...]
+) -> Iterator[tuple[_Link, ...]]:
     scopes = above[-1].scopes if above else ()
     for variant in variants:
-        if isinstance(variant, Row):
+        if isinstance(variant, TableRow):
             yield (*above, _Link(key, variant, scopes))
             continue
         chain = (*above, _Link(key, variant, (*scopes, key)))
@@ -178,7 +187,7 @@ def _list_targets(chain: tuple[_Link, ...], base: _Target) -> Iterator[_Target]:
             continue
         if chain[1:]:
             yield from _list_targets(chain[1:], target)
-        elif isinstance(link.variant, Group):
+        elif isinstance(link.variant, TableGroup):
             yield target
         else:
             yield from _add_value(link, link.variant, target)
@@ -209,7 +218,7 @@ def _follow_steps(link: _Link, index: int, target: _Target) -> Iterator[_Target]
                 yield from _follow_steps(link, index + 1, below)
 
 
-def _fill(link: _Link, template: Template, values: Mapping[Key, Any]) -> str:
+def _fill(link: _Link, template: TableTemplate, values: Mapping[Key, Any]) -> str:
     def fill_part(part: Placeholder) -> str:
         value = values[link.resolve(part.variable)]
         return value if part.options is None else part.options.get(value, "")
@@ -217,12 +226,12 @@ def _fill(link: _Link, template: Template, values: Mapping[Key, Any]) -> str:
     return "".join(part if isinstance(part, str) else fill_part(part) for part in template.parts)
 
 
-def _add_value(link: _Link, row: Row, target: _Target) -> Iterator[_Target]:
+def _add_value(link: _Link, row: TableRow, target: _Target) -> Iterator[_Target]:
     schema = target.schema
     names_node = link.key in target.values
     if schema.kind == "container" or (names_node and schema.has_value and row.value is None):
         return
-    own = Template("{.}", (Placeholder(OWN_VALUE, None),), (Placeholder(OWN_VALUE, None),))
+    own = TableTemplate("{.}", (Placeholder(OWN_VALUE, None),), (Placeholder(OWN_VALUE, None),))
     value = _Slot(link, row.value or own, schema if schema.has_value else None)
     target = replace(
         target, slots=(*target.slots, value, *([] if link.key in value.keys else [_Slot(link, own, None)]))
@@ -277,7 +286,7 @@ def _solve(
     return case
 
 
-def _propose(key: Key, last: _Link, target: _Target, conditions: tuple[tuple[Key, Condition], ...]) -> list[Any]:
+def _propose(key: Key, last: _Link, target: _Target, conditions: tuple[tuple[Key, TableCondition], ...]) -> list[Any]:
     tests = [condition for tested, condition in conditions if tested == key and not condition.negated]
     texts = [operand for test in tests if test.operator == "=" for operand in test.operands]
     if key[-1] == "#":
@@ -305,7 +314,7 @@ def _propose(key: Key, last: _Link, target: _Target, conditions: tuple[tuple[Key
 def _assign(
     candidates: list[tuple[Key, list[Any]]],
     target: _Target,
-    conditions: tuple[tuple[Key, Condition], ...],
+    conditions: tuple[tuple[Key, TableCondition], ...],
     values: Mapping[Key, Any],
 ) -> Iterator[Mapping[Key, Any]]:
     """Yield the assignments that fit the types and conditions, by backtracking."""

@@ -6,7 +6,7 @@ from typing import Any, TypeAlias
 
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.engine import render_configuration
-from gitops_ctl.devices.yang.tables.syntax import Condition
+from gitops_ctl.devices.yang.tables.syntax import TableCondition
 from gitops_ctl.devices.yang.tables.table import Shape
 from gitops_ctl.devices.yang.tree import DesiredConfig
 
@@ -28,7 +28,7 @@ class RowCase:
     profile: DeviceProfile
     values: Mapping[Key, Any] = field(default_factory=dict)
     lists: Mapping[Key, bool] = field(default_factory=dict)
-    conditions: tuple[tuple[Key, Condition], ...] = ()
+    conditions: tuple[tuple[Key, TableCondition], ...] = ()
     problem: str = ""
 
     def render(self, configuration: dict[str, Any] | None = None) -> DesiredConfig:

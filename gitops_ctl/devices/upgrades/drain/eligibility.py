@@ -34,7 +34,7 @@ _BUDGET_COUNTS: Final = ("observedGeneration", "currentHealthy", "desiredHealthy
 
 
 @dataclass(frozen=True, slots=True)
-class Workload:
+class DrainCandidate:
     """A Pod and the objects that decide whether it may be evicted.
 
     Attributes:
@@ -94,7 +94,7 @@ def _check_pod(pod: JsonObject) -> Iterator[tuple[str, str]]:
             yield f"/spec/affinity/{kind}/{REQUIRED}", f"has a required {kind}"
 
 
-def select_pod(workload: Workload, limits: WorkloadDrain) -> JsonObject | str:
+def select_pod(workload: DrainCandidate, limits: WorkloadDrain) -> JsonObject | str:
     """Return the Pod's record for `status.managerDrain.pods`, or why the Pod cannot be evicted."""
     pod, labels = workload.pod, get_object(workload.pod, "metadata", "labels")
     budgets = [
@@ -123,7 +123,7 @@ def select_pod(workload: Workload, limits: WorkloadDrain) -> JsonObject | str:
     }
 
 
-def _check_workload(workload: Workload) -> Iterator[str]:
+def _check_workload(workload: DrainCandidate) -> Iterator[str]:
     if is_terminating(workload.pod):
         yield "is terminating"
     if not workload.owners or get_controller(workload.owners[-1]):

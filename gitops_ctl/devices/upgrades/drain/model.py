@@ -32,7 +32,7 @@ class DrainWait:
 
 
 @dataclass(frozen=True, slots=True)
-class Drain:
+class DrainRecord:
     """One drain session. The CRD guarantees its required fields."""
 
     obj: JsonObject
@@ -80,10 +80,10 @@ class Drain:
         return from_rfc3339(get_str(self.obj, name))
 
 
-def get_drain(upgrade: Upgrade) -> Drain | None:
+def get_drain(upgrade: Upgrade) -> DrainRecord | None:
     """Return the upgrade's latest drain, if it has one."""
     obj = get_object(upgrade.status, "managerDrain")
-    return Drain(obj) if obj else None
+    return DrainRecord(obj) if obj else None
 
 
 def format_name(obj: JsonObject) -> str:

@@ -15,7 +15,7 @@ from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_obj
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade
-from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.activation import AUTHORIZED, INVALID, ActivationState, evaluate_activation
 from gitops_ctl.devices.upgrades.evaluate.authorization import GitBlock
 from gitops_ctl.devices.upgrades.evaluate.status import (
@@ -47,7 +47,7 @@ class StageWait:
     until: datetime | None = None
 
 
-class Rejection(NamedTuple):
+class ActivationRejection(NamedTuple):
     """Why an activation approval has no effect; empty if nothing was rejected."""
 
     reason: str = ""
@@ -66,7 +66,7 @@ class RolloutStage:
 
     activations: Mapping[str, Activation] = field(default_factory=dict)
     has_begun: bool = False
-    rejection: Rejection = field(default_factory=Rejection)
+    rejection: ActivationRejection = field(default_factory=ActivationRejection)
     record: JsonObject | None = None
 
     def activation(self, target: FrozenTarget) -> Activation | None:
@@ -80,7 +80,11 @@ class RolloutStage:
     @property
     def conflict_reason(self) -> str:
         """The reason to report if an upgrade differs from the plan."""
-        return f"Activation{BlockReason.CHILD_CONFLICT}" if self.activations else str(BlockReason.CHILD_CONFLICT)
+        return (
+            f"Activation{RolloutBlockReason.CHILD_CONFLICT}"
+            if self.activations
+            else str(RolloutBlockReason.CHILD_CONFLICT)
+        )
 
     def check_wait(
         self, rollout: FrozenRollout, before: Mapping[str, TargetProgress], *, now: datetime
@@ -96,13 +100,13 @@ class RolloutStage:
         window = next(iter(self.activations.values()))
         if now < window.not_before:
             message = f"prepared; the activation window opens at {to_rfc3339(window.not_before)}"
-            targets = _mark_blocked(rollout, before, BlockReason.WINDOW_NOT_OPEN, message)
+            targets = _mark_blocked(rollout, before, RolloutBlockReason.WINDOW_NOT_OPEN, message)
             progress = RolloutProgress(
-                RolloutPhase.PAUSED, targets, message, BlockReason.WINDOW_NOT_OPEN, approved=True
+                RolloutPhase.PAUSED, targets, message, RolloutBlockReason.WINDOW_NOT_OPEN, approved=True
             )
             return StageWait(progress, until=min(window.not_before, now + timedelta(seconds=WINDOW_POLL_S)))
         if not any(
-            item.phase is TargetPhase.SUCCEEDED or item.reason == BlockReason.WINDOW_NOT_OPEN
+            item.phase is TargetPhase.SUCCEEDED or item.reason == RolloutBlockReason.WINDOW_NOT_OPEN
             for item in before.values()
         ):
             return None
@@ -156,7 +160,9 @@ def select_stage(
             return RolloutStage(decision.activations or {}, has_begun, record=decision.record)
         case ActivationState.REFUSED:
             activations = decision.activations or {} if has_begun else {}
-            return RolloutStage(activations, has_begun, Rejection(decision.reason, decision.message), decision.record)
+            return RolloutStage(
+                activations, has_begun, ActivationRejection(decision.reason, decision.message), decision.record
+            )
         case _:
             return PREPARATION
 

@@ -9,7 +9,7 @@ from typing import Final
 
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.devices.model.ledger.codec import Ledger
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.preconditions import ValidTarget, build_reserve_request
 from gitops_ctl.devices.upgrades.evaluate.status import MESSAGE_LIMIT, TargetProgress
 from gitops_ctl.devices.upgrades.ledger.budgets import reserve
@@ -17,7 +17,9 @@ from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 
 _NO_LOCK: Final = "0" * 32
-_FULL: Final = frozenset({BlockReason.UNAVAILABLE_BUDGET, BlockReason.TRANSFER_BUDGET, BlockReason.LEDGER_FULL})
+_FULL: Final = frozenset(
+    {RolloutBlockReason.UNAVAILABLE_BUDGET, RolloutBlockReason.TRANSFER_BUDGET, RolloutBlockReason.LEDGER_FULL}
+)
 
 
 def try_reserve(ledger: Ledger, valid: ValidTarget) -> Blocker | None:

@@ -18,7 +18,7 @@ from gitops_ctl.devices.model.ledger.codec import Reservation, ReservationState
 from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.upgrade import Upgrade, find_retained
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.drain.eligibility import check_allowed
 from gitops_ctl.devices.upgrades.drain.model import format_name
 from gitops_ctl.devices.upgrades.evaluate.preflight import check_preflight
@@ -125,7 +125,7 @@ def validate_target(inputs: TargetInputs, *, initial: FrozenRollout, target: Fro
     rollout = rollout.with_control(initial.control)
     if inputs.device is None or inputs.node is None:
         missing = f"CiscoDevice {target.device_name}" if inputs.device is None else f"Node {target.node_name}"
-        return Blocker(BlockReason.TARGET_CHANGED, f"{missing} no longer exists")
+        return Blocker(RolloutBlockReason.TARGET_CHANGED, f"{missing} no longer exists")
     blocker = (
         _check_target(inputs, rollout, target, record)
         or _check_fleet(inputs, rollout, record)
@@ -159,7 +159,7 @@ def validate_admission(inputs: TargetInputs, *, initial: FrozenRollout, target: 
 def _check_drain(rollout: FrozenRollout, record: PolicyRecord) -> Blocker | None:
     asked = rollout.plan.drain
     message = "" if asked is None else check_allowed(asked, record.policy.drain)
-    return Blocker(BlockReason.DRAIN, message) if message else None
+    return Blocker(RolloutBlockReason.DRAIN, message) if message else None
 
 
 def check_workloads(inputs: TargetInputs, target: FrozenTarget) -> Blocker | None:
@@ -168,7 +168,7 @@ def check_workloads(inputs: TargetInputs, target: FrozenTarget) -> Blocker | Non
         return None
     count = len(inputs.active_pods)
     return Blocker(
-        BlockReason.WORKLOADS,
+        RolloutBlockReason.WORKLOADS,
         f"{count} Pod{'s' if count > 1 else ''} on Node {target.node_name}: {format_list(inputs.active_pods, limit=5)}",
         scope=f"Node {target.node_name}",
         used=count,
@@ -237,7 +237,7 @@ def build_lock_claim(rollout: FrozenRollout, target: FrozenTarget) -> LockClaim:
 def check_rollout_unchanged(rollout: FrozenRollout | None, initial: FrozenRollout) -> Blocker | None:
     """Return a blocker unless the rollout is unchanged, approved, and neither paused nor cancelled."""
     if rollout is None or rollout.uid != initial.uid:
-        return Blocker(BlockReason.CAMPAIGN_CHANGED, f"rollout {initial.name} no longer exists")
+        return Blocker(RolloutBlockReason.CAMPAIGN_CHANGED, f"rollout {initial.name} no longer exists")
     changes = (
         (rollout.deleting, "the rollout is being deleted"),
         (rollout.plan_hash != initial.plan_hash or not rollout.approved, "the exact plan is not approved"),
@@ -249,7 +249,9 @@ def check_rollout_unchanged(rollout: FrozenRollout | None, initial: FrozenRollou
         (rollout.transition is not None, "a new policy epoch is about to start"),
         (rollout.effective != initial.effective, f"the policy changed to epoch {rollout.effective.number}"),
     )
-    return next((Blocker(BlockReason.CAMPAIGN_CHANGED, message) for changed, message in changes if changed), None)
+    return next(
+        (Blocker(RolloutBlockReason.CAMPAIGN_CHANGED, message) for changed, message in changes if changed), None
+    )
 
 
 def _check_policy(inputs: TargetInputs, initial: FrozenRollout) -> Blocker | None:
@@ -257,16 +259,18 @@ def _check_policy(inputs: TargetInputs, initial: FrozenRollout) -> Blocker | Non
         case KeepEpoch():
             return None
         case FenceRollout(_, message):
-            return Blocker(BlockReason.POLICY_CHANGED, message)
+            return Blocker(RolloutBlockReason.POLICY_CHANGED, message)
         case RecordVersion():
             return Blocker(
-                BlockReason.POLICY_CHANGED,
+                RolloutBlockReason.POLICY_CHANGED,
                 "the policy was rewritten without changes; its new version must be recorded first",
             )
         case BeginEpoch(epoch):
-            return Blocker(BlockReason.POLICY_CHANGED, f"the policy changed; epoch {epoch.number} must start first")
+            return Blocker(
+                RolloutBlockReason.POLICY_CHANGED, f"the policy changed; epoch {epoch.number} must start first"
+            )
         case _:
-            return Blocker(BlockReason.POLICY_CHANGED, "a new policy epoch is about to start")
+            return Blocker(RolloutBlockReason.POLICY_CHANGED, "a new policy epoch is about to start")
 
 
 def _check_prepared_owner(inputs: TargetInputs, initial: FrozenRollout, target: FrozenTarget) -> Blocker | None:
@@ -275,7 +279,7 @@ def _check_prepared_owner(inputs: TargetInputs, initial: FrozenRollout, target: 
         if upgrade.binding.device_uid == target.device_uid and upgrade.binding.campaign_uid != initial.uid:
             owner = f"{upgrade.binding.campaign_namespace}/{upgrade.binding.campaign_name}"
             return Blocker(
-                BlockReason.PREPARED_OWNERSHIP,
+                RolloutBlockReason.PREPARED_OWNERSHIP,
                 f"rollout {owner} prepared {upgrade.target_version} on {target.device_name} (upgrade "
                 f"{upgrade.name}), which is neither activated nor invalidated",
                 holders=(owner,),
@@ -290,11 +294,13 @@ def check_sources(
     keys = frozenset(record.policy.required_keys)
     sources = freeze_sources(initial.plan, required_keys=keys, secrets=secrets, namespace=initial.namespace)
     if sources.problems:
-        return Blocker(BlockReason.SOURCE_CHANGED, str(sources.problems[0]))
+        return Blocker(RolloutBlockReason.SOURCE_CHANGED, str(sources.problems[0]))
     frozen = {target.source.name: target.source for target in initial.targets}
     changed = sorted(name for name, source in frozen.items() if sources.frozen.get(name) != source)
     if changed:
-        return Blocker(BlockReason.SOURCE_CHANGED, f"source {format_list(changed)} changed after the plan was frozen")
+        return Blocker(
+            RolloutBlockReason.SOURCE_CHANGED, f"source {format_list(changed)} changed after the plan was frozen"
+        )
     return sources
 
 
@@ -311,7 +317,8 @@ def _check_target_source(inputs: TargetInputs, initial: FrozenRollout) -> Blocke
     if target is not None and chosen != target.source:
         message = chosen.message if isinstance(chosen, PlanProblem) else f"source {chosen.name} would be chosen now"
         return Blocker(
-            BlockReason.SOURCE_CHANGED, f"{inputs.device.name} was planned with source {target.source.name}; {message}"
+            RolloutBlockReason.SOURCE_CHANGED,
+            f"{inputs.device.name} was planned with source {target.source.name}; {message}",
         )
     return None
 
@@ -326,7 +333,7 @@ def _check_target(
     if problem is not None:
         waits = problem.reason in _TARGET_ONLY
         return Blocker(
-            BlockReason.TARGET_UNAVAILABLE if waits else BlockReason.TARGET_CHANGED,
+            RolloutBlockReason.TARGET_UNAVAILABLE if waits else RolloutBlockReason.TARGET_CHANGED,
             str(problem),
             check=str(problem.reason),
         )
@@ -335,22 +342,25 @@ def _check_target(
     if not differing:
         return None
     return Blocker(
-        BlockReason.TARGET_CHANGED, f"{target.device_name} differs from the frozen target in {', '.join(differing)}"
+        RolloutBlockReason.TARGET_CHANGED,
+        f"{target.device_name} differs from the frozen target in {', '.join(differing)}",
     )
 
 
 def _check_fleet(inputs: TargetInputs, rollout: FrozenRollout, record: PolicyRecord) -> Blocker | None:
     """One malformed device anywhere in the fleet blocks all admissions, and is named."""
     if inputs.fleet is None:
-        return Blocker(BlockReason.FLEET_INVALID, "the fleet has not been read yet")
+        return Blocker(RolloutBlockReason.FLEET_INVALID, "the fleet has not been read yet")
     if inputs.fleet.problems:
         first, more = inputs.fleet.problems[0], len(inputs.fleet.problems) - 1
         message = f"{first}" + (f"; {more} more" if more else "")
         return Blocker(
-            BlockReason.FLEET_INVALID, message, holders=tuple(problem.device for problem in inputs.fleet.problems)
+            RolloutBlockReason.FLEET_INVALID,
+            message,
+            holders=tuple(problem.device for problem in inputs.fleet.problems),
         )
     if record.policy.risk_groups and inputs.fleet.membership_hash != rollout.membership_hash:
-        return Blocker(BlockReason.FLEET_INVALID, "risk group membership changed after the plan was frozen")
+        return Blocker(RolloutBlockReason.FLEET_INVALID, "risk group membership changed after the plan was frozen")
     return None
 
 
@@ -360,9 +370,9 @@ def _build_fleet(inputs: TargetInputs, rollout: FrozenRollout, record: PolicyRec
     assert inputs.fleet is not None
     own = evaluate_member(inputs.device, inputs.node, record.policy, inputs.now, freshness_s=rollout.freshness_s)
     if isinstance(own, HealthProblem):
-        return Blocker(BlockReason.TARGET_CHANGED, own.message, check=own.reason)
+        return Blocker(RolloutBlockReason.TARGET_CHANGED, own.message, check=own.reason)
     if own.unavailable:
         in_maintenance = inputs.device.session is not None and inputs.device.session.is_maintenance
         message = "is in maintenance" if in_maintenance else "has no fresh evidence of health"
-        return Blocker(BlockReason.TARGET_UNAVAILABLE, f"{inputs.device.name} {message}")
+        return Blocker(RolloutBlockReason.TARGET_UNAVAILABLE, f"{inputs.device.name} {message}")
     return merge_members([*(member for member in inputs.fleet.members if member.device_uid != own.device_uid), own])

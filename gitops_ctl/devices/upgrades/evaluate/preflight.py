@@ -5,7 +5,7 @@ from typing import Final
 
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.devices.model.device import Device, PreflightCheck
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.status import TargetPhase, TargetProgress
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 
@@ -33,14 +33,14 @@ def check_preflight(device: Device | None, rollout: FrozenRollout, name: str) ->
     """Return a blocker unless the device has passed its preflight for exactly this plan."""
     preflight = device.get_preflight(rollout.uid) if device is not None else None
     if preflight is None or preflight.plan_hash != rollout.plan_hash:
-        return Blocker(BlockReason.PREFLIGHT, f"the preflight of {name} for this plan has not run yet")
+        return Blocker(RolloutBlockReason.PREFLIGHT, f"the preflight of {name} for this plan has not run yet")
     if preflight.result in {"Passed", "Warned"}:
         return None
     failed = [check for check in preflight.checks if check.status in {"Fail", "Unknown"}]
     by_message = {item.message: [other.name for other in failed if other.message == item.message] for item in failed}
     summary = format_list([f"{', '.join(checks)} ({message})" for message, checks in by_message.items()]) or "no check"
     reason = _get_reason(failed[0]) if failed else ""
-    return Blocker(BlockReason.PREFLIGHT, f"the preflight of {name} failed: {summary}", check=reason)
+    return Blocker(RolloutBlockReason.PREFLIGHT, f"the preflight of {name} failed: {summary}", check=reason)
 
 
 def _get_reason(check: PreflightCheck) -> str:

@@ -192,7 +192,7 @@ class RolloutProgress:
 def build_status(rollout: JsonObject, progress: RolloutProgress, *, now: datetime) -> dict[str, JsonValue]:
     """Build the progress fields of the status. Plan, policy, approval and control are written separately."""
     stored, timestamp = parse_target_progress(rollout), to_rfc3339(now)
-    targets = [_stamp(target, stored.get(target.device_uid), timestamp) for target in progress.targets]
+    targets = [_set_transition_time(target, stored.get(target.device_uid), timestamp) for target in progress.targets]
     status = get_object(rollout, "status")
     generation = get_int(rollout, "metadata", "generation")
     return {
@@ -205,7 +205,7 @@ def build_status(rollout: JsonObject, progress: RolloutProgress, *, now: datetim
     }
 
 
-def _stamp(target: TargetProgress, stored: TargetProgress | None, timestamp: str) -> TargetProgress:
+def _set_transition_time(target: TargetProgress, stored: TargetProgress | None, timestamp: str) -> TargetProgress:
     """Keep the transition time while the phase is unchanged."""
     same = stored is not None and stored.phase is target.phase and stored.since
     return replace(target, since=stored.since if same and stored is not None else timestamp)

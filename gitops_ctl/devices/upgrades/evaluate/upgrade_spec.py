@@ -18,7 +18,7 @@ from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.trace_context import extract_trace_context
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, NetworkAuthorization, Upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, RolloutControl
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget, image_source
@@ -64,9 +64,13 @@ class Activation:
     def check_window(self, now: datetime) -> Blocker | None:
         """Return a blocker unless the window is open at `now`."""
         if now < self.not_before:
-            return Blocker(BlockReason.WINDOW_NOT_OPEN, f"the activation window opens at {to_rfc3339(self.not_before)}")
+            return Blocker(
+                RolloutBlockReason.WINDOW_NOT_OPEN, f"the activation window opens at {to_rfc3339(self.not_before)}"
+            )
         if now >= self.not_after:
-            return Blocker(BlockReason.WINDOW_CLOSED, f"the activation window closed at {to_rfc3339(self.not_after)}")
+            return Blocker(
+                RolloutBlockReason.WINDOW_CLOSED, f"the activation window closed at {to_rfc3339(self.not_after)}"
+            )
         return None
 
 
@@ -196,7 +200,7 @@ class UpgradePlan:
         """Return a blocker if a stored upgrade differs from this plan."""
         if not (difference := self.diff(obj)):
             return None
-        return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {self.name} differs from the plan in {difference}")
+        return Blocker(RolloutBlockReason.CHILD_CONFLICT, f"upgrade {self.name} differs from the plan in {difference}")
 
     def protocol(self) -> str:
         """Return the worker protocol that the upgrade's features require."""

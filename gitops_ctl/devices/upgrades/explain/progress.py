@@ -20,7 +20,7 @@ _TIMES: Final = ("startTime", "installStartTime", "activationStartTime", "rollba
 
 
 @dataclass(frozen=True, slots=True)
-class DeviceProgress:
+class DeviceUpgradeProgress:
     """Progress of one target.
 
     Attributes:
@@ -69,7 +69,7 @@ def format_bytes(count: int) -> str:
     return f"{count} B"
 
 
-def list_device_progress(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> tuple[DeviceProgress, ...]:
+def list_device_progress(rollout: JsonObject, upgrades: Mapping[str, JsonObject]) -> tuple[DeviceUpgradeProgress, ...]:
     """Return the progress of each target, in plan order.
 
     Args:
@@ -93,10 +93,10 @@ def _get_own_upgrade(upgrades: Mapping[str, JsonObject], name: str, uid: str) ->
     return upgrade if get_str(upgrade, "metadata", "labels", CAMPAIGN_UID) == uid else {}
 
 
-def _build_device_progress(target: JsonObject, stored: JsonObject, upgrade: JsonObject) -> DeviceProgress:
+def _build_device_progress(target: JsonObject, stored: JsonObject, upgrade: JsonObject) -> DeviceUpgradeProgress:
     status = get_object(upgrade, "status")
     transfer = get_object(status, "transferProgress")
-    return DeviceProgress(
+    return DeviceUpgradeProgress(
         name=get_str(target, "deviceName"),
         wave=get_int(target, "wave"),
         phase=get_str(stored, "phase", default="Planned"),
@@ -111,9 +111,9 @@ def _build_device_progress(target: JsonObject, stored: JsonObject, upgrade: Json
     )
 
 
-def group_by_wave(devices: Iterable[DeviceProgress]) -> dict[int, tuple[DeviceProgress, ...]]:
+def group_by_wave(devices: Iterable[DeviceUpgradeProgress]) -> dict[int, tuple[DeviceUpgradeProgress, ...]]:
     """Group devices by wave, in wave order."""
-    waves: dict[int, tuple[DeviceProgress, ...]] = {}
+    waves: dict[int, tuple[DeviceUpgradeProgress, ...]] = {}
     for device in devices:
         waves[device.wave] = (*waves.get(device.wave, ()), device)
     return dict(sorted(waves.items()))
@@ -124,7 +124,7 @@ def wave_name(number: int) -> str:
     return "canaries" if number == 0 else f"wave {number}"
 
 
-def format_wave(number: int, devices: Sequence[DeviceProgress]) -> str:
+def format_wave(number: int, devices: Sequence[DeviceUpgradeProgress]) -> str:
     """Summarize a wave, such as `canaries: 2 of 2 succeeded`, with counts of the other phases."""
     counted = Counter(device.phase for device in devices)
     done = counted.pop("Succeeded", 0)

@@ -13,7 +13,7 @@ from gitops_ctl.core.json_value import get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.claim_gate import VERIFIED_BY_HAND
 from gitops_ctl.devices.model.upgrade import ACTIVATION_PHASES, Upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.drain.model import DRAINING, OUTSIDE_WINDOW, RECOVERING, TIMED_OUT
 from gitops_ctl.devices.upgrades.evaluate.budgets import try_reserve
 from gitops_ctl.devices.upgrades.evaluate.preconditions import build_lock_claim, validate_admission
@@ -35,7 +35,7 @@ from gitops_ctl.devices.upgrades.steps.settlement import (
 
 NEXT_RECONCILE: Final = "NextPass"
 
-_DRAIN_REASONS: Final = frozenset({DRAINING, RECOVERING, TIMED_OUT, OUTSIDE_WINDOW, BlockReason.DRAIN})
+_DRAIN_REASONS: Final = frozenset({DRAINING, RECOVERING, TIMED_OUT, OUTSIDE_WINDOW, RolloutBlockReason.DRAIN})
 """These are shown as the manager stored them, because the user may not be allowed to read the workloads."""
 _RECOVER: Final = (
     "if the device is dead or its outcome cannot be proven, have two people sign a recovery: `gitops-ctl "
@@ -174,7 +174,7 @@ def _explain_ungranted(
     if isinstance(result, Blocker):
         hint = "" if upgrade.worker_control is not None else "check that the namespace's network worker is running"
         return UnmetCondition(result.reason, result.message, hint)
-    if progress is not None and progress.reason == BlockReason.UNAVAILABLE_BUDGET:
+    if progress is not None and progress.reason == RolloutBlockReason.UNAVAILABLE_BUDGET:
         return UnmetCondition(progress.reason, progress.message)
     return UnmetCondition(
         NEXT_RECONCILE,
@@ -249,7 +249,7 @@ _REMEDIES: Final = {
         "people sign a recovery of an open upgrade (`gitops-ctl rollout recover`), or cancel the rollout if "
         "none is open (GC4111)"
     ),
-    BlockReason.DRAIN: "make the Pod eligible or move it; the rollout then continues by itself",
+    RolloutBlockReason.DRAIN: "make the Pod eligible or move it; the rollout then continues by itself",
     RECOVERING: "repair or scale down the workload; if the device is dead, have two people sign a recovery",
     TIMED_OUT: "remove the cause, then run `gitops-ctl rollout resume`",
     "DeviceRetired": "add the replacement as a new CiscoDevice, in a new rollout",

@@ -21,7 +21,7 @@ from gitops_ctl.devices.model.network_gate import DISCOVERY_SOURCES, FULL
 _CLOCK_SKEW_S: Final = 30
 
 
-class Severity(StrEnum):
+class GraphSeverity(StrEnum):
     """What a finding means for the comparison."""
 
     ERROR = "Error"
@@ -29,10 +29,10 @@ class Severity(StrEnum):
     WARNING = "Warning"
 
 
-class Finding(NamedTuple):
+class GraphFinding(NamedTuple):
     """One diagnostic. Devices of the fleet are named `namespace/name`, and other peers by their identity or name."""
 
-    severity: Severity
+    severity: GraphSeverity
     reason: str
     device: str
     interface: str
@@ -53,7 +53,7 @@ class _Adjacency(NamedTuple):
 class GraphReport:
     """The findings, most severe first, and the number of declared links that their local device reports."""
 
-    findings: tuple[Finding, ...]
+    findings: tuple[GraphFinding, ...]
     declared: int
     observed: int
 
@@ -64,7 +64,7 @@ def compare_graph(graph: DeclaredGraph, devices: Iterable[Device], *, now: datet
     findings = [item for device in devices for item in fleet.add(device, now=now, freshness_s=freshness_s)]
     findings += (item for link in graph.links for item in fleet.check_link(link))
     findings += (*fleet.check_neighbors(), *fleet.check_mappings())
-    findings.sort(key=lambda item: (list(Severity).index(item.severity), item.device, item.interface, item.peer))
+    findings.sort(key=lambda item: (list(GraphSeverity).index(item.severity), item.device, item.interface, item.peer))
     return GraphReport(tuple(findings), len(graph.links), sum(map(fleet.is_observed, graph.links)))
 
 
@@ -81,7 +81,7 @@ class _Fleet:
         self._sessions: dict[str, list[tuple[JsonObject, PeerMapping | None]]] = {}
         """The routing neighbors of those that sample them."""
 
-    def add(self, device: Device, *, now: datetime, freshness_s: int) -> Iterator[Finding]:
+    def add(self, device: Device, *, now: datetime, freshness_s: int) -> Iterator[GraphFinding]:
         """Record a device, and yield why its neighbors are unknown if they are."""
         identity, name = device.physical_identity.lower(), f"{device.namespace}/{device.name}"
         sample = (device.health.accepted if device.health is not None else None) or EMPTY
@@ -91,7 +91,7 @@ class _Fleet:
             self._sessions.pop(identity, None)
             problem = "DuplicateDeviceIdentity", f"{self._names[identity]} has the same physical identity"
         if problem is not None:
-            yield Finding(Severity.UNKNOWN, problem[0], name, "", "", problem[1])
+            yield GraphFinding(GraphSeverity.UNKNOWN, problem[0], name, "", "", problem[1])
             return
         self._adjacencies[identity] = [
             _Adjacency(get_str(item, "interface"), peer, self._graph.find_mapping(get_str(item, "source"), peer))
@@ -111,38 +111,40 @@ class _Fleet:
             return FULL in self._list_states(link)
         return any(item.leads_to(link.peer) for item in self._list_on(link.local, link.interface))
 
-    def check_link(self, link: DeclaredLink) -> Iterator[Finding]:
+    def check_link(self, link: DeclaredLink) -> Iterator[GraphFinding]:
         """Yield what contradicts a declared link. A sample has no remote interface, so the peer's own sample is used."""
         where = self._get_name(link.local), link.interface, self._get_name(link.peer)
         if link.local not in self._names or (link.peer not in self._names and link.peer not in self._external):
             absent = link.peer if link.local in self._names else link.local
-            yield Finding(Severity.ERROR, "DeclaredDeviceUnknown", *where, f"the fleet has no device {absent}")
+            yield GraphFinding(
+                GraphSeverity.ERROR, "DeclaredDeviceUnknown", *where, f"the fleet has no device {absent}"
+            )
         elif link.local not in self._adjacencies:
             return
         elif link.protocol:
             yield from self._check_session(link, where)
         elif not self.is_observed(link):
             seen = format_list([item.name for item in self._list_on(link.local, link.interface)]) or "no neighbor"
-            yield Finding(Severity.ERROR, "DeclaredLinkMissing", *where, f"the interface has {seen}")
+            yield GraphFinding(GraphSeverity.ERROR, "DeclaredLinkMissing", *where, f"the interface has {seen}")
         elif link.peer in self._adjacencies and not self.is_observed(_reverse(link)):
             if others := self._list_undeclared(link.peer, to=link.local):
                 message = f"the peer reports this device on {format_list(others)}, not on {link.remote_interface}"
-                yield Finding(Severity.ERROR, "RemoteInterfaceDiffers", *where, message)
+                yield GraphFinding(GraphSeverity.ERROR, "RemoteInterfaceDiffers", *where, message)
             else:
                 message = f"the peer does not report this device on {link.remote_interface}"
-                yield Finding(Severity.WARNING, "AsymmetricLink", *where, message)
+                yield GraphFinding(GraphSeverity.WARNING, "AsymmetricLink", *where, message)
 
-    def _check_session(self, link: DeclaredLink, where: tuple[str, str, str]) -> Iterator[Finding]:
+    def _check_session(self, link: DeclaredLink, where: tuple[str, str, str]) -> Iterator[GraphFinding]:
         """A session that is up at one end is up at the other, whose VRF may have another name."""
         if link.local not in self._sessions:
             message = f'annotate the CiscoDevice with {ANNOTATION_SAMPLE_ROUTING}: "true"'
-            yield Finding(Severity.UNKNOWN, "RoutingNotSampled", *where, message)
+            yield GraphFinding(GraphSeverity.UNKNOWN, "RoutingNotSampled", *where, message)
         elif FULL not in (states := self._list_states(link)):
             vrf = f" in VRF {link.domain}" if link.domain else ""
             message = (
                 f"the {link.protocol} session{vrf} is {format_list(states) or 'missing, or its peer has no mapping'}"
             )
-            yield Finding(Severity.ERROR, "DeclaredLinkMissing", *where, message)
+            yield GraphFinding(GraphSeverity.ERROR, "DeclaredLinkMissing", *where, message)
 
     def _list_states(self, link: DeclaredLink) -> list[str]:
         return [
@@ -154,18 +156,22 @@ class _Fleet:
             and (not link.interface or is_same_interface(get_str(item, "interface"), link.interface))
         ]
 
-    def check_neighbors(self) -> Iterator[Finding]:
+    def check_neighbors(self) -> Iterator[GraphFinding]:
         """Yield the neighbors that are not mapped, or not on a declared link."""
         for identity, adjacencies in self._adjacencies.items():
             for item in adjacencies:
                 where = self._names[identity], item.interface
                 if item.mapping is None:
-                    yield Finding(Severity.WARNING, "UnknownPeer", *where, item.name, "no peer mapping has this name")
+                    yield GraphFinding(
+                        GraphSeverity.WARNING, "UnknownPeer", *where, item.name, "no peer mapping has this name"
+                    )
                 elif self._cables and not self._is_declared(identity, item):
                     peer = self._get_name(item.mapping.identity)
-                    yield Finding(Severity.WARNING, "UnexpectedObservedLink", *where, peer, "the link is not declared")
+                    yield GraphFinding(
+                        GraphSeverity.WARNING, "UnexpectedObservedLink", *where, peer, "the link is not declared"
+                    )
 
-    def check_mappings(self) -> Iterator[Finding]:
+    def check_mappings(self) -> Iterator[GraphFinding]:
         """Yield the mappings that name the wrong kind of peer, or that no device needs."""
         used = {item.mapping for adjacencies in self._adjacencies.values() for item in adjacencies}
         used |= {mapping for sessions in self._sessions.values() for _, mapping in sessions}
@@ -173,15 +179,15 @@ class _Fleet:
             where = "", "", mapping.name
             if mapping.is_external and mapping.identity in self._names:
                 message = f"{mapping.identity} is mapped as external, but is {self._names[mapping.identity]}"
-                yield Finding(Severity.ERROR, "ExternalPeerInFleet", *where, message)
+                yield GraphFinding(GraphSeverity.ERROR, "ExternalPeerInFleet", *where, message)
             elif not mapping.is_external and mapping.identity not in self._names:
                 message = f"the fleet has no device {mapping.identity}, and the mapping is not external"
-                yield Finding(Severity.ERROR, "MappedPeerUnavailable", *where, message)
+                yield GraphFinding(GraphSeverity.ERROR, "MappedPeerUnavailable", *where, message)
             elif mapping not in used and len(
                 self._adjacencies if mapping.source in DISCOVERY_SOURCES else self._sessions
             ) == len(self._names):
-                yield Finding(
-                    Severity.WARNING, "UnusedPeerMapping", *where, f"no device reports it by {mapping.source}"
+                yield GraphFinding(
+                    GraphSeverity.WARNING, "UnusedPeerMapping", *where, f"no device reports it by {mapping.source}"
                 )
 
     def _list_on(self, identity: str, interface: str) -> list[_Adjacency]:

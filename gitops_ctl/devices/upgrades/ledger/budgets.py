@@ -16,7 +16,7 @@ from gitops_ctl.devices.model.budgets import FLEET, Occupant, list_scopes
 from gitops_ctl.devices.model.health import FleetMember
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation, ReservationState, encode_ledger
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.plan.snapshot import PolicySnapshot
 
 
@@ -109,7 +109,7 @@ def merge_members(members: Iterable[FleetMember]) -> Fleet:
 def _ambiguous_chassis(first: FleetMember, second: FleetMember) -> Blocker:
     uids = " and ".join(sorted({first.device_uid, second.device_uid}))
     return Blocker(
-        BlockReason.FLEET_AMBIGUOUS,
+        RolloutBlockReason.FLEET_AMBIGUOUS,
         f"chassis {first.physical_id} is claimed twice with different data (device UID {uids})",
         holders=(first.physical_id,),
     )
@@ -134,7 +134,7 @@ def recount_unavailable(
     """Recheck the unavailability budgets for an existing record, ignoring its chassis and `exclude`."""
     request, excluded = ReserveRequest(record, BudgetLimits()), {record.physical_id, *exclude}
     blockers = _list_exhausted(ledger, policy, fleet, request, excluded)
-    return next((blocker for blocker in blockers if blocker.reason is BlockReason.UNAVAILABLE_BUDGET), None)
+    return next((blocker for blocker in blockers if blocker.reason is RolloutBlockReason.UNAVAILABLE_BUDGET), None)
 
 
 def _check_identity(policy: EffectivePolicy, request: ReserveRequest) -> Blocker | None:
@@ -142,19 +142,23 @@ def _check_identity(policy: EffectivePolicy, request: ReserveRequest) -> Blocker
     record = request.record
     if (record.policy_uid, record.policy_version, record.policy_epoch) != (policy.uid, policy.version, policy.epoch):
         return Blocker(
-            BlockReason.IDENTITY,
+            RolloutBlockReason.IDENTITY,
             f"the request is for policy {record.policy_uid} at version {record.policy_version} in epoch "
             f"{record.policy_epoch}, but {policy.uid} at version {policy.version} in epoch {policy.epoch} is in "
             "effect",
         )
     if not is_lock_id(record.topology_lock_id):
-        return Blocker(BlockReason.IDENTITY, f"{record.topology_lock_id!r} is not a valid lock acquisition ID")
+        return Blocker(RolloutBlockReason.IDENTITY, f"{record.topology_lock_id!r} is not a valid lock acquisition ID")
     if record.state is not ReservationState.RESERVED or record.child_uid or record.drain_session_token:
-        return Blocker(BlockReason.IDENTITY, "a request must be in state Reserved, without an upgrade or drain data")
+        return Blocker(
+            RolloutBlockReason.IDENTITY, "a request must be in state Reserved, without an upgrade or drain data"
+        )
     missing = [name for name in _REQUIRED if not getattr(record, name)]
     missing += [key for key in sorted({*policy.domains, *request.rollout_domains}) if not dict(record.domains).get(key)]
     if missing or record.control_revision < 0:
-        return Blocker(BlockReason.IDENTITY, f"the request has no {format_list(missing) or 'valid control revision'}")
+        return Blocker(
+            RolloutBlockReason.IDENTITY, f"the request has no {format_list(missing) or 'valid control revision'}"
+        )
     return None
 
 
@@ -181,7 +185,8 @@ def _check_release_fence(ledger: Ledger, record: Reservation) -> Blocker | None:
     ):
         return None
     return Blocker(
-        BlockReason.STALE, f"acquisition {record.topology_lock_id} of reservation {record.id} was already released"
+        RolloutBlockReason.STALE,
+        f"acquisition {record.topology_lock_id} of reservation {record.id} was already released",
     )
 
 
@@ -205,7 +210,7 @@ def _already_reserved(existing: Reservation, requested: Reservation) -> Blocker:
         else f"reservation {requested.id}"
     )
     return Blocker(
-        BlockReason.ALREADY_RESERVED,
+        RolloutBlockReason.ALREADY_RESERVED,
         f"{what} is reserved by {format_holder(existing)} (rollout {existing.campaign_uid}, {existing.state}, "
         f"epoch {existing.policy_epoch}, lock {existing.topology_lock_id})",
         scope=f"chassis {requested.physical_id}",
@@ -221,12 +226,12 @@ def _check_target(fleet: Fleet, policy: EffectivePolicy, request: ReserveRequest
     member = fleet.members.get(record.physical_id)
     if member is None or (member.device_uid, member.node_uid) != (record.device_uid, record.node_uid):
         return Blocker(
-            BlockReason.TARGET_UNAVAILABLE,
+            RolloutBlockReason.TARGET_UNAVAILABLE,
             f"chassis {record.physical_id} is not in the fleet as device {record.device_uid} on Node {record.node_uid}",
         )
     if member.unavailable:
         return Blocker(
-            BlockReason.TARGET_UNAVAILABLE,
+            RolloutBlockReason.TARGET_UNAVAILABLE,
             f"chassis {record.physical_id} is unavailable: unhealthy, in maintenance, or its evidence is missing "
             "or stale",
         )
@@ -234,7 +239,7 @@ def _check_target(fleet: Fleet, policy: EffectivePolicy, request: ReserveRequest
     for key in sorted({*policy.domains, *request.rollout_domains}):
         if requested[key] != live.get(key):
             return Blocker(
-                BlockReason.DOMAIN_CHANGED,
+                RolloutBlockReason.DOMAIN_CHANGED,
                 f"the device's {key} is now {live.get(key, '')!r}, but the request has {requested[key]!r}",
             )
     if sorted(member.groups) != sorted(record.risk_groups):
@@ -242,7 +247,7 @@ def _check_target(fleet: Fleet, policy: EffectivePolicy, request: ReserveRequest
             format_list(sorted(member.groups)) or "no group",
             format_list(sorted(record.risk_groups)) or "no group",
         )
-        return Blocker(BlockReason.DOMAIN_CHANGED, f"the device is now in {now}, but the request has {then}")
+        return Blocker(RolloutBlockReason.DOMAIN_CHANGED, f"the device is now in {now}, but the request has {then}")
     return None
 
 
@@ -255,7 +260,7 @@ def _check_capacity(ledger: Ledger, policy: EffectivePolicy, record: Reservation
     if used < policy.max_reservations:
         return None
     return Blocker(
-        BlockReason.LEDGER_FULL,
+        RolloutBlockReason.LEDGER_FULL,
         f"{used} of {policy.max_reservations} reservations in use in the ledger",
         scope="ledger",
         used=used,
@@ -287,12 +292,12 @@ def _list_exhausted(
         elif scope.group in policy.risk_groups:
             limits = policy.risk_groups[scope.group]
         elif scope.group:
-            yield Blocker(BlockReason.IDENTITY, f"the policy has no risk group {scope.group}")
+            yield Blocker(RolloutBlockReason.IDENTITY, f"the policy has no risk group {scope.group}")
         for reason, budget, limit, occupants in (
-            (BlockReason.UNAVAILABLE_BUDGET, shared, limits.unavailable, unavailable),
-            (BlockReason.UNAVAILABLE_BUDGET, alone, own_limits.unavailable, own),
-            (BlockReason.TRANSFER_BUDGET, shared, limits.transfers, reserved),
-            (BlockReason.TRANSFER_BUDGET, alone, own_limits.transfers, own),
+            (RolloutBlockReason.UNAVAILABLE_BUDGET, shared, limits.unavailable, unavailable),
+            (RolloutBlockReason.UNAVAILABLE_BUDGET, alone, own_limits.unavailable, own),
+            (RolloutBlockReason.TRANSFER_BUDGET, shared, limits.transfers, reserved),
+            (RolloutBlockReason.TRANSFER_BUDGET, alone, own_limits.transfers, own),
         ):
             if limit is not None and len(holders := scope.list_holders(occupants)) >= limit:
                 yield _describe_exhausted(reason, budget, limit, holders)
@@ -310,9 +315,9 @@ class _BudgetName(NamedTuple):
     in_message: str
 
 
-def _describe_exhausted(reason: BlockReason, budget: _BudgetName, limit: int, holders: Iterable[str]) -> Blocker:
+def _describe_exhausted(reason: RolloutBlockReason, budget: _BudgetName, limit: int, holders: Iterable[str]) -> Blocker:
     names = tuple(sorted(holders))
-    noun = "unavailable" if reason is BlockReason.UNAVAILABLE_BUDGET else "transfers in use"
+    noun = "unavailable" if reason is RolloutBlockReason.UNAVAILABLE_BUDGET else "transfers in use"
     listed = f": {format_list(names, limit=5)}" if names else ""
     text = f"{len(names)} of {limit} {noun} in {budget.in_message}{listed}"
     return Blocker(reason, text, scope=budget.scope, used=len(names), limit=limit, holders=names)
@@ -325,11 +330,11 @@ def _insert(ledger: Ledger, policy: EffectivePolicy, record: Reservation) -> Led
     try:
         size = len(encode_ledger(after).encode())
     except Refused as error:
-        return Blocker(BlockReason.IDENTITY, f"the record is not valid for the ledger: {error.message}")
+        return Blocker(RolloutBlockReason.IDENTITY, f"the record is not valid for the ledger: {error.message}")
     if size <= policy.max_ledger_bytes:
         return after
     return Blocker(
-        BlockReason.LEDGER_TOO_LARGE,
+        RolloutBlockReason.LEDGER_TOO_LARGE,
         f"the ledger would have {size} of {policy.max_ledger_bytes} bytes",
         scope="ledger bytes",
         used=size,

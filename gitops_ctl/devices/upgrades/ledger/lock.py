@@ -16,7 +16,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.device import LOCK_ACTIVE, LOCK_RELEASING, Device, TopologyLock, decode_device
 from gitops_ctl.devices.model.ledger.codec import Ledger
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER, LedgerStore
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
 from gitops_ctl.kube.client import KubeClient
@@ -63,7 +63,7 @@ def evaluate_lock(device: Device, claim: LockClaim) -> Acquisition | Unlocked | 
     """Classify a device's lock for this claim: adoptable, absent, partly released, or blocking."""
     changed = _describe_change(device, claim)
     if changed:
-        return Blocker(BlockReason.TARGET_CHANGED, f"device {claim.device_name} {changed}")
+        return Blocker(RolloutBlockReason.TARGET_CHANGED, f"device {claim.device_name} {changed}")
     lock = device.lock
     if lock is None:
         return Unlocked()
@@ -77,7 +77,7 @@ def evaluate_lock(device: Device, claim: LockClaim) -> Acquisition | Unlocked | 
     if ours and (lock.policy_epoch, lock.device_generation) == (claim.policy_epoch, claim.device_generation):
         return get_lock_acquisition(lock)
     return Blocker(
-        BlockReason.DEVICE_LOCKED,
+        RolloutBlockReason.DEVICE_LOCKED,
         f"device {claim.device_name} is locked by rollout {lock.campaign_namespace}/{lock.campaign_name} "
         f"({lock.state}, epoch {lock.policy_epoch}{f', since {to_rfc3339(lock.acquired_at)}' if lock.acquired_at else ''})",
         holders=(f"{lock.campaign_namespace}/{lock.campaign_name}",),
@@ -105,7 +105,9 @@ def check_held(device: Device, claim: LockClaim, acquisition: Acquisition) -> Bl
         return None
     if isinstance(state, Blocker):
         return state
-    return Blocker(BlockReason.STALE, f"lock {acquisition.lock_id} of device {claim.device_name} is no longer held")
+    return Blocker(
+        RolloutBlockReason.STALE, f"lock {acquisition.lock_id} of device {claim.device_name} is no longer held"
+    )
 
 
 def get_lock_acquisition(lock: TopologyLock) -> Acquisition:
@@ -118,7 +120,7 @@ def check_unreserved(ledger: Ledger, claim: LockClaim) -> Blocker | None:
     for record in ledger.reservations:
         if claim.device_uid == record.device_uid or claim.reservation_id == record.id:
             return Blocker(
-                BlockReason.NOT_PROVEN,
+                RolloutBlockReason.NOT_PROVEN,
                 f"device {claim.device_name} is still reserved by {record.child_namespace}/{record.child_name} ({record.state})",
             )
     return None
@@ -187,7 +189,9 @@ class DeviceLocks:
             if obj is None or lock is None or get_lock_acquisition(lock) != acquisition:
                 return None
             if lock.state != LOCK_RELEASING:
-                return Blocker(BlockReason.NOT_PROVEN, f"the lock of device {claim.device_name} is not being released")
+                return Blocker(
+                    RolloutBlockReason.NOT_PROVEN, f"the lock of device {claim.device_name} is not being released"
+                )
             blocker = check_unreserved(await store.read(), claim)
             if blocker is None:
                 await self._patch(claim, obj, None)

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from gitops_ctl.devices.model.ledger.codec import Ledger, ReleaseFence, Reservation, ReservationState
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 
 _ALREADY_BOUND: Final = frozenset(
     {ReservationState.BOUND, ReservationState.DRAINING, ReservationState.GRANTED, ReservationState.REVOKED}
@@ -201,10 +201,10 @@ def _get_record(ledger: Ledger, acquisition: Acquisition, child_uid: str = "") -
     """Return this acquisition's record, checking its upgrade if one is bound."""
     record = ledger.get(acquisition.reservation_id)
     if record is None:
-        return Blocker(BlockReason.STALE, f"there is no reservation {acquisition.reservation_id}")
+        return Blocker(RolloutBlockReason.STALE, f"there is no reservation {acquisition.reservation_id}")
     if not acquisition.owns(record):
         return Blocker(
-            BlockReason.STALE,
+            RolloutBlockReason.STALE,
             f"reservation {record.id} belongs to lock {record.topology_lock_id} in epoch {record.policy_epoch}, "
             f"not to lock {acquisition.lock_id} in epoch {acquisition.policy_epoch}",
         )
@@ -219,7 +219,7 @@ def _get_for_grant(
     """Return the record if the ledger and the upgrade match and the control revision is not older."""
     if ledger.uid != ledger_uid:
         return Blocker(
-            BlockReason.IDENTITY, f"the upgrade is bound to ledger {ledger_uid}, but this one is {ledger.uid}"
+            RolloutBlockReason.IDENTITY, f"the upgrade is bound to ledger {ledger_uid}, but this one is {ledger.uid}"
         )
     record = _get_record(ledger, acquisition)
     if isinstance(record, Blocker):
@@ -257,4 +257,4 @@ def _wrong_child(record: Reservation, child_uid: str) -> Blocker:
 
 def _reject(record: Reservation, text: str) -> Blocker:
     name = f"reservation {record.id} of {record.child_namespace}/{record.child_name} ({record.state})"
-    return Blocker(BlockReason.TRANSITION, f"{name} {text}")
+    return Blocker(RolloutBlockReason.TRANSITION, f"{name} {text}")

@@ -183,10 +183,10 @@ def draft_plan(inputs: FreezeInput, *, observed: bool = True, secrets: bool = Tr
         ),
         *(inputs.fleet.problems if policy.risk_groups else ()),
     )
-    return PlanDraft(plan, selection, sources, chosen, _put_drivers_first(problems))
+    return PlanDraft(plan, selection, sources, chosen, _prioritize_driver_problems(problems))
 
 
-def _put_drivers_first(problems: tuple[PlanProblem, ...]) -> tuple[PlanProblem, ...]:
+def _prioritize_driver_problems(problems: tuple[PlanProblem, ...]) -> tuple[PlanProblem, ...]:
     """No label or certificate would help a device whose driver has no upgrades, so that is its only problem."""
     unsupported = {item.device: item for item in problems if item.reason is PlanReason.DRIVER_UNSUPPORTED}
     return (*unsupported.values(), *(item for item in problems if item.device not in unsupported))

@@ -166,7 +166,7 @@ def find_digest_problem(plan: PlanSpec, spec: ImageSourceSpec) -> str:
     return ""
 
 
-class Endpoint(NamedTuple):
+class ImageServerAddress(NamedTuple):
     """The server of an image URL."""
 
     scheme: str
@@ -174,7 +174,7 @@ class Endpoint(NamedTuple):
     port: int
 
 
-def parse_endpoint(url: str) -> Endpoint | None:
+def parse_endpoint(url: str) -> ImageServerAddress | None:
     """Return the canonical scheme, host and port of an image URL, or None if it is invalid."""
     try:
         parts = urlsplit(url)
@@ -183,7 +183,9 @@ def parse_endpoint(url: str) -> Endpoint | None:
         return None
     if parts.scheme not in _PORTS or not parts.hostname or parts.username is not None:
         return None
-    return Endpoint(parts.scheme, parts.hostname.lower().rstrip("."), _PORTS[parts.scheme] if port is None else port)
+    return ImageServerAddress(
+        parts.scheme, parts.hostname.lower().rstrip("."), _PORTS[parts.scheme] if port is None else port
+    )
 
 
 def _check_sources(plan: PlanSpec, required_keys: frozenset[str]) -> Iterator[PlanProblem]:
@@ -228,7 +230,7 @@ def _check_secret(spec: ImageSourceSpec, secret: SourceSecret | None, namespace:
         yield PlanProblem(PlanReason.SOURCE_SECRET_INVALID, f"{where} {wrong}")
 
 
-def _check_allowed_endpoint(secret: SourceSecret, endpoint: Endpoint) -> str:
+def _check_allowed_endpoint(secret: SourceSecret, endpoint: ImageServerAddress) -> str:
     if secret.labels.get(PURPOSE) != PURPOSE_IMAGE_SOURCE:
         return f"lacks the label {PURPOSE}={PURPOSE_IMAGE_SOURCE}"
     scheme, host, port = endpoint

@@ -47,7 +47,7 @@ class ImageSourceSpec:
 
 
 @dataclass(frozen=True, slots=True)
-class Canary:
+class CanaryGroup:
     """The devices of a cohort that go first. `name` is the value of the cohort label."""
 
     name: str
@@ -84,7 +84,7 @@ class PlanSpec:
     target_version: str
     strategy: str
     install_timeout_s: int
-    canaries: tuple[Canary, ...]
+    canaries: tuple[CanaryGroup, ...]
     transfers: int
     unavailable: int
     domains: tuple[DomainBudget, ...]
@@ -133,7 +133,7 @@ def parse_plan(obj: JsonObject) -> PlanSpec:
         strategy=get_str(obj, "strategy", default="Reload"),
         install_timeout_s=get_int(obj, "installTimeoutSeconds", default=3600),
         canaries=tuple(
-            Canary(get_str(item, "name"), tuple(str(name) for name in get_list(item, "devices")))
+            CanaryGroup(get_str(item, "name"), tuple(str(name) for name in get_list(item, "devices")))
             for item in get_objects(obj, "canaries")
         ),
         transfers=get_int(budgets, "maxConcurrentTransfers", default=1),

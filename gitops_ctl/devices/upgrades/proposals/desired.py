@@ -56,7 +56,7 @@ class GitLocation:
 
 
 @dataclass(frozen=True, slots=True)
-class ProposalInputs:
+class RolloutProposalInputs:
     """Inputs for planning a rollout's Proposals.
 
     Attributes:
@@ -80,7 +80,7 @@ def proposal_name(rollout: FrozenRollout, purpose: str, location: GitLocation) -
     return f"{scope}{rollout.name}-{purpose.removeprefix('rollout-')}"
 
 
-def desired_proposals(inputs: ProposalInputs, location: GitLocation) -> Iterator[DesiredProposal]:
+def desired_proposals(inputs: RolloutProposalInputs, location: GitLocation) -> Iterator[DesiredProposal]:
     """Yield the Proposals that a rollout currently needs."""
     for purpose, pointer, block, text in _desired_blocks(inputs, location):
         current = get_object(location.spec, pointer)
@@ -108,7 +108,7 @@ def build_subject(rollout: FrozenRollout) -> JsonObject:
     }
 
 
-def approval_due(inputs: ProposalInputs) -> datetime | None:
+def get_approval_deadline(inputs: RolloutProposalInputs) -> datetime | None:
     """Return when to propose approval without the missing preflights, or None if none is awaited."""
     created = get_str(inputs.rollout.obj, "status", "frozenPlan", "createdAt")
     if _get_phase(inputs) != RolloutPhase.AWAITING_APPROVAL or not created or _has_all_preflights(inputs):
@@ -116,7 +116,7 @@ def approval_due(inputs: ProposalInputs) -> datetime | None:
     return from_rfc3339(created) + timedelta(seconds=inputs.preflight_s)
 
 
-def _desired_blocks(inputs: ProposalInputs, location: GitLocation) -> Iterator[tuple[str, str, JsonObject, str]]:
+def _desired_blocks(inputs: RolloutProposalInputs, location: GitLocation) -> Iterator[tuple[str, str, JsonObject, str]]:
     """Yield the purpose, spec field, block and description of each Proposal."""
     rollout = inputs.rollout
     if rollout.deleting:
@@ -133,16 +133,18 @@ def _desired_blocks(inputs: ProposalInputs, location: GitLocation) -> Iterator[t
         yield CONTROL, "control", {**control, "reason": reason} if reason else control, control_text(rollout, live)
 
 
-def _needs_approval(inputs: ProposalInputs, location: GitLocation) -> bool:
+def _needs_approval(inputs: RolloutProposalInputs, location: GitLocation) -> bool:
     if _get_phase(inputs) != RolloutPhase.AWAITING_APPROVAL or inputs.rollout.approved:
         return False
     if get_str(location.spec, "approval", "planHash") == inputs.rollout.plan_hash:
         return False
-    due = approval_due(inputs)
+    due = get_approval_deadline(inputs)
     return due is None or due <= inputs.now
 
 
-def _prepared_blocks(inputs: ProposalInputs, location: GitLocation) -> Iterator[tuple[str, str, JsonObject, str]]:
+def _prepared_blocks(
+    inputs: RolloutProposalInputs, location: GitLocation
+) -> Iterator[tuple[str, str, JsonObject, str]]:
     """Yield the blocks for devices that are prepared but not activated."""
     rollout = inputs.rollout
     if rollout.plan.strategy != PREPARE_ONLY:
@@ -160,7 +162,7 @@ def _prepared_blocks(inputs: ProposalInputs, location: GitLocation) -> Iterator[
         yield INVALIDATION, "preparationInvalidation", {**fields, "reason": _INVALIDATION_REASON}, text
 
 
-def _collect_receipts(inputs: ProposalInputs) -> dict[str, JsonObject]:
+def _collect_receipts(inputs: RolloutProposalInputs) -> dict[str, JsonObject]:
     """Return references to the valid, unused receipts by device name, in plan order."""
     prepared = {upgrade.binding.device_uid: upgrade for upgrade in find_unused(inputs.upgrades)}
     receipts: dict[str, JsonObject] = {}
@@ -171,11 +173,11 @@ def _collect_receipts(inputs: ProposalInputs) -> dict[str, JsonObject]:
     return receipts
 
 
-def _has_all_preflights(inputs: ProposalInputs) -> bool:
+def _has_all_preflights(inputs: RolloutProposalInputs) -> bool:
     return all(target.device_name in inputs.preflights for target in inputs.rollout.targets)
 
 
-def _get_phase(inputs: ProposalInputs) -> str:
+def _get_phase(inputs: RolloutProposalInputs) -> str:
     return get_str(inputs.rollout.obj, "status", "phase")
 
 

@@ -21,9 +21,9 @@ from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.proposals.desired import (
     PURPOSES,
     GitLocation,
-    ProposalInputs,
-    approval_due,
+    RolloutProposalInputs,
     desired_proposals,
+    get_approval_deadline,
     proposal_name,
 )
 from gitops_ctl.documents.edit.editor import SpliceRefused, read_documents
@@ -102,10 +102,10 @@ class ProposalWriter:
             name = proposal_name(rollout, purpose, location)
             if name not in desired:
                 await self._withdraw(rollout, NamespacedName(location.namespace, name))
-        due = approval_due(inputs)
+        due = get_approval_deadline(inputs)
         return max(0.0, (due - inputs.now).total_seconds()) if due is not None and due > inputs.now else None
 
-    async def _read_inputs(self, rollout: FrozenRollout) -> ProposalInputs:
+    async def _read_inputs(self, rollout: FrozenRollout) -> RolloutProposalInputs:
         upgrades: tuple[Upgrade, ...] = ()
         if rollout.plan.strategy == PREPARE_ONLY and get_str(rollout.obj, "status", "phase") in ENDED:
             page = await self._deps.client.list_all(
@@ -119,7 +119,9 @@ class ProposalWriter:
             if (device := self._get_device(rollout, target)) is not None
             and (report := device.worker_report) is not None
         }
-        return ProposalInputs(rollout, self._get_preflights(rollout), upgrades, now, self._deps.preflight_s, allowed)
+        return RolloutProposalInputs(
+            rollout, self._get_preflights(rollout), upgrades, now, self._deps.preflight_s, allowed
+        )
 
     def _get_device(self, rollout: FrozenRollout, target: FrozenTarget) -> Device | None:
         return self._deps.device(NamespacedName(rollout.namespace, target.device_name))

@@ -13,7 +13,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
 from gitops_ctl.devices.model.ledger.codec import Ledger
 from gitops_ctl.devices.model.names import service_account_username
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.budgets import BudgetPrecheck
 from gitops_ctl.devices.upgrades.evaluate.preconditions import (
     TargetInputs,
@@ -39,7 +39,7 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain_node import NodeWorkloads
-from gitops_ctl.devices.upgrades.steps.fence import Revocation, fence
+from gitops_ctl.devices.upgrades.steps.fence import RevocationCause, fence
 from gitops_ctl.devices.upgrades.steps.release import release_unclaimed
 from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
@@ -72,7 +72,7 @@ class _AdmissionContext:
         """Keep a device that cannot be drained from taking a reservation that another one could use."""
         limits = self.rollout.plan.drain
         pods = [] if limits is None else await NodeWorkloads(self.deps.client, self.target).select_all(limits)
-        return Blocker(BlockReason.DRAIN, pods) if isinstance(pods, str) else None
+        return Blocker(RolloutBlockReason.DRAIN, pods) if isinstance(pods, str) else None
 
     def plan(self, valid: ValidTarget) -> UpgradePlan:
         return UpgradePlan(self.rollout, self.target, valid.account, self.activation)
@@ -113,7 +113,7 @@ async def admit(
     if isinstance(locked, ReleaseFirst):
         await context.release(locked.acquisition)
         return Blocker(
-            BlockReason.DEVICE_LOCKED,
+            RolloutBlockReason.DEVICE_LOCKED,
             f"a previous lock of {target.device_name} was released; it will be acquired again",
         )
     if isinstance(locked, Blocker):
@@ -160,7 +160,7 @@ async def _create_tombstone(context: _AdmissionContext, inputs: TargetInputs) ->
         context.rollout.namespace, inputs.policy.record.policy.network_management_account
     )
     plan = UpgradePlan(context.rollout, context.target, account, context.activation)
-    await fence(context.deps, plan, Revocation.TARGET, control=context.rollout.control)
+    await fence(context.deps, plan, RevocationCause.TARGET, control=context.rollout.control)
 
 
 async def _admit_locked(
@@ -216,7 +216,7 @@ async def _ensure_upgrade(
         return replace(conflict, holders=(get_str(obj, "metadata", "uid"),))
     upgrade = decode_upgrade(obj)
     if upgrade.deleting:
-        return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} is being deleted")
+        return Blocker(RolloutBlockReason.CHILD_CONFLICT, f"upgrade {plan.name} is being deleted")
     return _check_not_admitted(upgrade, acquisition) or upgrade
 
 
@@ -229,7 +229,7 @@ async def set_admission_pending(
         obj = await deps.client.get(plan.path)
         upgrade = decode_upgrade(obj)
         if upgrade.uid != upgrade_uid:
-            return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {plan.name} was recreated")
+            return Blocker(RolloutBlockReason.CHILD_CONFLICT, f"upgrade {plan.name} was recreated")
         if upgrade.is_admitted and get_admitted_acquisition(upgrade) == acquisition:
             return AdmittedTarget(plan.name, upgrade_uid, acquisition)
         blocker = _check_not_admitted(upgrade, acquisition)
@@ -247,7 +247,8 @@ def _check_not_admitted(upgrade: Upgrade, acquisition: Acquisition) -> Blocker |
     if upgrade.admission is None or is_this or may_rearm(upgrade, epoch=acquisition.policy_epoch):
         return None
     return Blocker(
-        BlockReason.CHILD_CONFLICT, f"upgrade {upgrade.name} was already admitted and is {upgrade.admission.state}"
+        RolloutBlockReason.CHILD_CONFLICT,
+        f"upgrade {upgrade.name} was already admitted and is {upgrade.admission.state}",
     )
 
 

@@ -18,7 +18,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.model.policy.model import WorkloadDrain
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.drain.model import (
     DRAINING,
     OUTSIDE_WINDOW,
@@ -26,7 +26,7 @@ from gitops_ctl.devices.upgrades.drain.model import (
     RECOVERING,
     SESSION,
     TIMED_OUT,
-    Drain,
+    DrainRecord,
     DrainWait,
     format_name,
     get_drain,
@@ -70,7 +70,7 @@ class DrainSession:
     def __init__(self, deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> None:
         self._deps, self._rollout, self._target, self._upgrade = deps, rollout, target, upgrade
         self._node = NodeWorkloads(deps.client, target)
-        self._guarded: Drain | None = None
+        self._guarded: DrainRecord | None = None
         """The drain for which this process last set a cordon or a finalizer."""
 
     async def advance(self, limits: WorkloadDrain, authorize: Authorize) -> _Stop:
@@ -107,18 +107,18 @@ class DrainSession:
         async def attempt() -> _Stop:
             current = await self._deps.read_upgrade(self._upgrade.namespace, self._upgrade.name)
             if current is None or current.uid != self._upgrade.uid:
-                return Blocker(BlockReason.NOT_PROVEN, f"upgrade {self._upgrade.name} no longer exists")
+                return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {self._upgrade.name} no longer exists")
             self._upgrade = current
             await self._undo_late_guards()
             return await run()
 
         record = (await self._deps.ledger(self._rollout).read()).get(self._upgrade.binding.reservation_id)
         if record is not None and record.drain_session_token:
-            return Blocker(BlockReason.DRAIN, "cisco-virtual-kubelet began this drain, and only it can end it")
+            return Blocker(RolloutBlockReason.DRAIN, "cisco-virtual-kubelet began this drain, and only it can end it")
         try:
             return await retry_on_conflict(self._deps.client, attempt)
         except Forbidden as error:
-            return Blocker(BlockReason.DRAIN, f"{error.message}; {RBAC_HINT}")
+            return Blocker(RolloutBlockReason.DRAIN, f"{error.message}; {RBAC_HINT}")
 
     async def _undo_late_guards(self) -> None:
         """Remove a cordon or finalizer that this process set after another manager had ended the drain."""
@@ -133,7 +133,7 @@ class DrainSession:
 
     # ---- draining ----
 
-    async def _step(self, drain: Drain | None, limits: WorkloadDrain, authorize: Authorize) -> _Stop:
+    async def _step(self, drain: DrainRecord | None, limits: WorkloadDrain, authorize: Authorize) -> _Stop:
         if drain is None:
             return self._check_window() or await authorize() or await self._begin(limits)
         if drain.state == "Settled":
@@ -158,7 +158,7 @@ class DrainSession:
             return DrainWait(OUTSIDE_WINDOW, f"the window closed at {to_rfc3339(closes)}; cancel the rollout")
         return None
 
-    def _check_timed_out(self, drain: Drain) -> DrainWait | None:
+    def _check_timed_out(self, drain: DrainRecord) -> DrainWait | None:
         if not drain.awaits_resume(revision=self._rollout.control.revision, epoch=self._rollout.effective.number):
             return None
         message = f"the drain did not finish by {to_rfc3339(drain.deadline)} and was undone; resume to try again"
@@ -167,7 +167,7 @@ class DrainSession:
     async def _begin(self, limits: WorkloadDrain) -> _Stop:
         pods, node = await self._node.select_all(limits), await self._node.read_node()
         if isinstance(pods, str):
-            return Blocker(BlockReason.DRAIN, pods)
+            return Blocker(RolloutBlockReason.DRAIN, pods)
         now, before = self._deps.clock.wall(), decode_node(node or {})
         return await self._write(
             {
@@ -186,7 +186,7 @@ class DrainSession:
             }
         )
 
-    async def _is_interrupted(self, drain: Drain) -> bool:
+    async def _is_interrupted(self, drain: DrainRecord) -> bool:
         """Return True after a pause or the deadline, or if the cordon is gone or another Pod reached the Node."""
         if self._rollout.control.pause or self._deps.clock.wall() >= drain.deadline:
             return True
@@ -197,7 +197,7 @@ class DrainSession:
         selected = {get_str(record, "uid") for record in drain.pods}
         return any(get_str(pod, "metadata", "uid") not in selected for pod in await self._node.list_pods())
 
-    async def _cordon(self, drain: Drain) -> _Stop:
+    async def _cordon(self, drain: DrainRecord) -> _Stop:
         node = await self._node.read_node()
         if node is None:
             return await self._recover(drain)
@@ -205,7 +205,9 @@ class DrainSession:
         await self._node.cordon(node, drain.token)
         return await self._write({"state": "Guarded"})
 
-    async def _step_pod(self, drain: Drain, record: JsonObject, limits: WorkloadDrain, authorize: Authorize) -> _Stop:
+    async def _step_pod(
+        self, drain: DrainRecord, record: JsonObject, limits: WorkloadDrain, authorize: Authorize
+    ) -> _Stop:
         pod = await self._node.read_pod(record)
         action = plan_pod(get_str(record, "phase"), pod, is_recovering=False, is_attested=False)
         if action is PodAction.LOST:
@@ -223,7 +225,7 @@ class DrainSession:
             return await self._record(drain, record, "Protected")
         return await self._evict(drain, record, pod)
 
-    async def _evict(self, drain: Drain, record: JsonObject, pod: JsonObject) -> _Stop:
+    async def _evict(self, drain: DrainRecord, record: JsonObject, pod: JsonObject) -> _Stop:
         try:
             await self._node.evict(pod, grace_s=get_int(record, "terminationGracePeriodSeconds"))
         except RateLimited as error:
@@ -231,7 +233,7 @@ class DrainSession:
         return await self._record(drain, record, "EvictionRequested")
 
     async def _finish_pod(
-        self, drain: Drain, record: JsonObject, pod: JsonObject | None, action: PodAction | RecordPhase
+        self, drain: DrainRecord, record: JsonObject, pod: JsonObject | None, action: PodAction | RecordPhase
     ) -> _Stop:
         """Take a step that starts no eviction."""
         if isinstance(action, RecordPhase):
@@ -244,13 +246,13 @@ class DrainSession:
             DRAINING if drain.is_active else RECOVERING, f"waiting for Pod {format_name(record)} {awaited}"
         )
 
-    async def _await_workloads(self, drain: Drain, reason: str) -> DrainWait | None:
+    async def _await_workloads(self, drain: DrainRecord, reason: str) -> DrainWait | None:
         problem = await self._node.find_unrecovered(drain.pods)
         return DrainWait(reason, f"waiting for {problem}") if problem else None
 
     # ---- recovering ----
 
-    async def _recover(self, drain: Drain) -> _Stop:
+    async def _recover(self, drain: DrainRecord) -> _Stop:
         if drain.is_active:
             now, revision = self._deps.clock.wall(), self._rollout.control.revision
             return await self._write(drain.build_recovery(now=now, revision=revision))
@@ -266,7 +268,7 @@ class DrainSession:
 
     # ---- status ----
 
-    async def _record(self, drain: Drain, record: JsonObject, phase: str) -> _Stop:
+    async def _record(self, drain: DrainRecord, record: JsonObject, phase: str) -> _Stop:
         time = {_PHASE_TIMES[phase]: to_rfc3339(self._deps.clock.wall())} if phase in _PHASE_TIMES else {}
         changed = {**record, **time, "phase": phase}
         return await self._write({"pods": [changed if item["uid"] == record["uid"] else item for item in drain.pods]})

@@ -9,7 +9,7 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_list, get_object, get_str
 from gitops_ctl.devices.model.placement import accepts_pod
 from gitops_ctl.devices.model.policy.model import WorkloadDrain
-from gitops_ctl.devices.upgrades.drain.eligibility import Workload, check_recovered, get_controller, select_pod
+from gitops_ctl.devices.upgrades.drain.eligibility import DrainCandidate, check_recovered, get_controller, select_pod
 from gitops_ctl.devices.upgrades.drain.model import CORDON_OWNER, FINALIZER, SESSION, format_name
 from gitops_ctl.devices.upgrades.evaluate.preconditions import is_active_pod
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
@@ -63,7 +63,7 @@ class NodeWorkloads:
             return f"{name} is outside workloads.drain.namespaces"
         try:
             budgets = await self.client.list_all(f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets")
-            record = select_pod(Workload(pod, await self._read_owners(pod), budgets.items), limits)
+            record = select_pod(DrainCandidate(pod, await self._read_owners(pod), budgets.items), limits)
         except Forbidden as error:
             return f"{name} cannot be checked: {error.message}; {RBAC_HINT}"
         if isinstance(record, str):

@@ -15,7 +15,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.ledger.codec import Ledger
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.preconditions import build_lock_claim
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan, control_patch, get_admitted_acquisition
 from gitops_ctl.devices.upgrades.ledger.lock import get_lock_acquisition
@@ -31,7 +31,7 @@ from gitops_ctl.kube.retry import retry_on_conflict
 from gitops_ctl.kube.runtime.status import patch_status
 
 
-class Revocation(enum.StrEnum):
+class RevocationCause(enum.StrEnum):
     """The cause of a revocation."""
 
     EPOCH = "PolicyEpochTransition"
@@ -46,10 +46,10 @@ class Revocation(enum.StrEnum):
     @property
     def reason(self) -> str:
         """The `revocationReason` to write. The CRD has none for an ended approval, so the policy's is used."""
-        return Revocation.POLICY.value if self is Revocation.APPROVAL else self.value
+        return RevocationCause.POLICY.value if self is RevocationCause.APPROVAL else self.value
 
 
-KEEPS_CLAIMED = frozenset({Revocation.EPOCH, Revocation.POLICY, Revocation.SOURCE})
+KEEPS_CLAIMED = frozenset({RevocationCause.EPOCH, RevocationCause.POLICY, RevocationCause.SOURCE})
 """These causes do not revoke an admission with an unresolved claim, so accepted work continues."""
 
 
@@ -67,7 +67,7 @@ class FenceResult:
 
 
 async def fence_all(
-    deps: StepDependencies, plans: Iterable[UpgradePlan], revocation: Revocation, *, control: RolloutControl
+    deps: StepDependencies, plans: Iterable[UpgradePlan], revocation: RevocationCause, *, control: RolloutControl
 ) -> Mapping[str, str]:
     """Fence several targets. A failure of one does not stop the others.
 
@@ -97,7 +97,7 @@ async def fence_all(
 
 
 async def fence(
-    deps: StepDependencies, plan: UpgradePlan, revocation: Revocation, *, control: RolloutControl
+    deps: StepDependencies, plan: UpgradePlan, revocation: RevocationCause, *, control: RolloutControl
 ) -> FenceResult | Blocker:
     """Fence one target. Idempotent.
 
@@ -119,13 +119,13 @@ async def fence(
 
 
 async def _fence_unclaimed(
-    deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, revocation: Revocation
+    deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, revocation: RevocationCause
 ) -> FenceResult | Blocker:
     """Undo the drain, if there is one, then release the device."""
     if waiting := await recover_drain(deps, plan.rollout, plan.target, upgrade):
-        return Blocker(BlockReason.DRAIN, waiting)
+        return Blocker(RolloutBlockReason.DRAIN, waiting)
     blocker = await release_target(deps, plan, is_attested=upgrade.recovery is not None)
-    if blocker is not None or revocation is not Revocation.CANCELLED:
+    if blocker is not None or revocation is not RevocationCause.CANCELLED:
         return blocker or FenceResult(upgrade, released=True)
     settled = await settle_admission(deps, plan.rollout.namespace, plan.name)
     return settled if isinstance(settled, Blocker) else FenceResult(settled, released=True)
@@ -153,7 +153,8 @@ async def settle_admission(deps: StepDependencies, namespace: str, name: str) ->
             return upgrade
         if state not in {"Granted", "Revoked"}:
             return Blocker(
-                BlockReason.TRANSITION, f"the admission of upgrade {name} is {state or 'missing'} and cannot be settled"
+                RolloutBlockReason.TRANSITION,
+                f"the admission of upgrade {name} is {state or 'missing'} and cannot be settled",
             )
         cleared: JsonObject = {
             **get_object(obj, "status", "managerAdmission"),
@@ -167,7 +168,7 @@ async def settle_admission(deps: StepDependencies, namespace: str, name: str) ->
 
 
 async def _revoke(
-    deps: StepDependencies, plan: UpgradePlan, revocation: Revocation, control: RolloutControl
+    deps: StepDependencies, plan: UpgradePlan, revocation: RevocationCause, control: RolloutControl
 ) -> Upgrade | Blocker:
     """Write the revocation and the control together, creating a tombstone if there is no upgrade."""
 
@@ -183,7 +184,7 @@ async def _revoke(
 
 
 async def _build_revocation(
-    deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, revocation: Revocation, control: RolloutControl
+    deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, revocation: RevocationCause, control: RolloutControl
 ) -> dict[str, JsonValue]:
     change: dict[str, JsonValue] = {}
     keeps = upgrade.has_unresolved_claim and revocation in KEEPS_CLAIMED

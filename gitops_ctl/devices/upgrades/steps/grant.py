@@ -20,7 +20,7 @@ from gitops_ctl.devices.model.network_gate import (
     is_authorization_current,
 )
 from gitops_ctl.devices.model.upgrade import NetworkAuthorization, Upgrade, decode_upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.drain.model import get_drain
 from gitops_ctl.devices.upgrades.evaluate.preconditions import (
     TargetInputs,
@@ -62,17 +62,21 @@ def check_acknowledged(upgrade: Upgrade, device: Device, rollout: FrozenRollout)
     acquisition = get_admitted_acquisition(upgrade)
     if admission is None or acquisition is None or admission.state not in {"Pending", "Granted"}:
         state = "missing" if admission is None else admission.state
-        return Blocker(BlockReason.NOT_ACKNOWLEDGED, f"the admission of upgrade {upgrade.name} is {state}")
+        return Blocker(RolloutBlockReason.NOT_ACKNOWLEDGED, f"the admission of upgrade {upgrade.name} is {state}")
     if (admission.campaign_uid, admission.plan_hash) != (rollout.uid, rollout.plan_hash):
-        return Blocker(BlockReason.CHILD_CONFLICT, f"upgrade {upgrade.name} was admitted for another rollout or plan")
+        return Blocker(
+            RolloutBlockReason.CHILD_CONFLICT, f"upgrade {upgrade.name} was admitted for another rollout or plan"
+        )
     control = upgrade.manager_control
     if control is None or control.pause or control.cancel or control.revision != rollout.control.revision:
         return Blocker(
-            BlockReason.NOT_ACKNOWLEDGED,
+            RolloutBlockReason.NOT_ACKNOWLEDGED,
             f"the control of upgrade {upgrade.name} is paused, cancelled or not the rollout's current one",
         )
     if worker is None:
-        return Blocker(BlockReason.NOT_ACKNOWLEDGED, f"the worker has not acknowledged upgrade {upgrade.name} yet")
+        return Blocker(
+            RolloutBlockReason.NOT_ACKNOWLEDGED, f"the worker has not acknowledged upgrade {upgrade.name} yet"
+        )
     revision = device.network_worker_revision
     proven = revision.observed if revision is not None and revision.is_proven else ""
     differences = (
@@ -86,7 +90,7 @@ def check_acknowledged(upgrade: Upgrade, device: Device, rollout: FrozenRollout)
     for differs, text in differences:
         if differs:
             return Blocker(
-                BlockReason.NOT_ACKNOWLEDGED,
+                RolloutBlockReason.NOT_ACKNOWLEDGED,
                 f"the worker of {upgrade.device_name} {text}; the rollout is in epoch {rollout.effective.number} "
                 f"at control revision {control.revision}",
             )
@@ -103,12 +107,14 @@ def authorize_network(device: Device, rollout: FrozenRollout, now: datetime) -> 
     )
     if reason or accepted is None:
         return Blocker(
-            BlockReason.EVIDENCE_INVALID, f"the network evidence of {device.name} fails: {reason}", check=reason
+            RolloutBlockReason.EVIDENCE_INVALID, f"the network evidence of {device.name} fails: {reason}", check=reason
         )
     authorization = build_network_authorization(accepted, freshness_s=rollout.freshness_s)
     if authorization is None or not is_authorization_current(authorization, accepted, now=now):
         return Blocker(
-            BlockReason.EVIDENCE_INVALID, f"the network evidence of {device.name} has expired", check="EvidenceStale"
+            RolloutBlockReason.EVIDENCE_INVALID,
+            f"the network evidence of {device.name} has expired",
+            check="EvidenceStale",
         )
     return authorization
 
@@ -187,7 +193,8 @@ class _GrantContext:
         obj = await self.deps.client.find(plan.path)
         if obj is None or plan.name != self.upgrade_name:
             return Blocker(
-                BlockReason.CHILD_CONFLICT, f"upgrade {self.upgrade_name} does not exist or belongs to another stage"
+                RolloutBlockReason.CHILD_CONFLICT,
+                f"upgrade {self.upgrade_name} does not exist or belongs to another stage",
             )
         inputs = await self.deps.read_inputs(self.rollout, self.target)
         valid = validate_target(inputs, initial=self.rollout, target=self.target)
@@ -219,7 +226,7 @@ class _GrantContext:
         drain = get_drain(upgrade)
         if self.rollout.plan.drain is None or (drain is not None and drain.state in {"Promoting", "Promoted"}):
             return None
-        return Blocker(BlockReason.DRAIN, f"the drain of upgrade {upgrade.name} has not finished")
+        return Blocker(RolloutBlockReason.DRAIN, f"the drain of upgrade {upgrade.name} has not finished")
 
     async def check_budget(self, ledger: Ledger, checked: _Grantable) -> Blocker | None:
         """Return a blocker if devices that became unavailable since the reservation exhaust a budget."""
@@ -234,7 +241,9 @@ class _GrantContext:
         ledger = await self.deps.ledger(self.rollout).read()
         record = ledger.get(checked.acquisition.reservation_id)
         if record is None or record.state != "Granted" or not checked.acquisition.owns(record):
-            return Blocker(BlockReason.STALE, f"the ledger no longer has a grant for upgrade {self.upgrade_name}")
+            return Blocker(
+                RolloutBlockReason.STALE, f"the ledger no longer has a grant for upgrade {self.upgrade_name}"
+            )
         if checked.upgrade.admission is not None and checked.upgrade.admission.state == "Granted":
             return GrantResult(checked.acquisition, checked.upgrade.admission.network)
         if (full := await self.check_budget(ledger, checked)) is not None:

@@ -7,7 +7,7 @@ from typing import Final
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.budgets import BudgetPrecheck
 from gitops_ctl.devices.upgrades.evaluate.status import (
     BLOCKING_PHASES,
@@ -21,13 +21,13 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.admission import admit
 from gitops_ctl.devices.upgrades.steps.release import HISTORY_LOST
-from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED, StepResult, TargetSteps
+from gitops_ctl.devices.upgrades.steps.target import REARM_BLOCKED, TargetStepResult, TargetSteps
 
 _ACTIVE_PHASES: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.RUNNING})
 
 
 async def admit_next(
-    steps: TargetSteps, upgrades: Mapping[str, Upgrade], results: dict[str, StepResult]
+    steps: TargetSteps, upgrades: Mapping[str, Upgrade], results: dict[str, TargetStepResult]
 ) -> RolloutProgress | Blocker:
     """Admit the first eligible target in name order, unless an upgrade is soaking or blocked.
 
@@ -54,20 +54,20 @@ async def admit_next(
         if not isinstance(outcome, Blocker):
             reason = "ReservationGranted" if upgrade is None else "PolicyEpochRearmed"
             progress = build_target_progress(target, TargetPhase.ADMITTED, reason, upgrade=upgrade)
-            results[target.device_uid] = StepResult(progress)
+            results[target.device_uid] = TargetStepResult(progress)
             break
-        if outcome.reason in {BlockReason.SOURCE_CHANGED, BlockReason.CHILD_CONFLICT}:
+        if outcome.reason in {RolloutBlockReason.SOURCE_CHANGED, RolloutBlockReason.CHILD_CONFLICT}:
             return outcome
         if not outcome.blocks_target:
             return _build_progress(rollout, results, outcome.message, str(outcome.reason))
         reason = outcome.target_reason if upgrade is None else REARM_BLOCKED
         progress = build_target_progress(target, TargetPhase.BLOCKED, reason, outcome.message, upgrade)
-        results[target.device_uid] = StepResult(progress)
+        results[target.device_uid] = TargetStepResult(progress)
     return _build_progress(rollout, results, wait_message)
 
 
 def merge_waiting(
-    rollout: FrozenRollout, results: Mapping[str, StepResult], *, message: str = "", reason: str = ""
+    rollout: FrozenRollout, results: Mapping[str, TargetStepResult], *, message: str = "", reason: str = ""
 ) -> list[TargetProgress]:
     """Return the progress of all targets. Those without a result are marked as waiting."""
     targets = (
@@ -82,7 +82,7 @@ def merge_waiting(
 
 
 def _build_progress(
-    rollout: FrozenRollout, results: Mapping[str, StepResult], wait_message: str, wait_reason: str = ""
+    rollout: FrozenRollout, results: Mapping[str, TargetStepResult], wait_message: str, wait_reason: str = ""
 ) -> RolloutProgress:
     phases = {result.progress.phase for result in results.values()}
     is_soaking = TargetPhase.SOAKING in phases and not phases & _ACTIVE_PHASES
@@ -92,7 +92,7 @@ def _build_progress(
     return RolloutProgress(phase, targets, message, approved=True)
 
 
-def _list_waiting(rollout: FrozenRollout, results: Mapping[str, StepResult]) -> Sequence[FrozenTarget]:
+def _list_waiting(rollout: FrozenRollout, results: Mapping[str, TargetStepResult]) -> Sequence[FrozenTarget]:
     """Return the targets that await admission. The second wave counts only once all canaries succeeded."""
     both = list(zip(rollout.targets, merge_waiting(rollout, results), strict=True))
     done = all(item.phase is TargetPhase.SUCCEEDED for target, item in both if target.wave == 0)

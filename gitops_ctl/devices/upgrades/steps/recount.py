@@ -13,7 +13,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.health import is_healthy
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, Upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.budgets import (
     EffectivePolicy,
     Fleet,
@@ -33,7 +33,7 @@ async def check_unavailable_budget(
     """Return the budget that the reserved device would exceed by becoming unavailable now, if any."""
     if deps.is_held_by_writes(NamespacedName(upgrade.namespace, upgrade.device_name)):
         message = f"waiting for the configuration change of a device that must not be down together with {upgrade.device_name}"
-        return Blocker(BlockReason.UNAVAILABLE_BUDGET, message, scope="cabling")
+        return Blocker(RolloutBlockReason.UNAVAILABLE_BUDGET, message, scope="cabling")
     record = ledger.get(upgrade.binding.reservation_id)
     if record is None or recount_unavailable(ledger, policy, fleet, record) is None:
         return None

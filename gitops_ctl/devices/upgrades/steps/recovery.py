@@ -16,13 +16,13 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.ledger.codec import Reservation
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.authorization import HALTED, GitBlock
 from gitops_ctl.devices.upgrades.ledger.store import FIELD_MANAGER
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
-from gitops_ctl.devices.upgrades.steps.fence import Revocation
+from gitops_ctl.devices.upgrades.steps.fence import RevocationCause
 from gitops_ctl.devices.upgrades.steps.settlement import RETIRED, settle_retired
 from gitops_ctl.kube.resources import DEVICE, UPGRADE
 from gitops_ctl.kube.retry import retry_on_conflict
@@ -172,7 +172,7 @@ def _build_status(deps: StepDependencies, upgrade: Upgrade, recovery: RecoveryRe
         status["managerAdmission"] = {
             **get_object(upgrade.status, "managerAdmission"),
             "state": "Revoked",
-            "revocationReason": str(Revocation.RECOVERY),
+            "revocationReason": str(RevocationCause.RECOVERY),
             "updatedAt": now,
         }
     return status
@@ -184,7 +184,7 @@ async def retire(
     """Execute an accepted DeviceRetired recovery: mark the device first, then release it."""
     upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
     if upgrade is None or upgrade.recovery is None or upgrade.recovery.outcome != RETIRED:
-        return Blocker(BlockReason.NOT_PROVEN, f"the device of upgrade {upgrade_name} was not declared retired")
+        return Blocker(RolloutBlockReason.NOT_PROVEN, f"the device of upgrade {upgrade_name} was not declared retired")
     await _mark_retired(deps, rollout, target, upgrade)
     return await settle_retired(deps, rollout, target, upgrade_name=upgrade_name)
 

@@ -10,7 +10,7 @@ from typing import Final
 
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.lock import LockClaim
 from gitops_ctl.devices.upgrades.ledger.store import LedgerStore
 from gitops_ctl.devices.upgrades.ledger.transitions import (
@@ -38,13 +38,14 @@ def prove_unclaimed(upgrade: Upgrade | None, *, uid: str) -> UnclaimedProof | Bl
     A Pending or Granted admission proves nothing, because a grant may be in flight.
     """
     if upgrade is None or upgrade.uid != uid:
-        return Blocker(BlockReason.NOT_PROVEN, f"upgrade {uid} no longer exists, so its claims are unknown")
+        return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {uid} no longer exists, so its claims are unknown")
     if upgrade.claims:
         stages = ", ".join(claim.stage for claim in upgrade.claims)
-        return Blocker(BlockReason.NOT_PROVEN, f"upgrade {upgrade.name} has claimed {stages}")
+        return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade.name} has claimed {stages}")
     if upgrade.admission is not None and upgrade.admission.state not in {"Revoked", "Settled"}:
         return Blocker(
-            BlockReason.NOT_PROVEN, f"the admission of upgrade {upgrade.name} is {upgrade.admission.state}, not Revoked"
+            RolloutBlockReason.NOT_PROVEN,
+            f"the admission of upgrade {upgrade.name} is {upgrade.admission.state}, not Revoked",
         )
     return UnclaimedProof(uid)
 
@@ -54,7 +55,7 @@ async def check_journal(deps: StepDependencies, device_namespace: str, device_na
     device = await deps.read_device(device_namespace, device_name)
     if device is None or not device.is_journal_lost:
         return None
-    return Blocker(BlockReason.NOT_PROVEN, NO_JOURNAL.format(device_name), check=HISTORY_LOST)
+    return Blocker(RolloutBlockReason.NOT_PROVEN, NO_JOURNAL.format(device_name), check=HISTORY_LOST)
 
 
 async def release_unclaimed(

@@ -17,7 +17,7 @@ from gitops_ctl.devices.model.network_gate import NetworkRules, check_accepted_s
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.drain.model import RECOVERING
 from gitops_ctl.devices.upgrades.evaluate.preconditions import build_lock_claim
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import UpgradePlan, get_admitted_acquisition
@@ -180,11 +180,13 @@ def prove_attested(upgrade: Upgrade) -> AttestedProof | Blocker:
     """Prove that two people declared the upgrade's device retired, for exactly its current claims."""
     recovery = upgrade.recovery
     if recovery is None or recovery.outcome != RETIRED or len(set(recovery.persons)) < 2:
-        return Blocker(BlockReason.NOT_PROVEN, f"the device of upgrade {upgrade.name} is not attested as retired")
+        return Blocker(
+            RolloutBlockReason.NOT_PROVEN, f"the device of upgrade {upgrade.name} is not attested as retired"
+        )
     named = {(claim.stage, claim.claimed_at_text) for claim in recovery.claims}
     if named != {(claim.stage, claim.claimed_at_text) for claim in upgrade.claims}:
         return Blocker(
-            BlockReason.NOT_PROVEN, f"the claims in the recovery of upgrade {upgrade.name} differ from its own"
+            RolloutBlockReason.NOT_PROVEN, f"the claims in the recovery of upgrade {upgrade.name} differ from its own"
         )
     return AttestedProof(upgrade.uid)
 
@@ -202,7 +204,7 @@ async def settle_target(
     async def evaluate() -> tuple[Upgrade, Unsettled | SoakInProgress | SoakComplete] | Blocker:
         upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
         if upgrade is None:
-            return Blocker(BlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
+            return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
         inputs = await read_settlement_inputs(deps, rollout, target)
         return upgrade, evaluate_settlement(
             upgrade, inputs, rollout=rollout, target=target, soaking_since=soaking_since
@@ -224,7 +226,7 @@ async def settle_target(
         if isinstance(latest, Blocker):
             return latest
         if not isinstance(latest[1], SoakComplete):
-            return Blocker(BlockReason.NOT_PROVEN, f"{target.device_name} no longer passes its health gate")
+            return Blocker(RolloutBlockReason.NOT_PROVEN, f"{target.device_name} no longer passes its health gate")
         return _remove_record(ledger, record, SettledProof(latest[1].child_uid), latest[0])
 
     return await _release_and_settle(deps, rollout, target, upgrade, remove)
@@ -236,19 +238,19 @@ async def settle_retired(
     """Release a retired device's lock, record and admission. The caller must set `status.retired` first."""
     upgrade = await deps.read_upgrade(rollout.namespace, upgrade_name)
     if upgrade is None:
-        return Blocker(BlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
+        return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
     proof = prove_attested(upgrade)
     if isinstance(proof, Blocker):
         return proof
     if upgrade.is_released:
         return upgrade
     if waiting := await recover_drain(deps, rollout, target, upgrade):
-        return Blocker(BlockReason.DRAIN, waiting)
+        return Blocker(RolloutBlockReason.DRAIN, waiting)
 
     async def remove(ledger: Ledger, record: Reservation | None) -> Ledger | Blocker:
         latest = await deps.read_upgrade(rollout.namespace, upgrade_name)
         if latest is None:
-            return Blocker(BlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
+            return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade_name} no longer exists")
         proof = prove_attested(latest)
         return proof if isinstance(proof, Blocker) else _remove_record(ledger, record, proof, latest)
 
@@ -260,7 +262,7 @@ def _remove_record(
 ) -> Ledger | Blocker:
     acquisition = get_admitted_acquisition(upgrade)
     if acquisition is None:
-        return Blocker(BlockReason.NOT_PROVEN, f"upgrade {upgrade.name} does not name a lock")
+        return Blocker(RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade.name} does not name a lock")
     last = ledger.last_release_fence
     if record is None and last is not None and last.topology_lock_id == acquisition.lock_id:
         return ledger
@@ -289,7 +291,7 @@ async def _release_and_settle(
         blocker = await release_target(deps, UpgradePlan(rollout, target, ""), is_attested=True)
     else:
         blocker = Blocker(
-            BlockReason.NOT_PROVEN, f"upgrade {upgrade.name} does not name a lock, so what it holds is unknown"
+            RolloutBlockReason.NOT_PROVEN, f"upgrade {upgrade.name} does not name a lock, so what it holds is unknown"
         )
     if blocker is not None:
         return blocker

@@ -8,7 +8,7 @@ from typing import Final
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.blockers import SURFACED_CHECKS, Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import SURFACED_CHECKS, Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.drain.model import DRAINING, RECOVERING
 from gitops_ctl.devices.upgrades.evaluate.active_upgrades import PREPARATION, RolloutStage
 from gitops_ctl.devices.upgrades.evaluate.status import (
@@ -24,7 +24,7 @@ from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.admission import admit
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
 from gitops_ctl.devices.upgrades.steps.drain import DrainSession
-from gitops_ctl.devices.upgrades.steps.fence import Revocation
+from gitops_ctl.devices.upgrades.steps.fence import RevocationCause
 from gitops_ctl.devices.upgrades.steps.grant import check_grantable_if_drained, grant, renew_network_authorization
 from gitops_ctl.devices.upgrades.steps.propagation import renew_binding
 from gitops_ctl.devices.upgrades.steps.recount import hold_reload
@@ -39,18 +39,18 @@ _DRAIN_POLL: Final = timedelta(seconds=2)
 _NOT_BEGUN: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.BLOCKED})
 ROLLOUT_WIDE_REASONS: Final = frozenset(
     {
-        BlockReason.CHILD_CONFLICT,
-        BlockReason.SOURCE_CHANGED,
-        BlockReason.POLICY_CHANGED,
-        BlockReason.CAMPAIGN_CHANGED,
-        BlockReason.IDENTITY,
+        RolloutBlockReason.CHILD_CONFLICT,
+        RolloutBlockReason.SOURCE_CHANGED,
+        RolloutBlockReason.POLICY_CHANGED,
+        RolloutBlockReason.CAMPAIGN_CHANGED,
+        RolloutBlockReason.IDENTITY,
     }
 )
 """Blockers that affect the whole rollout rather than one target."""
 
 
 @dataclass(frozen=True, slots=True)
-class StepResult:
+class TargetStepResult:
     """Result of one target's step.
 
     Attributes:
@@ -80,15 +80,17 @@ class TargetSteps:
     stage: RolloutStage = PREPARATION
     may_start: bool = True
 
-    async def step(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+    async def step(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         """Advance a target by one step."""
         plan = UpgradePlan(self.rollout, target, self.account, self.stage.activation(target))
         difference = self.check_conflict(plan, upgrade)
         if difference is not None:
-            return StepResult(_build_progress(target, upgrade, TargetPhase.BLOCKED, difference.reason), difference)
+            return TargetStepResult(
+                _build_progress(target, upgrade, TargetPhase.BLOCKED, difference.reason), difference
+            )
         state = upgrade.admission_state
         if state == "Settled":
-            return StepResult(self._settled_progress(target, upgrade))
+            return TargetStepResult(self._settled_progress(target, upgrade))
         await renew_binding(self.deps, upgrade)
         if upgrade.is_terminal:
             return await self._settle(target, upgrade)
@@ -98,12 +100,12 @@ class TargetSteps:
             return await self._step_running(target, upgrade)
         return await self._step_revoked(target, upgrade)
 
-    async def _step_pending(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+    async def _step_pending(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         if upgrade.admission is not None and (draining := await self._drain(target, upgrade)):
             return draining
         return await self._grant(target, upgrade) if self.may_start else self._keep_waiting(target, upgrade)
 
-    async def _drain(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult | None:
+    async def _drain(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult | None:
         """Advance the drain. Return None if the plan has none, or if the Node is empty."""
         limits = self.rollout.plan.drain
         if limits is None:
@@ -111,7 +113,7 @@ class TargetSteps:
 
         async def authorize() -> Blocker | None:
             if not self.may_start:
-                return Blocker(BlockReason.CAMPAIGN_CHANGED, "no Pod is evicted while the rollout is stopped")
+                return Blocker(RolloutBlockReason.CAMPAIGN_CHANGED, "no Pod is evicted while the rollout is stopped")
             return await check_grantable_if_drained(
                 self.deps, self.rollout, target, upgrade_name=upgrade.name, activation=self.stage.activation(target)
             )
@@ -122,24 +124,24 @@ class TargetSteps:
         if isinstance(stop, Blocker):
             return self._block_grant(target, upgrade, stop)
         if stop.reason not in {DRAINING, RECOVERING}:
-            return StepResult(_build_progress(target, upgrade, TargetPhase.BLOCKED, stop.reason, stop.message))
+            return TargetStepResult(_build_progress(target, upgrade, TargetPhase.BLOCKED, stop.reason, stop.message))
         progress = _build_progress(target, upgrade, TargetPhase.RUNNING, stop.reason, stop.message)
-        return StepResult(progress, until=self.deps.clock.wall() + _DRAIN_POLL)
+        return TargetStepResult(progress, until=self.deps.clock.wall() + _DRAIN_POLL)
 
-    async def _step_revoked(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+    async def _step_revoked(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         reason = upgrade.admission.revocation_reason if upgrade.admission is not None else ""
         # The tombstone that an admission creates for a device with a lost journal.
-        if reason == Revocation.TARGET and (
+        if reason == RevocationCause.TARGET and (
             lost := await check_journal(self.deps, upgrade.namespace, upgrade.device_name)
         ):
             return self._block(target, upgrade, TargetPhase.BLOCKED, lost.check, lost)
         # A re-armed target waits like one without an upgrade: for the canaries, their pause and any soak.
         waits = may_rearm(upgrade, epoch=self.rollout.effective.number)
-        return StepResult(
+        return TargetStepResult(
             _build_progress(target, upgrade, TargetPhase.WAITING if waits else TargetPhase.BLOCKED, reason)
         )
 
-    async def _step_running(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+    async def _step_running(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         await renew_network_authorization(self.deps, self.rollout, target, upgrade_name=upgrade.name)
         full = await hold_reload(self.deps, self.rollout, upgrade)
         lost = await check_journal(self.deps, upgrade.namespace, upgrade.device_name)
@@ -147,10 +149,10 @@ class TargetSteps:
             return self._block(target, upgrade, TargetPhase.BLOCKED, lost.check, lost)
         if full:
             # Not Blocked: that would stop admissions, including an unfinished one that this target waits for.
-            return StepResult(
-                _build_progress(target, upgrade, TargetPhase.RUNNING, BlockReason.UNAVAILABLE_BUDGET, full)
+            return TargetStepResult(
+                _build_progress(target, upgrade, TargetPhase.RUNNING, RolloutBlockReason.UNAVAILABLE_BUDGET, full)
             )
-        return StepResult(self._running_progress(target, upgrade))
+        return TargetStepResult(self._running_progress(target, upgrade))
 
     def check_conflict(self, plan: UpgradePlan, upgrade: Upgrade) -> Blocker | None:
         """Return a blocker if the upgrade differs from the plan."""
@@ -164,25 +166,25 @@ class TargetSteps:
         }
         return plan.check_stored(obj)
 
-    async def _grant(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+    async def _grant(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         """Admit the upgrade if needed, and grant it once the worker has acknowledged it."""
         if upgrade.admission is None:
             result = await admit(self.deps, self.rollout, target, activation=self.stage.activation(target))
             if isinstance(result, Blocker):
                 return self._block(target, upgrade, TargetPhase.BLOCKED, result.target_reason, result)
-            return StepResult(_build_progress(target, upgrade, TargetPhase.ADMITTED, "AdmissionBindingRecovered"))
+            return TargetStepResult(_build_progress(target, upgrade, TargetPhase.ADMITTED, "AdmissionBindingRecovered"))
         activation = self.stage.activation(target)
         granted = await grant(self.deps, self.rollout, target, upgrade_name=upgrade.name, activation=activation)
         if isinstance(granted, Blocker):
             return self._block_grant(target, upgrade, granted)
-        return StepResult(self._running_progress(target, upgrade))
+        return TargetStepResult(self._running_progress(target, upgrade))
 
-    def _block_grant(self, target: FrozenTarget, upgrade: Upgrade, blocker: Blocker) -> StepResult:
-        if blocker.check in SURFACED_CHECKS or blocker.reason is BlockReason.DRAIN:
+    def _block_grant(self, target: FrozenTarget, upgrade: Upgrade, blocker: Blocker) -> TargetStepResult:
+        if blocker.check in SURFACED_CHECKS or blocker.reason is RolloutBlockReason.DRAIN:
             return self._block(target, upgrade, TargetPhase.BLOCKED, blocker.target_reason, blocker)
         return self._block(target, upgrade, TargetPhase.ADMITTED, blocker.reason, blocker)
 
-    async def _settle(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+    async def _settle(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         since = get_soak_start(self.before.get(target.device_uid))
         result = await settle_target(self.deps, self.rollout, target, upgrade_name=upgrade.name, soaking_since=since)
         if isinstance(result, Blocker):
@@ -190,22 +192,22 @@ class TargetSteps:
         if isinstance(result, SoakInProgress):
             message = f"healthy since the change; soaking until {to_rfc3339(result.until)}"
             progress = _build_progress(target, upgrade, TargetPhase.SOAKING, "HealthyPostMutationSoak", message)
-            return StepResult(progress, until=result.until)
+            return TargetStepResult(progress, until=result.until)
         if isinstance(result, Unsettled):
             phase = (
                 TargetPhase.BLOCKED if result.reason in {HEALTH_GATE, HISTORY_LOST, RECOVERING} else TargetPhase.RUNNING
             )
-            return StepResult(_build_progress(target, upgrade, phase, result.reason, result.message))
-        return StepResult(self._settled_progress(target, result))
+            return TargetStepResult(_build_progress(target, upgrade, phase, result.reason, result.message))
+        return TargetStepResult(self._settled_progress(target, result))
 
-    async def settle_cancelled(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+    async def settle_cancelled(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         """Advance a claimed upgrade of a cancelled rollout. It soaks like any other."""
         await renew_binding(self.deps, upgrade)
         if not upgrade.is_terminal:
             if not upgrade.claims and (lost := await check_journal(self.deps, upgrade.namespace, upgrade.device_name)):
                 return self._block(target, upgrade, TargetPhase.CANCELLING, lost.check, lost)
             new_reason = "AcceptedMutationConverging" if upgrade.claims else "CancelledBeforeMutation"
-            return StepResult(_build_progress(target, upgrade, TargetPhase.CANCELLING, new_reason))
+            return TargetStepResult(_build_progress(target, upgrade, TargetPhase.CANCELLING, new_reason))
         result = await self._settle(target, upgrade)
         phase, reason = result.progress.phase, result.progress.reason
         if phase is TargetPhase.BLOCKED or phase is TargetPhase.RUNNING:
@@ -213,12 +215,12 @@ class TargetSteps:
             return replace(result, progress=replace(result.progress, phase=TargetPhase.CANCELLING, reason=new_reason))
         return result
 
-    def _keep_waiting(self, target: FrozenTarget, upgrade: Upgrade) -> StepResult:
+    def _keep_waiting(self, target: FrozenTarget, upgrade: Upgrade) -> TargetStepResult:
         """Keep the stored progress of an ungranted upgrade while nothing may start."""
         before = self.before.get(target.device_uid)
         if before is not None and before.leaf_uid in {"", upgrade.uid} and before.phase in _NOT_BEGUN:
-            return StepResult(replace(before, leaf_name=upgrade.name, leaf_uid=upgrade.uid))
-        return StepResult(_build_progress(target, upgrade, TargetPhase.ADMITTED, ""))
+            return TargetStepResult(replace(before, leaf_name=upgrade.name, leaf_uid=upgrade.uid))
+        return TargetStepResult(_build_progress(target, upgrade, TargetPhase.ADMITTED, ""))
 
     def _settled_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
         if upgrade.recovery is not None:
@@ -237,9 +239,9 @@ class TargetSteps:
 
     def _block(
         self, target: FrozenTarget, upgrade: Upgrade, phase: TargetPhase, reason: str, blocker: Blocker
-    ) -> StepResult:
+    ) -> TargetStepResult:
         progress = _build_progress(target, upgrade, phase, reason, blocker.message)
-        return StepResult(progress, blocker if blocker.reason in ROLLOUT_WIDE_REASONS else None)
+        return TargetStepResult(progress, blocker if blocker.reason in ROLLOUT_WIDE_REASONS else None)
 
 
 def _build_progress(

@@ -11,7 +11,13 @@ from typing import Any, TypeVar
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Conflict, GitopsError
-from gitops_ctl.devices.model.claim_gate import BindingProblems, ClaimGate, check_bindings, evaluate_gate, hold_gate
+from gitops_ctl.devices.model.claim_gate import (
+    BindingProblems,
+    ClaimGate,
+    build_held_gate,
+    check_bindings,
+    evaluate_gate,
+)
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.upgrade import Upgrade
 from gitops_ctl.devices.upgrades.worker import status
@@ -58,7 +64,7 @@ async def _read_gate(ctx: StepContext, upgrade: Upgrade, device: Device | None, 
     # Once a reload has begun, the other supervisor and a rollback belong to it, and share its deadline.
     if not gate.may_claim or device is None or upgrade.has_activation_claim:
         return gate
-    return hold_gate(upgrade) if await ctx.store.fetch_hold(upgrade, device) else gate
+    return build_held_gate(upgrade) if await ctx.store.fetch_hold(upgrade, device) else gate
 
 
 class StepTimeout(Exception):

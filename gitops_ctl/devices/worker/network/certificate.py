@@ -54,7 +54,7 @@ _OTHER_IDENTITY: Final = (
 
 
 @dataclass(frozen=True, slots=True)
-class _Visit:
+class _ObservedSession:
     """An observation, with the open session and the signer if an install is possible."""
 
     observed: CertificateObservation
@@ -115,7 +115,7 @@ class CertificateProvisioner:
             return intervals.preflight_s
         return intervals.worker_poll_s if phase == CertificatePhase.INSTALLING else intervals.secrets_s
 
-    async def _advance(self, credentials: DeviceCredentials, visit: _Visit) -> str:
+    async def _advance(self, credentials: DeviceCredentials, visit: _ObservedSession) -> str:
         """Write the next status, install if it is a claim, and return its phase."""
         device = decode_device(await self._deps.client.get(self._deps.get_device_path(self._context.key)))
         if (device.uid, device.generation) != credentials.device_version or device.deleting or device.retired:
@@ -148,26 +148,26 @@ class CertificateProvisioner:
             patch: JsonObject = {_FIELD: {**dict.fromkeys(stored), **status}}
             await patch_status(self._deps.client, path, read, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
 
-    async def _visit(self, device: Device, credentials: DeviceCredentials, stack: AsyncExitStack) -> _Visit:
+    async def _visit(self, device: Device, credentials: DeviceCredentials, stack: AsyncExitStack) -> _ObservedSession:
         material, target = credentials.provisioning, credentials.target
         problem = find_provisioning_problem(device.spec) or credentials.gnoi_problem
         if problem or material is None or target is None:
-            return _Visit(CertificateObservation(problem))
+            return _ObservedSession(CertificateObservation(problem))
         try:
             session, is_pinned = await self._connect(credentials, stack)
             observed = await _observe(session, get_str(get_provisioning(device.spec), "certificateID"))
         except GnoiUnsupported as error:
-            return _Visit(CertificateObservation(f"{error.message}: configure `gnxi enable-gnoi`"))
+            return _ObservedSession(CertificateObservation(f"{error.message}: configure `gnxi enable-gnoi`"))
         except GitopsError as error:
-            return _Visit(CertificateObservation(error.message))
+            return _ObservedSession(CertificateObservation(error.message))
         if observed.is_provisioned:
-            return _Visit(CertificateObservation(_OTHER_IDENTITY) if is_pinned else observed)
+            return _ObservedSession(CertificateObservation(_OTHER_IDENTITY) if is_pinned else observed)
         try:
             signer = build_signer(material, address=target.address, now=self._deps.clock.wall())
             await self._require_writable(device, credentials)
         except GitopsError as error:
-            return _Visit(replace(observed, obstacle=error.message))
-        return _Visit(observed, session, signer)
+            return _ObservedSession(replace(observed, obstacle=error.message))
+        return _ObservedSession(observed, session, signer)
 
     async def _connect(self, credentials: DeviceCredentials, stack: AsyncExitStack) -> tuple[CertificateSession, bool]:
         """Connect with the CA, or else with the pin. No other code uses the pin, so no upgrade relies on it."""

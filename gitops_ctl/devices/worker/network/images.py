@@ -14,7 +14,7 @@ from gitops_ctl.core.errors import GitopsError, Refused, Unavailable
 from gitops_ctl.core.url_policy import ImageEndpoint, parse_image_url
 from gitops_ctl.devices.access.credentials import SshEndpoint
 from gitops_ctl.devices.access.images.credentials import parse_image_login
-from gitops_ctl.devices.access.images.download import MAX_IMAGE_BYTES, Download
+from gitops_ctl.devices.access.images.download import MAX_IMAGE_BYTES, ImageDownload
 from gitops_ctl.devices.access.images.sources import ImageSources
 from gitops_ctl.devices.access.images.spool import ImageSpec
 from gitops_ctl.devices.access.preflight import PreflightCheck, check_source_and_spool
@@ -44,7 +44,7 @@ class _Source:
     login: SshEndpoint | None
     was_opened: bool = False
 
-    def open(self) -> AbstractAsyncContextManager[Download]:
+    def open(self) -> AbstractAsyncContextManager[ImageDownload]:
         self.was_opened = True
         return self.sources.download(self.endpoint, self.login)
 

@@ -10,8 +10,16 @@ from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.access.outcome import CallAccepted, CallRejected
-from gitops_ctl.devices.apps.model import FILE_STEPS, AppInventory, Problem, Step, StepOutcome, StepRecord, Workload
-from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_app
+from gitops_ctl.devices.apps.model import (
+    FILE_STEPS,
+    AppInventory,
+    AppProblem,
+    AppStep,
+    AppStepOutcome,
+    AppWorkload,
+    StepRecord,
+)
+from gitops_ctl.devices.apps.plan import AppRemoved, AppRunning, AppWait, GiveUp, plan_app
 from gitops_ctl.devices.apps.pod_status import build_pod_status
 from gitops_ctl.devices.drivers.operations import (
     APPS,
@@ -30,10 +38,12 @@ from gitops_ctl.kube.write_holds import fetch_hold
 
 log = structlog.get_logger(__name__)
 
-_SAVING: Final = Wait(Problem("StepInProgress", "waiting for the configuration to be saved"), is_in_flight=True)
+_SAVING: Final = AppWait(AppProblem("StepInProgress", "waiting for the configuration to be saved"), is_in_flight=True)
 
 
-async def report_state(client: KubeClient, workload: Workload, state: Problem | Running | Removed) -> Workload:
+async def report_state(
+    client: KubeClient, workload: AppWorkload, state: AppProblem | AppRunning | AppRemoved
+) -> AppWorkload:
     """Write the Pod's status if it differs, and complete the deletion of a Pod whose application is removed.
 
     Raises:
@@ -47,7 +57,7 @@ async def report_state(client: KubeClient, workload: Workload, state: Problem | 
     if not covers(get_object(workload.pod, "status"), status):
         pod = await patch_status(client, path, workload.pod, status, manager=FIELD_MANAGER_DEVICE_WORKER)
         workload = replace(workload, pod=pod)
-    if isinstance(state, Removed) and metadata.get("deletionGracePeriodSeconds"):
+    if isinstance(state, AppRemoved) and metadata.get("deletionGracePeriodSeconds"):
         await client.delete(path, uid=get_str(metadata, "uid"), grace_s=0)
     return workload
 
@@ -80,36 +90,40 @@ class AppRunner:
         self._session = supply.session
         self._lease = lease
 
-    async def drive(self, workload: Workload) -> tuple[Wait | Running | Removed, StepRecord | None]:
+    async def drive(self, workload: AppWorkload) -> tuple[AppWait | AppRunning | AppRemoved, StepRecord | None]:
         """Send steps until the application runs, is removed or has to wait. Return that and the latest step."""
         previous = None
         while True:
             action = plan_app(workload, self.inventory, now=self._client.clock.wall())
             if isinstance(action, GiveUp):
                 workload = replace(workload, failure=action.problem, is_ending=True)
-            elif not isinstance(action, Step):
+            elif not isinstance(action, AppStep):
                 return await self._settle(workload, action), workload.record
             elif wait := (_SAVING if action is previous else await self._find_blocker(workload)):
                 return await self._settle(workload, wait), workload.record
-            elif isinstance(complete := await self._supply.complete(workload, action), Problem):
-                return await self._settle(workload, Wait(complete)), workload.record
+            elif isinstance(complete := await self._supply.complete(workload, action), AppProblem):
+                return await self._settle(workload, AppWait(complete)), workload.record
             else:
                 workload, previous = await self._send(complete, action), action
                 self.inventory = await fetch_inventory(self._driver, self._session)
 
-    async def _settle(self, workload: Workload, action: Wait | Running | Removed) -> Wait | Running | Removed:
-        if not (isinstance(action, Wait) and action.is_in_flight):
+    async def _settle(
+        self, workload: AppWorkload, action: AppWait | AppRunning | AppRemoved
+    ) -> AppWait | AppRunning | AppRemoved:
+        if not (isinstance(action, AppWait) and action.is_in_flight):
             await self._lease.release_for_app(workload.name)
         record = workload.record
-        if isinstance(action, Running) and (record is None or not record.is_start):
-            workload = replace(workload, record=StepRecord(Step.START, StepOutcome.DONE, self._client.clock.wall()))
-        await report_state(self._client, workload, action.problem if isinstance(action, Wait) else action)
+        if isinstance(action, AppRunning) and (record is None or not record.is_start):
+            workload = replace(
+                workload, record=StepRecord(AppStep.START, AppStepOutcome.DONE, self._client.clock.wall())
+            )
+        await report_state(self._client, workload, action.problem if isinstance(action, AppWait) else action)
         return action
 
-    async def _find_blocker(self, workload: Workload) -> Wait | None:
+    async def _find_blocker(self, workload: AppWorkload) -> AppWait | None:
         device = self._context.device
         if device and (hold := await fetch_hold(self._client, self._context.key, device.owning_sync)):
-            return Wait(Problem(*hold))
+            return AppWait(AppProblem(*hold))
         blocker = find_maintenance_blocker(device) if device else "the device is gone"
         blocker = blocker or self._lease.find_blocker(workload.name)
         if not blocker:
@@ -117,32 +131,34 @@ class AppRunner:
             install = await require_capability(self._driver, INSTALL).read_install_state(self._session)
             is_upgrading = install.value.operation or install.value.timer
             blocker = install.gap_summary or ("a software upgrade is in progress" if is_upgrading else "")
-        return Wait(Problem("DeviceBusy", blocker)) if blocker else None
+        return AppWait(AppProblem("DeviceBusy", blocker)) if blocker else None
 
-    async def _send(self, workload: Workload, step: Step) -> Workload:
+    async def _send(self, workload: AppWorkload, step: AppStep) -> AppWorkload:
         """Take the Lease, record the step on the Pod, and only then send it."""
         await self._lease.hold_for_step(workload, step)
-        if step is Step.SAVE:  # its record is the step that made it necessary
+        if step is AppStep.SAVE:  # its record is the step that made it necessary
             await self._supply.send(step, workload)
             return workload
         was_running = workload.record is not None and workload.record.is_start
-        record = StepRecord(step, StepOutcome.SENT, self._client.clock.wall())
+        record = StepRecord(step, AppStepOutcome.SENT, self._client.clock.wall())
         claimed = replace(
             workload, record=record, restarts=workload.restarts + (was_running and not workload.is_ending)
         )
-        state = Problem("StepInProgress", f"waiting for the effect of step {step}")
+        state = AppProblem("StepInProgress", f"waiting for the effect of step {step}")
         claimed = await report_state(self._client, claimed, state)
         log.info("sending an application step", device=str(self._context.key), app=workload.name, step=step.value)
         try:
             outcome = await self._supply.send(step, claimed)
         except Unavailable as error:
-            await report_state(self._client, replace(workload, pod=claimed.pod), Problem("DeviceBusy", error.message))
+            await report_state(
+                self._client, replace(workload, pod=claimed.pod), AppProblem("DeviceBusy", error.message)
+            )
             await self._lease.release_for_app(workload.name)
             raise
         if isinstance(outcome, CallRejected):
-            record = replace(record, outcome=StepOutcome.REJECTED, message=outcome.message)
+            record = replace(record, outcome=AppStepOutcome.REJECTED, message=outcome.message)
         elif isinstance(outcome, CallAccepted) and step in FILE_STEPS:
-            record = replace(record, outcome=StepOutcome.DONE)
+            record = replace(record, outcome=AppStepOutcome.DONE)
         else:
             return claimed
         return await report_state(self._client, replace(claimed, record=record), state)

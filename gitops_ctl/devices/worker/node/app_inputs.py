@@ -10,13 +10,13 @@ from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.json_fields import get_str_map
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.apps.inputs import SECRET, InputSource, list_sources, resolve_inputs
-from gitops_ctl.devices.apps.model import CONFIG_ERROR, PodInputs, Problem
+from gitops_ctl.devices.apps.model import CONFIG_ERROR, AppProblem, PodInputs
 from gitops_ctl.devices.worker.secret_reader import SecretReader
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CONFIG_MAP
 
 
-async def fetch_inputs(client: KubeClient, pod: JsonObject, *, username: str) -> PodInputs | Problem:
+async def fetch_inputs(client: KubeClient, pod: JsonObject, *, username: str) -> PodInputs | AppProblem:
     """Return the Pod's variables and files, or why they cannot be had. `username` is the worker's."""
     namespace = get_str(pod, "metadata", "namespace")
     data: dict[InputSource, Mapping[str, bytes] | None] = {}
@@ -25,7 +25,7 @@ async def fetch_inputs(client: KubeClient, pod: JsonObject, *, username: str) ->
             data[source] = await _fetch_source(client, namespace, source)
         except Forbidden:
             fix = f"give {username} a Role in {namespace} with get on it"
-            return Problem(CONFIG_ERROR, f"the node worker may not read {source.kind} {source.name}: {fix}")
+            return AppProblem(CONFIG_ERROR, f"the node worker may not read {source.kind} {source.name}: {fix}")
     return resolve_inputs(pod, data)
 
 

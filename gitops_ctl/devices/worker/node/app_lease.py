@@ -1,6 +1,6 @@
 """The node worker's hold on a device's mutation Lease, for the steps of one application."""
 
-from gitops_ctl.devices.apps.model import Step, StepOutcome, StepRecord, Workload
+from gitops_ctl.devices.apps.model import AppStep, AppStepOutcome, AppWorkload, StepRecord
 from gitops_ctl.devices.model.apps import is_app_name
 from gitops_ctl.devices.model.lease import get_renew_time
 from gitops_ctl.devices.model.names import HOLDER_APP
@@ -22,7 +22,11 @@ class AppLease(MutationLease):
     def get_record(self, app: str) -> StepRecord | None:
         """Return the step that the Lease is held for, if this application holds it."""
         at, step = get_renew_time(self.obj), self.holder.rpartition("/")[2]
-        return StepRecord(Step(step), StepOutcome.SENT, at) if at and app == self.app and step in tuple(Step) else None
+        return (
+            StepRecord(AppStep(step), AppStepOutcome.SENT, at)
+            if at and app == self.app and step in tuple(AppStep)
+            else None
+        )
 
     def find_blocker(self, app: str) -> str:
         """Return why this application cannot take the Lease, or "". Only the network worker ends its own holds."""
@@ -31,7 +35,7 @@ class AppLease(MutationLease):
         is_free = not self.holder or self.app == app or (self.app and self.is_expired)
         return "" if is_free else f"the device's mutation Lease is held by {self.holder}"
 
-    async def hold_for_step(self, workload: Workload, step: Step) -> None:
+    async def hold_for_step(self, workload: AppWorkload, step: AppStep) -> None:
         """Take or renew the Lease, after `find_blocker` found nothing."""
         await self.hold(f"{HOLDER_APP}{workload.name}/{step}", duration_s=workload.timeout_s + _MARGIN_S, request=None)
 

@@ -15,7 +15,7 @@ from gitops_ctl.core.url_policy import parse_image_url
 from gitops_ctl.devices.access.images.sources import ImageSources
 from gitops_ctl.devices.access.images.spool import ImageSpec, ImageSpool, SpooledImage
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
-from gitops_ctl.devices.apps.model import PackageSource, Problem
+from gitops_ctl.devices.apps.model import AppProblem, PackageSource
 
 _PULL_FAILED: Final = "ErrImagePull"
 _FIRST_BACKOFF_S: Final = 30
@@ -28,7 +28,7 @@ class _PackageState:
 
     task: asyncio.Task[None] | None = None
     size: int | None = None
-    problem: Problem | None = None
+    problem: AppProblem | None = None
     failures: int = 0
     retry_at_s: float = 0.0
 
@@ -40,14 +40,14 @@ class PackageDownloads:
         self._get_spool, self._sources, self._clock = cache(create_spool), sources, clock
         self._states: dict[PackageSource, _PackageState] = {}
 
-    def request(self, source: PackageSource) -> int | Problem:
+    def request(self, source: PackageSource) -> int | AppProblem:
         """Return the size of a verified package. Otherwise start its download if that is due, and say why it lacks."""
         state = self._states.setdefault(source, _PackageState())
         if state.size is not None and self._get_spool().has_image(source.sha256):
             return state.size
         if (state.task is None or state.task.done()) and self._clock.boot_s() >= state.retry_at_s:
             state.task = asyncio.create_task(self._download(source, state), name=f"package {source.sha256}")
-        return state.problem or Problem("PullingImage", f"downloading {source.url}")
+        return state.problem or AppProblem("PullingImage", f"downloading {source.url}")
 
     def open_package(self, source: PackageSource) -> AbstractAsyncContextManager[SpooledImage]:
         """Open a downloaded package, and verify its digest again."""
@@ -65,6 +65,6 @@ class PackageDownloads:
                 state.size, state.problem, state.failures = image.size, None, 0
         except (GitopsError, OSError) as error:
             detail = error.message if isinstance(error, GitopsError) else f"the spool is unusable: {error}"
-            state.problem, state.failures = Problem(_PULL_FAILED, f"{source.url}: {detail}"), state.failures + 1
+            state.problem, state.failures = AppProblem(_PULL_FAILED, f"{source.url}: {detail}"), state.failures + 1
             backoff_s = compute_backoff_s(state.failures, first_s=_FIRST_BACKOFF_S, cap_s=_MAX_BACKOFF_S)
             state.retry_at_s = self._clock.boot_s() + backoff_s

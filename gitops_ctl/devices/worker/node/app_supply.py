@@ -12,7 +12,7 @@ from gitops_ctl.devices.access.credentials import SshEndpoint, select_ssh_port
 from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.access.outcome import CallOutcome, CallRejected
 from gitops_ctl.devices.access.shell import ShellFactory
-from gitops_ctl.devices.apps.model import CONFIGURING, AppSpec, PackageSource, Problem, Step, Workload
+from gitops_ctl.devices.apps.model import CONFIGURING, AppProblem, AppSpec, AppStep, AppWorkload, PackageSource
 from gitops_ctl.devices.drivers.operations import APPS, STATE, require_capability
 from gitops_ctl.devices.drivers.rules import PODS
 from gitops_ctl.devices.model.device import Device
@@ -51,37 +51,37 @@ class AppSupply:
         # No server has port 0, so an invalid annotation sends nothing to a port that nobody named.
         self._shell = transport.open_shell(replace(endpoint, port=self._port or 0))
 
-    async def complete(self, workload: Workload, step: Step) -> Workload | Problem:
+    async def complete(self, workload: AppWorkload, step: AppStep) -> AppWorkload | AppProblem:
         """Return the workload with what the step needs. The first step waits for everything, so it leaves no half."""
         spec = workload.spec
         if not isinstance(spec, AppSpec):
             return workload
         if (spec.source or spec.has_files) and step in CONFIGURING and self._port is None:
-            return Problem(
+            return AppProblem(
                 "DeviceUnavailable", f"{ANNOTATION_SSH_PORT} of the CiscoDevice is not a port from 1 to 65535"
             )
-        if spec.source and step in (*CONFIGURING, Step.TRANSFER) and (problem := await self._stage(spec.source)):
+        if spec.source and step in (*CONFIGURING, AppStep.TRANSFER) and (problem := await self._stage(spec.source)):
             return problem
-        if step not in (*CONFIGURING, Step.COPY_FILES):
+        if step not in (*CONFIGURING, AppStep.COPY_FILES):
             return workload
         inputs = await fetch_inputs(self._deps.client, workload.pod, username=self._deps.identity.username)
-        if isinstance(inputs, Problem):
+        if isinstance(inputs, AppProblem):
             return inputs
         spec = require_capability(self.driver, PODS).translate_pod(workload.pod, self._hosting, inputs)
-        return spec if isinstance(spec, Problem) else replace(workload, spec=spec)
+        return spec if isinstance(spec, AppProblem) else replace(workload, spec=spec)
 
-    async def send(self, step: Step, workload: Workload) -> CallOutcome:
+    async def send(self, step: AppStep, workload: AppWorkload) -> CallOutcome:
         """Send a step once. An upload that is not confirmed counts as rejected, because no state shows its effect.
 
         Raises:
             Unavailable: the step had no effect, and may be sent again.
         """
         host, spec = require_capability(self.driver, APPS), workload.spec
-        if step not in (Step.TRANSFER, Step.COPY_FILES) or not isinstance(spec, AppSpec):
+        if step not in (AppStep.TRANSFER, AppStep.COPY_FILES) or not isinstance(spec, AppSpec):
             return await host.send_step(self.session, step, workload)
         try:
             async with asyncio.timeout(workload.timeout_s):
-                if step is Step.COPY_FILES or spec.source is None:
+                if step is AppStep.COPY_FILES or spec.source is None:
                     return await host.send_files(self.session, self._shell, workload.name, spec)
                 async with self._packages.open_package(spec.source) as image:
                     return await host.send_package(self._shell, spec, image.size, image.chunks(_CHUNK_BYTES))
@@ -90,17 +90,17 @@ class AppSupply:
         except GitopsError as error:
             return CallRejected(error.reason, error.message)
 
-    async def _stage(self, source: PackageSource) -> Problem | None:
+    async def _stage(self, source: PackageSource) -> AppProblem | None:
         if not source.url.startswith(get_strings(self._hosting, "packageSources")):
             message = f"no entry of spec.appHosting.packageSources of the CiscoDevice covers {source.url}"
-            return Problem("PackageSourceNotAllowed", message)
+            return AppProblem("PackageSourceNotAllowed", message)
         size = self._packages.request(source)
-        if isinstance(size, Problem):
+        if isinstance(size, AppProblem):
             return size
         platform = await require_capability(self.driver, STATE).read_platform_info(self.session)
         if not platform.is_complete or not platform.value.flash:
-            return Problem("DeviceUnavailable", f"the free space on flash is unknown: {platform.gap_summary}")
+            return AppProblem("DeviceUnavailable", f"the free space on flash is unknown: {platform.gap_summary}")
         if (free := min(flash.free for flash in platform.value.flash)) < size + _FLASH_RESERVE:
             needs = f"the package has {size} bytes and must leave {_FLASH_RESERVE // 2**20} MiB"
-            return Problem("FlashSpaceInsufficient", f"{needs}, but {free} bytes are free: delete files from flash")
+            return AppProblem("FlashSpaceInsufficient", f"{needs}, but {free} bytes are free: delete files from flash")
         return None

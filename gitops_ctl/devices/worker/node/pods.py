@@ -12,8 +12,8 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.periodic import PeriodicTask
 from gitops_ctl.devices.access.chassis import require_chassis
 from gitops_ctl.devices.access.netconf.client import NetconfSessionFactory
-from gitops_ctl.devices.apps.model import AppInventory, AppSpec, Problem, StepRecord, Workload
-from gitops_ctl.devices.apps.plan import GiveUp, Removed, Running, Wait, plan_untouched
+from gitops_ctl.devices.apps.model import AppInventory, AppProblem, AppSpec, AppWorkload, StepRecord
+from gitops_ctl.devices.apps.plan import AppRemoved, AppRunning, AppWait, GiveUp, plan_without_device
 from gitops_ctl.devices.apps.pod_status import find_refusal, read_workload
 from gitops_ctl.devices.drivers.operations import STATE, require_capability
 from gitops_ctl.devices.drivers.registry import load_capability, supports
@@ -91,16 +91,16 @@ class PodRunner:
         except Conflict:
             return 0.0
 
-    async def _settle_without_device(self, workload: Workload) -> bool:
+    async def _settle_without_device(self, workload: AppWorkload) -> bool:
         """Report a Pod that has nothing on the device and will not get anything. Return False for any other."""
-        action = Removed() if is_device_clean(workload.pod) else plan_untouched(workload)
+        action = AppRemoved() if is_device_clean(workload.pod) else plan_without_device(workload)
         if isinstance(action, GiveUp):
-            workload, action = replace(workload, failure=action.problem), Removed()
+            workload, action = replace(workload, failure=action.problem), AppRemoved()
         if action is not None:
-            await report_state(self._deps.client, workload, action.problem if isinstance(action, Wait) else action)
+            await report_state(self._deps.client, workload, action.problem if isinstance(action, AppWait) else action)
         return action is not None
 
-    async def _drive_all(self, device: Device, workloads: dict[str, Workload]) -> float | None:
+    async def _drive_all(self, device: Device, workloads: dict[str, AppWorkload]) -> float | None:
         """The session does not take the device's lock: a step can last minutes, and heartbeats must go on."""
         client, subject = self._deps.client, str(self._context.key)
         lease = await AppLease.fetch(client, self._context.key, namespace=self._deps.lease_namespace)
@@ -128,38 +128,40 @@ class PodRunner:
             self._on_change()
         return min(waits, default=None)
 
-    async def _drive(self, runner: AppRunner, workload: Workload) -> Wait | Running | Removed:
+    async def _drive(self, runner: AppRunner, workload: AppWorkload) -> AppWait | AppRunning | AppRemoved:
         result, record = await runner.drive(workload)
-        if not workload.pod and record is not None and isinstance(result, Wait):
+        if not workload.pod and record is not None and isinstance(result, AppWait):
             self._records[workload.name] = record
         else:
             self._records.pop(workload.name, None)
         return result
 
-    def _list_orphans(self, inventory: AppInventory, lease: AppLease, known: dict[str, Workload]) -> Iterator[Workload]:
+    def _list_orphans(
+        self, inventory: AppInventory, lease: AppLease, known: dict[str, AppWorkload]
+    ) -> Iterator[AppWorkload]:
         """Yield our applications whose Pods were deleted by force, or ended before the install did."""
         own = {name for name, app in inventory.apps.items() if is_app_name(name) and app.node == self._node_name}
         for name in sorted((own | inventory.list_late_installs() | {lease.app}) - {"", *known}):
-            yield Workload(name=name, record=lease.get_record(name) or self._records.get(name))
+            yield AppWorkload(name=name, record=lease.get_record(name) or self._records.get(name))
 
-    def _get_wait(self, workload: Workload, result: Wait | Running | Removed) -> list[float]:
+    def _get_wait(self, workload: AppWorkload, result: AppWait | AppRunning | AppRemoved) -> list[float]:
         intervals = self._deps.intervals
-        if isinstance(result, Wait):
+        if isinstance(result, AppWait):
             return [min(_STEP_POLL_S, intervals.worker_poll_s) if result.is_in_flight else intervals.worker_poll_s]
-        if isinstance(result, Running):
+        if isinstance(result, AppRunning):
             probe = workload.spec.probe if isinstance(workload.spec, AppSpec) else None
             wanted_s = (probe.period_s if probe else intervals.heartbeat_s) if result.address else 0
             return [min(intervals.heartbeat_s, max(wanted_s, intervals.worker_poll_s))]
         return []
 
-    async def _report_unavailable(self, workloads: dict[str, Workload], error: GitopsError) -> None:
+    async def _report_unavailable(self, workloads: dict[str, AppWorkload], error: GitopsError) -> None:
         """A running Pod keeps its status: if the device stays away, Kubernetes marks the Node's Pods as not ready."""
         for workload in workloads.values():
             if get_str(workload.pod, "status", "phase") != "Running":
-                await report_state(self._deps.client, workload, Problem("DeviceUnavailable", error.message))
+                await report_state(self._deps.client, workload, AppProblem("DeviceUnavailable", error.message))
 
 
-def _read_workload(pod: JsonObject, device: Device) -> Workload:
+def _read_workload(pod: JsonObject, device: Device) -> AppWorkload:
     """If the driver runs no Pods, the workload has no spec, and the attempt to connect reports why."""
     hosting = get_object(device.spec, "appHosting")
     refusal = find_refusal(pod, hosting)

@@ -16,7 +16,7 @@ from gitops_ctl.devices.access.operational.model import DeviceReading, HostedApp
 from gitops_ctl.devices.apps.model import AppInventory
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import APP_HOSTING
-from gitops_ctl.devices.worker.node.capacity import NO_PODS, NodeOffer, Verdict
+from gitops_ctl.devices.worker.node.capacity import NO_PODS, NodeConditionVerdict, NodeOffer
 
 _MAX_MESSAGE_LENGTH: Final = 256
 _MAX_APPS_SHOWN: Final = 8
@@ -65,7 +65,7 @@ def build_node_status(
             ("Ready", _evaluate_ready(observed)),
             (
                 names.MANAGED_WRITER,
-                Verdict(True, names.MANAGED_WRITER_REASON, "this worker writes the status of the Node"),
+                NodeConditionVerdict(True, names.MANAGED_WRITER_REASON, "this worker writes the status of the Node"),
             ),
             *([(names.APP_INVENTORY, _evaluate_apps(observed.apps))] if observed.apps else []),
             *([(APP_HOSTING, offer.verdict)] if offer else []),
@@ -89,25 +89,27 @@ def build_node_status(
     }
 
 
-def _evaluate_ready(observed: NodeObservation) -> Verdict:
+def _evaluate_ready(observed: NodeObservation) -> NodeConditionVerdict:
     if observed.problem:
-        return Verdict(False, "DeviceUnreachable", observed.problem)
+        return NodeConditionVerdict(False, "DeviceUnreachable", observed.problem)
     if not observed.platform.value.serial:
         message = observed.platform.gap_summary or "the device does not report the serial number of its chassis"
-        return Verdict(False, "IdentityUnknown", message)
-    return Verdict(True, "DeviceReachable", "the device responds over NETCONF")
+        return NodeConditionVerdict(False, "IdentityUnknown", message)
+    return NodeConditionVerdict(True, "DeviceReachable", "the device responds over NETCONF")
 
 
-def _evaluate_apps(apps: DeviceReading[HostedApps]) -> Verdict:
+def _evaluate_apps(apps: DeviceReading[HostedApps]) -> NodeConditionVerdict:
     if not apps.is_complete:
-        return Verdict(False, "Incomplete", apps.gap_summary)
+        return NodeConditionVerdict(False, "Incomplete", apps.gap_summary)
     app_names = sorted({*apps.value.configured, *(name for name, _ in apps.value.present)})
     if not app_names:
-        return Verdict(True, "Empty", "the device has no applications")
-    return Verdict(True, "Present", f"{len(app_names)} on the device: {format_list(app_names, limit=_MAX_APPS_SHOWN)}")
+        return NodeConditionVerdict(True, "Empty", "the device has no applications")
+    return NodeConditionVerdict(
+        True, "Present", f"{len(app_names)} on the device: {format_list(app_names, limit=_MAX_APPS_SHOWN)}"
+    )
 
 
-def _build_condition(old: JsonObject, kind: str, verdict: Verdict, *, now: datetime) -> JsonObject:
+def _build_condition(old: JsonObject, kind: str, verdict: NodeConditionVerdict, *, now: datetime) -> JsonObject:
     timestamp, status = to_rfc3339(now), "True" if verdict.is_true else "False"
     since = get_str(old, "lastTransitionTime") if get_str(old, "status") == status else ""
     return {

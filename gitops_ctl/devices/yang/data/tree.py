@@ -10,7 +10,7 @@ from typing import Any, Final, Literal, NamedTuple, TypeAlias
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.yang.tables.syntax import Placeholder
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, Table, TableSet
+from gitops_ctl.devices.yang.tables.table import MappingTable, Shape, TableGroup, TableRow, TableSet
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 
 _PLAIN_NAME: Final = re.compile(r'[^\s\[\],"]+')
@@ -203,12 +203,12 @@ def quote_text(text: str) -> str:
 
 
 @cache
-def _find_list_keys(table: Table) -> Mapping[Shape, tuple[str, ...]]:
+def _find_list_keys(table: MappingTable) -> Mapping[Shape, tuple[str, ...]]:
     """Return the keys that name the entries of each list: those that select its YANG nodes."""
     found: dict[Shape, dict[str, None]] = {}
 
-    def visit(variants: Iterable[Row | Group], shape: Shape) -> None:
-        for group in (variant for variant in variants if isinstance(variant, Group)):
+    def visit(variants: Iterable[TableRow | TableGroup], shape: Shape) -> None:
+        for group in (variant for variant in variants if isinstance(variant, TableGroup)):
             if group.each:
                 found.setdefault(shape, {}).update(dict.fromkeys(_list_selecting_keys(group, shape)))
             for name, children in group.children.items():
@@ -218,7 +218,7 @@ def _find_list_keys(table: Table) -> Mapping[Shape, tuple[str, ...]]:
     return {shape: tuple(names) for shape, names in found.items()}
 
 
-def _list_selecting_keys(group: Group, shape: Shape) -> list[str]:
+def _list_selecting_keys(group: TableGroup, shape: Shape) -> list[str]:
     def select(placeholders: Iterable[Placeholder], up: int) -> list[str]:
         return [item.variable.keys[0] for item in placeholders if item.variable.is_key and item.variable.up == up]
 
@@ -229,5 +229,5 @@ def _list_selecting_keys(group: Group, shape: Shape) -> list[str]:
     for row in group.also:
         names += select(row.value.placeholders if row.value else (), 0)
     for variant in (variant for variants in group.children.values() for variant in variants):
-        names += select(variant.path.placeholders, int(isinstance(variant, Group)))
+        names += select(variant.path.placeholders, int(isinstance(variant, TableGroup)))
     return names or [name for name in group.children if shape.children[name].converter]

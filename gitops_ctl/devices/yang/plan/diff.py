@@ -17,7 +17,7 @@ from msgspec.structs import replace
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.devices.yang.plan.changes import format_owned_path, list_edit_changes
 from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
-from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.ordering import order_entries
 from gitops_ctl.devices.yang.plan.originals import (
     collect_originals,
@@ -317,7 +317,7 @@ def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> Node
 
 
 @pause_gc()
-def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> Plan:
+def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> ConfigPlan:
     """Return the changes that bring the declared nodes to the device and remove those that are no longer declared."""
     mask, planner = desired.mask, TreePlanner(desired.mask)
     observed = get_planning_rules(observed).assume_written(observed, ownership, desired)
@@ -333,7 +333,7 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
     # Until the write is known to have happened, what it restores is still to be restored.
     pending_originals = {original.path: original for original in (*ownership.originals, *originals)}
     described = [(form.is_verified, describe_form(form, declared, observed, ownership)) for form in forms]
-    return Plan(
+    return ConfigPlan(
         changes=tuple(list_edit_changes(edit, ownership, mask)),
         edit=edit,
         declared=declared,
@@ -350,7 +350,7 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
     )
 
 
-def plan_remainder(plan: Plan, observed: ConfigNode) -> EditNode:
+def plan_remainder(plan: ConfigPlan, observed: ConfigNode) -> EditNode:
     """Return the part of a plan's result that the device does not show. Secrets are not compared."""
     planner = TreePlanner(plan.desired.mask, verifying=True)
     observed = get_planning_rules(observed).assume_written(observed, plan.ownership, plan.desired)
@@ -358,19 +358,19 @@ def plan_remainder(plan: Plan, observed: ConfigNode) -> EditNode:
     return EditNode("merge", plan.desired, observed, [edit for edit in edits if is_change(edit)])
 
 
-def is_applied(plan: Plan, observed: ConfigNode) -> bool:
+def is_applied(plan: ConfigPlan, observed: ConfigNode) -> bool:
     """Return True if the device shows the result of the plan."""
     return not plan_remainder(
         plan, apply_forms(plan.declared, observed, plan.pending_ownership.forms).observed
     ).children
 
 
-def settle_ownership(plan: Plan, observed: ConfigNode) -> Ownership:
+def settle_ownership(plan: ConfigPlan, observed: ConfigNode) -> Ownership:
     """Return the record after a successful write, given the configuration that was read back."""
     return release_restored(record_write(plan, plan.ownership, observed), plan.desired, plan.desired.mask)
 
 
-def record_write(plan: Plan, owned: Ownership, observed: ConfigNode) -> Ownership:
+def record_write(plan: ConfigPlan, owned: Ownership, observed: ConfigNode) -> Ownership:
     """Return the record with what the device added and dropped beside the plan's edit, and how it shows secrets."""
     owned = _add_implicit_records(owned, plan.edit, observed, plan.desired.mask, is_new=False)
     if plan.desired.mask.values:

@@ -143,7 +143,7 @@ class EditStages:
 
 
 @dataclass(frozen=True, eq=False, repr=False)
-class Plan:
+class ConfigPlan:
     """The changes that turn the observed configuration into the desired one.
 
     Attributes:

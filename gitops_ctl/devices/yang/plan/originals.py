@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 import msgspec
 
 from gitops_ctl.core.unreadable_text import is_unreadable
-from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.overlay import (
     Trail,
     TreeOverlay,
@@ -276,7 +276,7 @@ def _list_absences(node: ConfigNode, trail: Trail) -> Iterator[Trail]:
             yield from _list_absences(child, (*trail, child))
 
 
-def collect_side_effects(plan: Plan, owned: Ownership, after: ConfigNode) -> Ownership:
+def collect_side_effects(plan: ConfigPlan, owned: Ownership, after: ConfigNode) -> Ownership:
     """Return the record with what the device dropped beside a write. It comes back when that write is reverted."""
     mask, found = plan.desired.mask, []
     dropped = list(_list_dropped(plan.observed, after, plan.edit, plan.pending_ownership, mask, ()))

@@ -14,8 +14,8 @@ from gitops_ctl.devices.yang.plan.originals import SavedNode
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Original, Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
-from gitops_ctl.devices.yang.tables.syntax import PathTemplate, StepTemplate, Template, Vocabulary, parse_template
-from gitops_ctl.devices.yang.tables.table import Group, Row, choose_form
+from gitops_ctl.devices.yang.tables.syntax import PathTemplate, StepTemplate, TableTemplate, Vocabulary, parse_template
+from gitops_ctl.devices.yang.tables.table import TableGroup, TableRow, choose_form
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig
 
 _TOP: Final = "0"
@@ -127,18 +127,18 @@ def _move_records(ownership: Ownership, old: DeviceProfile, desired: ConfigNode,
     return moved
 
 
-def _move_variants(variants: Sequence[Row | Group], base: _Trail, *, has_values: bool) -> None:
+def _move_variants(variants: Sequence[TableRow | TableGroup], base: _Trail, *, has_values: bool) -> None:
     for variant in variants:
         if variant.forms and choose_form(variant.forms, [step.old for step in base]) is not variant.path:
             continue
         path = choose_form(variant.forms, [step.new for step in base]) if variant.forms else variant.path
-        if isinstance(variant, Row) and path is variant.path:
+        if isinstance(variant, TableRow) and path is variant.path:
             continue
         for trail, texts in list(_match(variant.path.steps, _find_start(variant.path, base), {})):
             ids, node = _fill_path(path, _find_start(path, base), texts)
             last = trail[-1]
             is_moved = path is not variant.path and not last.record.implicit
-            for children in (*variant.children.values(), variant.also) if isinstance(variant, Group) else ():
+            for children in (*variant.children.values(), variant.also) if isinstance(variant, TableGroup) else ():
                 _move_variants(
                     children, (*trail[:-1], last._replace(new=node)) if is_moved else trail, has_values=has_values
                 )
@@ -151,9 +151,11 @@ def _move_variants(variants: Sequence[Row | Group], base: _Trail, *, has_values:
                 _move(trail, ids if not has_values or _has_same_values(variant, path, variants) else [])
 
 
-def _has_same_values(variant: Row | Group, path: PathTemplate, variants: Sequence[Row | Group]) -> bool:
+def _has_same_values(
+    variant: TableRow | TableGroup, path: PathTemplate, variants: Sequence[TableRow | TableGroup]
+) -> bool:
     other = next(other for other in variants if other.path is path and other.forms is variant.forms)
-    if isinstance(variant, Row) and isinstance(other, Row):
+    if isinstance(variant, TableRow) and isinstance(other, TableRow):
         return (variant.value, variant.converter) == (other.value, other.converter)
     return True
 
@@ -206,7 +208,7 @@ def _fill_path(path: PathTemplate, start: _Trail, texts: _Texts) -> tuple[list[s
     return ids, node
 
 
-def _fill(template: Template, texts: _Texts) -> str | None:
+def _fill(template: TableTemplate, texts: _Texts) -> str | None:
     return texts.get(template.text) if template.placeholders else template.text
 
 

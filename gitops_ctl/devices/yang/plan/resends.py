@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
 from gitops_ctl.devices.yang.plan.changes import format_owned_path
-from gitops_ctl.devices.yang.plan.model import Change, EditNode, Plan
+from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.overlay import Trail, find_node
 from gitops_ctl.devices.yang.tree import ConfigNode
 
@@ -12,7 +12,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 class ResendLister:
     """Finds what the edits of a plan hold besides its changes. A driver that sends more overrides `_visit_child`."""
 
-    def __init__(self, plan: Plan) -> None:
+    def __init__(self, plan: ConfigPlan) -> None:
         self.plan = plan
         self.changed = {change.path for change in plan.changes}
         self.found: list[tuple[ResendCause, Change]] = []

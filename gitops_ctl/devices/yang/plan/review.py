@@ -15,7 +15,7 @@ import msgspec
 from gitops_ctl.devices.yang.plan.diff import compute_plan, plan_remainder, record_write, settle_ownership
 from gitops_ctl.devices.yang.plan.forms import apply_forms, describe_form
 from gitops_ctl.devices.yang.plan.learning import DifferingNode, WriteResult, list_differences
-from gitops_ctl.devices.yang.plan.model import Change, EditNode, Plan
+from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.originals import release_restored, save_originals
 from gitops_ctl.devices.yang.plan.overlay import TreeOverlay, find_node, find_trail, find_trail_record
 from gitops_ctl.devices.yang.plan.ownership import NodePath, Ownership, find_owned_id
@@ -29,7 +29,7 @@ class WriteReview:
     """Judges the reads that follow a write. `is_accepted` tells the differences that Git accepts as unverified."""
 
     def __init__(
-        self, plan: Plan, profile: DeviceProfile, is_accepted: Callable[[Change], bool], *, is_repair: bool
+        self, plan: ConfigPlan, profile: DeviceProfile, is_accepted: Callable[[Change], bool], *, is_repair: bool
     ) -> None:
         dropped, overlay = profile.dialect.list_dropped(plan), TreeOverlay(plan.declared)
         for trail, key in dropped:
@@ -108,7 +108,7 @@ class WriteReview:
             plan.desired, before, after, self._plan.previous_ownership, self._profile, self._is_repair
         ), list(list_differences(edit))
 
-    def _plan_remainder(self, after: ConfigNode) -> tuple[Plan, EditNode]:
+    def _plan_remainder(self, after: ConfigNode) -> tuple[ConfigPlan, EditNode]:
         desired = apply_forms(self._plan.declared, after, self._forms).desired
         seen = apply_forms(self._plan.declared, after, (*self._pending.forms, *self._forms)).observed
         plan = replace(self._plan, desired=desired, pending_ownership=self._pending)
@@ -142,7 +142,7 @@ def _is_move(place: DifferingNode) -> bool:
     return place.edit is not None and place.edit.move_last and not place.edit.children
 
 
-def _drop_record(owned: Ownership, trail: tuple[ConfigNode, ...], plan: Plan) -> Ownership:
+def _drop_record(owned: Ownership, trail: tuple[ConfigNode, ...], plan: ConfigPlan) -> Ownership:
     children, owned_id = dict(owned.children), find_owned_id(trail[0], owned, plan.declared.mask)
     if trail[1:] and owned_id in children:
         children[owned_id] = _drop_record(children[owned_id], trail[1:], plan)

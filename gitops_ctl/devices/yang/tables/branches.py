@@ -24,8 +24,8 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.lru import LruCache
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.schema import NodeId, YangNode
-from gitops_ctl.devices.yang.tables.syntax import Template
-from gitops_ctl.devices.yang.tables.table import Group, Row, Table
+from gitops_ctl.devices.yang.tables.syntax import TableTemplate
+from gitops_ctl.devices.yang.tables.table import MappingTable, TableGroup, TableRow
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 _ENTRY_BYTES: Final = 600
@@ -42,7 +42,7 @@ def select_overlapping(keys: Iterable[str], changed: Collection[str], profile: D
 
 
 @cache
-def _list_branches(table: Table, root: YangNode) -> frozenset[str]:
+def _list_branches(table: MappingTable, root: YangNode) -> frozenset[str]:
     """Name each child of the root that a table can reach. The cases of a choice exclude each other, so they are one."""
     templates = set(_list_first_steps(table.variants, 0))
     return frozenset(
@@ -52,14 +52,14 @@ def _list_branches(table: Table, root: YangNode) -> frozenset[str]:
     )
 
 
-def _list_first_steps(variants: Iterable[Row | Group], depth: int) -> Iterator[Template]:
+def _list_first_steps(variants: Iterable[TableRow | TableGroup], depth: int) -> Iterator[TableTemplate]:
     """Yield the first step of each path that starts at the root. The variants are `depth` levels below it."""
     for variant in variants:
         path = variant.path
         start = 0 if path.absolute else depth - path.up
         if start <= 0 and path.steps:
             yield path.steps[0].name
-        if isinstance(variant, Group):
+        if isinstance(variant, TableGroup):
             for members in (variant.also, *variant.children.values()):
                 yield from _list_first_steps(members, start + len(path.steps))
 

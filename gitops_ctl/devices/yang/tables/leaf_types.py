@@ -8,8 +8,8 @@ from typing import Any, Final
 
 from gitops_ctl.devices.yang.profile import Dialect
 from gitops_ctl.devices.yang.schema import YangNode, YangType
-from gitops_ctl.devices.yang.tables.syntax import PathTemplate, Template
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, find_shape
+from gitops_ctl.devices.yang.tables.syntax import PathTemplate, TableTemplate
+from gitops_ctl.devices.yang.tables.table import Shape, TableGroup, TableRow, find_shape
 from gitops_ctl.devices.yang.values import accepts_text
 from gitops_ctl.documents.nac.scalars import ANY_INTERFACE, DataModel
 
@@ -96,22 +96,26 @@ class _TypeCollector:
         self.types: dict[Shape, set[YangType]] = defaultdict(set)
 
     def add_variants(
-        self, variants: Iterable[Row | Group], own: Shape, scopes: tuple[Shape, ...], bases: list[tuple[YangNode, ...]]
+        self,
+        variants: Iterable[TableRow | TableGroup],
+        own: Shape,
+        scopes: tuple[Shape, ...],
+        bases: list[tuple[YangNode, ...]],
     ) -> None:
         for variant in variants:
-            inner = (*scopes, own) if isinstance(variant, Group) else scopes
+            inner = (*scopes, own) if isinstance(variant, TableGroup) else scopes
             cursors = self._follow(variant.path, own, inner, bases)
             for condition in variant.when:
                 if condition.operator == "=":
                     self._add_choices(find_shape(condition.variable, own, inner), condition.operands)
-            if isinstance(variant, Row):
+            if isinstance(variant, TableRow):
                 self._add_row(variant, own, scopes, {cursor[-1] for cursor in cursors})
                 continue
             for key, children in variant.children.items():
                 self.add_variants(children, own.children[key], inner, cursors)
             self.add_variants(variant.also, Shape(), inner, cursors)
 
-    def _add_row(self, row: Row, own: Shape, scopes: tuple[Shape, ...], nodes: Iterable[YangNode]) -> None:
+    def _add_row(self, row: TableRow, own: Shape, scopes: tuple[Shape, ...], nodes: Iterable[YangNode]) -> None:
         for node in nodes:
             members = node.type if node.has_value else (_BOOLEAN,)
             if row.value is not None:
@@ -141,7 +145,7 @@ class _TypeCollector:
         return cursors
 
     def _add_template(
-        self, template: Template, members: Iterable[YangType], own: Shape, scopes: tuple[Shape, ...]
+        self, template: TableTemplate, members: Iterable[YangType], own: Shape, scopes: tuple[Shape, ...]
     ) -> None:
         for placeholder in template.placeholders:
             shape = find_shape(placeholder.variable, own, scopes)

@@ -12,13 +12,13 @@ from gitops_ctl.devices.yang.tables.diagnostics import MappingDiagnostic, descri
 from gitops_ctl.devices.yang.tables.syntax import (
     OWN_VALUE,
     POSITION,
-    Condition,
     PathTemplate,
     StepTemplate,
-    Template,
-    Variable,
+    TableCondition,
+    TableTemplate,
+    TableVariable,
 )
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, has_path, is_chosen
+from gitops_ctl.devices.yang.tables.table import Shape, TableGroup, TableRow, has_path, is_chosen
 from gitops_ctl.devices.yang.tree import ConfigNode, DesiredConfig, build_node_id, format_path
 from gitops_ctl.devices.yang.values import (
     describe_type,
@@ -51,13 +51,13 @@ class _VariantContext:
     position: int
     read: list[DataValue | DataMapping]
 
-    def lookup(self, variable: Variable) -> Data | None:
+    def lookup(self, variable: TableVariable) -> Data | None:
         data = self._find(variable)
         if isinstance(data, DataValue):
             data.examined = True
         return data
 
-    def _find(self, variable: Variable) -> Data | None:
+    def _find(self, variable: TableVariable) -> Data | None:
         if not variable.is_key:
             return self.own if variable == OWN_VALUE else DataValue(str(self.position), "", Shape())
         data: Data | None = self.scopes[-1 - variable.up]
@@ -70,7 +70,7 @@ class _VariantContext:
             data = data.items.get(key)
         return data
 
-    def find_failed(self, conditions: Iterable[Condition]) -> Condition | None:
+    def find_failed(self, conditions: Iterable[TableCondition]) -> TableCondition | None:
         for condition in conditions:
             data = self.lookup(condition.variable)
             if not condition.holds(data.text if isinstance(data, DataValue) else None if data is None else "given"):
@@ -83,7 +83,7 @@ class _VariantContext:
                 self.read.append(data)
         return None
 
-    def fill(self, template: Template) -> tuple[str, list[DataValue]]:
+    def fill(self, template: TableTemplate) -> tuple[str, list[DataValue]]:
         """Return the text of a template and the values in it."""
         if not template.placeholders:
             return template.text, []
@@ -127,25 +127,29 @@ class TableRenderer:
         self.remembered = 0
 
     def render(
-        self, variants: Iterable[Row | Group], data: Data, scopes: tuple[DataMapping, ...], base: Cursor
+        self, variants: Iterable[TableRow | TableGroup], data: Data, scopes: tuple[DataMapping, ...], base: Cursor
     ) -> None:
         """Apply every variant that fits the kind of the data."""
         items: Iterable[DataValue | DataMapping] = data if isinstance(data, list) else (data,)
-        entries: dict[tuple[Group, ConfigNode], DataMapping] = {}
+        entries: dict[tuple[TableGroup, ConfigNode], DataMapping] = {}
         for position, item in enumerate(items, start=1):
             for variant in variants:
                 if variant.each != isinstance(data, list) and not (
                     isinstance(item, DataValue) and item.structured is not None
                 ):
                     continue
-                if isinstance(variant, Row) and isinstance(item, DataValue):
+                if isinstance(variant, TableRow) and isinstance(item, DataValue):
                     self._apply_row(variant, _VariantContext(scopes, item, position, [item]), base)
-                elif isinstance(variant, Group) and isinstance(item, DataMapping):
+                elif isinstance(variant, TableGroup) and isinstance(item, DataMapping):
                     context = _VariantContext((*scopes, item), None, position, [item])
                     self._apply_group(variant, context, base, entries)
 
     def _apply_group(
-        self, group: Group, context: _VariantContext, base: Cursor, entries: dict[tuple[Group, ConfigNode], DataMapping]
+        self,
+        group: TableGroup,
+        context: _VariantContext,
+        base: Cursor,
+        entries: dict[tuple[TableGroup, ConfigNode], DataMapping],
     ) -> None:
         """Create the node of a mapping, if the group's conditions hold, and render the mapping's keys below it."""
         item = context.scopes[-1]
@@ -184,21 +188,21 @@ class TableRenderer:
             node.permanent |= group.permanent is not None and context.find_failed(group.permanent) is None
         self._apply_children(group, context, cursor)
 
-    def _apply_children(self, group: Group, context: _VariantContext, cursor: Cursor) -> None:
+    def _apply_children(self, group: TableGroup, context: _VariantContext, cursor: Cursor) -> None:
         scopes, item = context.scopes, context.scopes[-1]
         for key, variants in _select_children(group, frozenset(item.items)):
             if (data := item.items.get(key)) is not None:
                 self.render(variants, data, scopes, cursor)
                 continue
             for row in variants:
-                if isinstance(row, Row) and row.default is not None and has_path(row.path, cursor):
+                if isinstance(row, TableRow) and row.default is not None and has_path(row.path, cursor):
                     value = DataValue(row.default, item.pointer, item.shape.children[key])
                     self._apply_row(row, _VariantContext(scopes, value, 1, []), cursor)
         for row in group.also:
             value = DataValue("true", item.pointer, Shape())
             self._apply_row(row, _VariantContext(scopes, value, context.position, []), cursor)
 
-    def _apply_row(self, row: Row, context: _VariantContext, base: Cursor) -> None:
+    def _apply_row(self, row: TableRow, context: _VariantContext, base: Cursor) -> None:
         """Write a value, if the row's conditions hold. A converter may turn it into several values, or none."""
         own = context.own
         assert own is not None
@@ -230,7 +234,7 @@ class TableRenderer:
         texts = [result] if isinstance(result, str) else result or []
         return [DataValue(text, own.pointer, own.shape, secret=own.secret, examined=True) for text in texts]
 
-    def _write_row(self, row: Row, context: _VariantContext, base: Cursor) -> None:
+    def _write_row(self, row: TableRow, context: _VariantContext, base: Cursor) -> None:
         """Set the node at a row's path: copy the value into a leaf, or let true and false create or forbid the node."""
         own = context.own
         assert own is not None
@@ -366,12 +370,12 @@ class TableRenderer:
 
 
 @lru_cache(maxsize=4096)
-def _select_children(group: Group, given: frozenset[str]) -> list[tuple[str, tuple[Row | Group, ...]]]:
+def _select_children(group: TableGroup, given: frozenset[str]) -> list[tuple[str, tuple[TableRow | TableGroup, ...]]]:
     """Return the keys that are given or have a default, in the table's order. An interface has over a hundred others."""
     return [
         (key, variants)
         for key, variants in group.children.items()
-        if key in given or any(isinstance(row, Row) and row.default is not None for row in variants)
+        if key in given or any(isinstance(row, TableRow) and row.default is not None for row in variants)
     ]
 
 
@@ -384,5 +388,5 @@ def _find_plain_child(parent: YangNode, step: StepTemplate) -> tuple[YangNode, N
     return child, build_node_id(step.name.text, child, ())
 
 
-def _list_matching_values(name: Template, children: Mapping[str, YangNode]) -> list[str]:
+def _list_matching_values(name: TableTemplate, children: Mapping[str, YangNode]) -> list[str]:
     return [values[0][1] for child in children if (values := name.match(child))]

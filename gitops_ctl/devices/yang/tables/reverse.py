@@ -13,20 +13,20 @@ from gitops_ctl.devices.yang.schema import YangNode
 from gitops_ctl.devices.yang.tables.syntax import (
     OWN_VALUE,
     POSITION,
-    Condition,
     PathTemplate,
     StepTemplate,
-    Template,
-    Variable,
+    TableCondition,
+    TableTemplate,
+    TableVariable,
 )
-from gitops_ctl.devices.yang.tables.table import Group, Row, Shape, is_chosen
+from gitops_ctl.devices.yang.tables.table import Shape, TableGroup, TableRow, is_chosen
 from gitops_ctl.devices.yang.tree import ConfigNode
 from gitops_ctl.devices.yang.values import normalize_value
 
 Mutable: TypeAlias = dict[str, Any]
 Scopes: TypeAlias = tuple[Mutable, ...]
 Cursor: TypeAlias = tuple[ConfigNode, ...]
-Bindings: TypeAlias = dict[Variable, Any]
+Bindings: TypeAlias = dict[TableVariable, Any]
 """Values that a match found for variables that the data does not have yet."""
 _INTEGER: Final = re.compile(r"0|-?[1-9][0-9]{0,14}")
 
@@ -37,28 +37,30 @@ class TableReader:
     def __init__(self) -> None:
         self._claimed: set[ConfigNode] = set()
         self._indexes: dict[tuple[ConfigNode, int], dict[tuple[str, str], list[ConfigNode]]] = {}
-        self._selected: dict[tuple[Group, frozenset[str]], list[tuple[str, tuple[Row | Group, ...]]]] = {}
+        self._selected: dict[
+            tuple[TableGroup, frozenset[str]], list[tuple[str, tuple[TableRow | TableGroup, ...]]]
+        ] = {}
 
     def read(
-        self, variants: Iterable[Row | Group], shape: Shape, scopes: Scopes, base: Cursor, known: Any = None
+        self, variants: Iterable[TableRow | TableGroup], shape: Shape, scopes: Scopes, base: Cursor, known: Any = None
     ) -> Any:
         """Return the value of one key, or None. `known` is what placeholders have put there already."""
         variants = [variant for variant in variants if is_chosen(variant, base)]
-        rows = [variant for variant in variants if isinstance(variant, Row)]
+        rows = [variant for variant in variants if isinstance(variant, TableRow)]
         value = self._read_items([row for row in rows if row.each], scopes, base) if known is None else None
         known = known if value is None else value
         for row in rows:
             if not row.each and (value := self._read_row(row, scopes, base, known)) is not None:
                 known = value
-        items: dict[frozenset[tuple[Variable, Any]], Mutable] = {}
+        items: dict[frozenset[tuple[TableVariable, Any]], Mutable] = {}
         for group in variants:
-            if isinstance(group, Group) and group.each and known is None:
+            if isinstance(group, TableGroup) and group.each and known is None:
                 self._read_list(group, shape, scopes, base, items)
-            elif isinstance(group, Group) and not group.each and (known is None or isinstance(known, dict)):
+            elif isinstance(group, TableGroup) and not group.each and (known is None or isinstance(known, dict)):
                 known = self._read_mapping(group, shape, scopes, base, known)
         return [items[key] for key in sorted(items, key=lambda key: dict(key).get(POSITION, 0))] or known
 
-    def _read_row(self, row: Row, scopes: Scopes, base: Cursor, known: Any) -> Any:
+    def _read_row(self, row: TableRow, scopes: Scopes, base: Cursor, known: Any) -> Any:
         start: Bindings = {} if known is None or row.converter else {OWN_VALUE: known}
         for node, bindings in self._match_row(row, scopes, base, start):
             self._claimed.add(node)
@@ -76,7 +78,7 @@ class TableReader:
                 return False
         return None
 
-    def _read_items(self, rows: list[Row], scopes: Scopes, base: Cursor) -> Any:
+    def _read_items(self, rows: list[TableRow], scopes: Scopes, base: Cursor) -> Any:
         items: dict[tuple[int, str], Any] = {}
         for row in rows:
             for node, bindings in self._match_row(row, scopes, base, {}):
@@ -95,7 +97,7 @@ class TableReader:
         return values or None
 
     def _match_row(
-        self, row: Row, scopes: Scopes, base: Cursor, start: Bindings
+        self, row: TableRow, scopes: Scopes, base: Cursor, start: Bindings
     ) -> Iterator[tuple[ConfigNode, Bindings]]:
         for cursor, match_bindings in self._match_path(row.path, scopes, base, start):
             node, bindings = cursor[-1], match_bindings
@@ -111,7 +113,9 @@ class TableReader:
             if matched is not None and (matched := self._check(row.when, scopes, matched)) is not None:
                 yield node, matched
 
-    def _read_mapping(self, group: Group, shape: Shape, scopes: Scopes, base: Cursor, known: Mutable | None) -> Any:
+    def _read_mapping(
+        self, group: TableGroup, shape: Shape, scopes: Scopes, base: Cursor, known: Mutable | None
+    ) -> Any:
         item = _copy(known or {})
         for cursor, bindings in self._match_path(group.path, (*scopes, item), base, {}, virtual=True):
             if self._read_group(group, shape, (*scopes, item), cursor, bindings):
@@ -121,11 +125,11 @@ class TableReader:
 
     def _read_list(
         self,
-        group: Group,
+        group: TableGroup,
         shape: Shape,
         scopes: Scopes,
         base: Cursor,
-        items: dict[frozenset[tuple[Variable, Any]], Mutable],
+        items: dict[frozenset[tuple[TableVariable, Any]], Mutable],
     ) -> None:
         blank = (*scopes, {})
         prefix = (_fill(group.prefix, blank, {}) or "") if group.prefix else ""
@@ -152,15 +156,15 @@ class TableReader:
                 if self._read_group(group, shape, (*scopes, item), cursor, match_bindings):
                     items[identity] = item
 
-    def _find_item_keys(self, group: Group, scopes: Scopes, cursor: Cursor) -> list[Bindings]:
+    def _find_item_keys(self, group: TableGroup, scopes: Scopes, cursor: Cursor) -> list[Bindings]:
         """Return the keys of the items that have no node of their own, such as prefix lists, from the paths below."""
-        items: dict[frozenset[tuple[Variable, Any]], Bindings] = {}
+        items: dict[frozenset[tuple[TableVariable, Any]], Bindings] = {}
         for variants in group.children.values():
             for child in variants:
-                up, inner = (1, (*scopes, {})) if isinstance(child, Group) else (0, scopes)
+                up, inner = (1, (*scopes, {})) if isinstance(child, TableGroup) else (0, scopes)
                 for _, match_bindings in self._match_path(child.path, inner, cursor, {}):
                     keys = {
-                        Variable(0, key.keys): value
+                        TableVariable(0, key.keys): value
                         for key, value in match_bindings.items()
                         if key.is_key and key.up == up
                     }
@@ -168,7 +172,7 @@ class TableReader:
                         items[frozenset(checked.items())] = checked
         return list(items.values())
 
-    def _read_group(self, group: Group, shape: Shape, scopes: Scopes, cursor: Cursor, bindings: Bindings) -> bool:
+    def _read_group(self, group: TableGroup, shape: Shape, scopes: Scopes, cursor: Cursor, bindings: Bindings) -> bool:
         """Fill the last scope and return True if the group matches something that no other group has."""
         checked = self._check(group.when, scopes, bindings)
         if checked is None:
@@ -194,7 +198,7 @@ class TableReader:
         _store(checked, scopes)
         return True
 
-    def _select_keys(self, group: Group, node: ConfigNode) -> list[tuple[str, tuple[Row | Group, ...]]]:
+    def _select_keys(self, group: TableGroup, node: ConfigNode) -> list[tuple[str, tuple[TableRow | TableGroup, ...]]]:
         """Return the keys that can match below a node. Most ports have the same children."""
         present = frozenset([node_id[0] for node_id in node.children])
         if (selected := self._selected.get((group, present))) is None:
@@ -206,7 +210,7 @@ class TableReader:
         return selected
 
     def _check(
-        self, conditions: Iterable[Condition], scopes: Scopes, bindings: Bindings, *, assume: bool = True
+        self, conditions: Iterable[TableCondition], scopes: Scopes, bindings: Bindings, *, assume: bool = True
     ) -> Bindings | None:
         """Return the bindings with the values that the conditions imply, or None if one cannot hold."""
         for condition in conditions:
@@ -294,7 +298,7 @@ class TableReader:
         return index.get((name, prefix), [])
 
 
-def _lookup(variable: Variable, scopes: Scopes, bindings: Bindings) -> Any:
+def _lookup(variable: TableVariable, scopes: Scopes, bindings: Bindings) -> Any:
     if variable in bindings or not variable.is_key:
         return bindings.get(variable)
     value: Any = scopes[-1 - variable.up]
@@ -303,7 +307,7 @@ def _lookup(variable: Variable, scopes: Scopes, bindings: Bindings) -> Any:
     return value
 
 
-def _fill(template: Template, scopes: Scopes, bindings: Bindings) -> str | None:
+def _fill(template: TableTemplate, scopes: Scopes, bindings: Bindings) -> str | None:
     pieces = []
     for part in template.parts:
         value = part if isinstance(part, str) else _lookup(part.variable, scopes, bindings)
@@ -316,7 +320,9 @@ def _fill(template: Template, scopes: Scopes, bindings: Bindings) -> str | None:
     return "".join(pieces)
 
 
-def _unify(template: Template, text: str, leaf: YangNode | None, scopes: Scopes, bindings: Bindings) -> Bindings | None:
+def _unify(
+    template: TableTemplate, text: str, leaf: YangNode | None, scopes: Scopes, bindings: Bindings
+) -> Bindings | None:
     """Return the bindings with which a template gives this text, or None if the known values rule that out."""
     if (filled := _fill(template, scopes, bindings)) is not None:
         is_equal = filled == text or (leaf is not None and normalize_value(leaf, filled) == normalize_value(leaf, text))
@@ -333,7 +339,9 @@ def _unify(template: Template, text: str, leaf: YangNode | None, scopes: Scopes,
     return result
 
 
-def _bind(variable: Variable, text: str, leaf: YangNode | None, scopes: Scopes, bindings: Bindings) -> Bindings | None:
+def _bind(
+    variable: TableVariable, text: str, leaf: YangNode | None, scopes: Scopes, bindings: Bindings
+) -> Bindings | None:
     """Return the bindings with a value for one variable, or None if it already has another."""
     known = _lookup(variable, scopes, bindings)
     if known is None:
@@ -367,7 +375,7 @@ def _copy(item: Mutable) -> Mutable:
 
 
 @cache
-def index_keys(group: Group) -> tuple[tuple[str, tuple[Row | Group, ...], frozenset[str] | None], ...]:
+def index_keys(group: TableGroup) -> tuple[tuple[str, tuple[TableRow | TableGroup, ...], frozenset[str] | None], ...]:
     """Return each key with its variants, and the children of which it needs one. None means that it is always read.
 
     An import skips the others: a port has a handful of settings, and its table has a hundred keys.
@@ -379,11 +387,11 @@ def index_keys(group: Group) -> tuple[tuple[str, tuple[Row | Group, ...], frozen
     )
 
 
-def _is_true_by_default(variant: Row | Group) -> bool:
-    return isinstance(variant, Row) and variant.default == "true"
+def _is_true_by_default(variant: TableRow | TableGroup) -> bool:
+    return isinstance(variant, TableRow) and variant.default == "true"
 
 
-def _list_needed_children(variants: Iterable[Row | Group]) -> frozenset[str] | None:
+def _list_needed_children(variants: Iterable[TableRow | TableGroup]) -> frozenset[str] | None:
     names: set[str] = set()
     for variant in variants:
         path = variant.path
@@ -391,7 +399,7 @@ def _list_needed_children(variants: Iterable[Row | Group]) -> frozenset[str] | N
             return None
         if path.steps and not path.steps[0].name.placeholders and not _leaves_subtree(variant, 0):
             names.add(path.steps[0].name.text)
-        elif not path.steps and isinstance(variant, Group):
+        elif not path.steps and isinstance(variant, TableGroup):
             if (below := _list_needed_children(_list_members(variant))) is None:
                 return None
             names |= below
@@ -400,9 +408,9 @@ def _list_needed_children(variants: Iterable[Row | Group]) -> frozenset[str] | N
     return frozenset(names)
 
 
-def _leaves_subtree(variant: Row | Group, depth: int) -> bool:
+def _leaves_subtree(variant: TableRow | TableGroup, depth: int) -> bool:
     """Return True if a member of `variant`, whose base is `depth` levels down, can match outside of the first level."""
-    if isinstance(variant, Row):
+    if isinstance(variant, TableRow):
         return False
     depth += len(variant.path.steps) - variant.path.up
     return any(
@@ -411,5 +419,5 @@ def _leaves_subtree(variant: Row | Group, depth: int) -> bool:
     )
 
 
-def _list_members(group: Group) -> list[Row | Group]:
+def _list_members(group: TableGroup) -> list[TableRow | TableGroup]:
     return [*group.also, *(variant for variants in group.children.values() for variant in variants)]

@@ -26,7 +26,7 @@ class Vocabulary:
     value_sets: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
 
-class Variable(NamedTuple):
+class TableVariable(NamedTuple):
     """A reference to a value: `.`, `#`, or keys below the mapping `up` levels above."""
 
     up: int
@@ -40,8 +40,8 @@ class Variable(NamedTuple):
         return ".".join(self.keys)
 
 
-OWN_VALUE: Final = Variable(0, (".",))
-POSITION: Final = Variable(0, ("#",))
+OWN_VALUE: Final = TableVariable(0, (".",))
+POSITION: Final = TableVariable(0, ("#",))
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -51,7 +51,7 @@ class Placeholder:
     `half` is `<` or `>` for the text before or after the value's last colon.
     """
 
-    variable: Variable
+    variable: TableVariable
     options: Mapping[str, str] | None
     half: str = ""
 
@@ -63,14 +63,14 @@ class Placeholder:
 
 
 @dataclass(frozen=True, eq=False)
-class Template:
+class TableTemplate:
     """Text with placeholders."""
 
     text: str
     parts: tuple[str | Placeholder, ...]
     placeholders: tuple[Placeholder, ...]
 
-    def match(self, text: str) -> list[tuple[Variable, str]] | None:
+    def match(self, text: str) -> list[tuple[TableVariable, str]] | None:
         """Return the values that make the template produce `text`, or None if there are none."""
         matched = self._pattern.fullmatch(text)
         if matched is None:
@@ -103,8 +103,8 @@ class Template:
 class StepTemplate:
     """One node of a path, with the values of its keys if it is a list."""
 
-    name: Template
-    keys: Mapping[str, Template]
+    name: TableTemplate
+    keys: Mapping[str, TableTemplate]
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -119,10 +119,10 @@ class PathTemplate:
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Condition:
+class TableCondition:
     """A test of one variable. Without an operator it tests that the variable has a value."""
 
-    variable: Variable
+    variable: TableVariable
     negated: bool
     operator: str
     operands: tuple[str, ...]
@@ -135,16 +135,16 @@ class Condition:
         return (not self.operator or value in self.operands) != self.negated
 
 
-def parse_variable(text: str) -> Variable:
+def parse_variable(text: str) -> TableVariable:
     """Parse `id`, `^source.port` or `.`."""
     name = text.lstrip("^")
     if not name:
         raise TableError(f"{text!r} names no key")
-    return Variable(len(text) - len(name), (".",) if name == "." else tuple(name.split(".")))
+    return TableVariable(len(text) - len(name), (".",) if name == "." else tuple(name.split(".")))
 
 
 @cache
-def parse_template(text: str, words: Vocabulary) -> Template:
+def parse_template(text: str, words: Vocabulary) -> TableTemplate:
     """Parse text with `{...}` placeholders."""
     parts: list[str | Placeholder] = []
     for index, piece in enumerate(_PLACEHOLDER.split(text)):
@@ -155,7 +155,7 @@ def parse_template(text: str, words: Vocabulary) -> Template:
             parts.append(Placeholder(parse_variable(whole), spellings, name[len(whole) :]))
         elif piece:
             parts.append(piece)
-    return Template(text, tuple(parts), tuple(part for part in parts if isinstance(part, Placeholder)))
+    return TableTemplate(text, tuple(parts), tuple(part for part in parts if isinstance(part, Placeholder)))
 
 
 def _parse_options(text: str, words: Vocabulary) -> Iterator[tuple[str, str]]:
@@ -192,7 +192,7 @@ def parse_path(text: str, words: Vocabulary) -> PathTemplate:
 
 
 @cache
-def parse_conditions(text: str, words: Vocabulary) -> tuple[Condition, ...]:
+def parse_conditions(text: str, words: Vocabulary) -> tuple[TableCondition, ...]:
     """Parse conditions joined by ` && `."""
     conditions = []
     for term in text.split(" && ") if text else ():
@@ -203,6 +203,6 @@ def parse_conditions(text: str, words: Vocabulary) -> tuple[Condition, ...]:
         operator = written.removeprefix("!")
         operands = tuple(dict(_parse_options(operand, words))) if operator == "=" else (operand,)
         conditions.append(
-            Condition(parse_variable(matched[2]), bool(matched[1]) or operator != written, operator, operands)
+            TableCondition(parse_variable(matched[2]), bool(matched[1]) or operator != written, operator, operands)
         )
     return tuple(conditions)

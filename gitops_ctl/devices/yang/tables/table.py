@@ -15,13 +15,13 @@ import yaml
 from gitops_ctl.devices.yang.schema import Converter, YangNode
 from gitops_ctl.devices.yang.tables.syntax import (
     OWN_VALUE,
-    Condition,
     PathTemplate,
     Placeholder,
     StepTemplate,
+    TableCondition,
     TableError,
-    Template,
-    Variable,
+    TableTemplate,
+    TableVariable,
     Vocabulary,
     parse_conditions,
     parse_path,
@@ -48,15 +48,15 @@ DataKind: TypeAlias = Literal["value", "values", "mapping", "mappings", "convert
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Row:
+class TableRow:
     """Writes one value, or each value of a list if `each` is set, to a YANG node.
 
     `forms` has the paths of all variants of a `$first`, of which one applies to a release.
     """
 
     path: PathTemplate
-    when: tuple[Condition, ...]
-    value: Template | None
+    when: tuple[TableCondition, ...]
+    value: TableTemplate | None
     default: str | None
     each: bool
     converter: Converter | None
@@ -72,19 +72,19 @@ class Row:
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Group:
+class TableGroup:
     """Maps a mapping, or each mapping of a list if `each` is set. `permanent` is None or the conditions for it."""
 
     path: PathTemplate
-    when: tuple[Condition, ...]
+    when: tuple[TableCondition, ...]
     each: bool
-    children: Mapping[str, tuple["Row | Group", ...]]
-    also: tuple[Row, ...]
+    children: Mapping[str, tuple["TableRow | TableGroup", ...]]
+    also: tuple[TableRow, ...]
     atomic: bool
-    permanent: tuple[Condition, ...] | None
+    permanent: tuple[TableCondition, ...] | None
     keep: bool
     shared: bool
-    prefix: Template | None
+    prefix: TableTemplate | None
     forms: tuple[PathTemplate, ...] = ()
 
 
@@ -116,11 +116,11 @@ class Shape:
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Table:
+class MappingTable:
     """The mapping of one top-level key."""
 
     key: str
-    variants: tuple[Row | Group, ...]
+    variants: tuple[TableRow | TableGroup, ...]
     shape: Shape
 
 
@@ -135,19 +135,19 @@ class TableSet:
     def keys(self) -> tuple[str, ...]:
         return tuple(sorted(path.stem for path in self._directory.glob("*.yaml")))
 
-    def _read(self, key: str) -> Table:
+    def _read(self, key: str) -> MappingTable:
         # Our own data files, which need YAML's merge keys and no positions.
         source = yaml.load((self._directory / f"{key}.yaml").read_bytes(), Loader=yaml.CSafeLoader)  # noqa: TID251
         return self.parse(key, source)
 
-    def parse(self, key: str, source: object) -> Table:
+    def parse(self, key: str, source: object) -> MappingTable:
         """Build a table from the content of its file."""
         shape = Shape()
-        return Table(key, tuple(self._parse_variants(source, shape, (), key)), shape)
+        return MappingTable(key, tuple(self._parse_variants(source, shape, (), key)), shape)
 
     def _parse_variants(
         self, source: object, shape: Shape, scopes: tuple[Shape, ...], where: str
-    ) -> Iterator[Row | Group]:
+    ) -> Iterator[TableRow | TableGroup]:
         if isinstance(source, list):
             for variant in source:
                 yield from self._parse_variants(variant, shape, scopes, where)
@@ -173,18 +173,18 @@ class TableSet:
 
     def _parse_forms(
         self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str
-    ) -> Iterator[Row | Group]:
+    ) -> Iterator[TableRow | TableGroup]:
         shared = {key: value for key, value in options.items() if key != "$first"}
         sources = [shared | ({"$to": form} if isinstance(form, str) else form) for form in options["$first"]]
         variants = list(self._parse_variants(sources, shape, scopes, where))
         forms = tuple(variant.path for variant in variants)
         return (replace(variant, forms=forms) for variant in variants)
 
-    def _parse_row(self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...]) -> Row:
+    def _parse_row(self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...]) -> TableRow:
         words, value, converter = self._words, _format_constant(options.get("$value")), options.get("$convert", "")
         if converter and converter not in words.converters:
             raise TableError(f"unknown converter {converter}")
-        row = Row(
+        row = TableRow(
             path=parse_path(options.get("$to") or options["$items"], words),
             when=parse_conditions(options.get("$when", ""), words),
             value=None if value is None else parse_template(value, words),
@@ -208,10 +208,12 @@ class TableSet:
         _declare_variables(placeholders, row.when, shape, scopes)
         return row
 
-    def _parse_group(self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str) -> Group:
+    def _parse_group(
+        self, options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str
+    ) -> TableGroup:
         words, permanent = self._words, options.get("$permanent")
         also = self._parse_variants(options.get("$also", []), Shape(), scopes, f"{where}.$also")
-        group = Group(
+        group = TableGroup(
             path=parse_path(options.get("$list") or options.get("$at", "."), words),
             when=parse_conditions(options.get("$when", ""), words),
             each="$list" in options,
@@ -220,7 +222,7 @@ class TableSet:
                 for key, child in options.items()
                 if not key.startswith("$")
             },
-            also=tuple(row for row in also if isinstance(row, Row)),
+            also=tuple(row for row in also if isinstance(row, TableRow)),
             atomic=options.get("$atomic", False),
             permanent=parse_conditions("" if permanent in (True, "always") else permanent, words)
             if permanent
@@ -240,7 +242,7 @@ def _check_options(options: Mapping[str, object], known: set[str], where: str) -
 
 
 def _declare_variables(
-    placeholders: tuple[Placeholder, ...], conditions: tuple[Condition, ...], own: Shape, scopes: tuple[Shape, ...]
+    placeholders: tuple[Placeholder, ...], conditions: tuple[TableCondition, ...], own: Shape, scopes: tuple[Shape, ...]
 ) -> None:
     restricted = {c.variable for c in conditions if c.operator == "=" and not c.negated}
     for placeholder in placeholders:
@@ -253,7 +255,7 @@ def _declare_variables(
             shape.choices.update(dict.fromkeys(condition.operands))
 
 
-def find_shape(variable: Variable, own: Shape, scopes: tuple[Shape, ...]) -> Shape:
+def find_shape(variable: TableVariable, own: Shape, scopes: tuple[Shape, ...]) -> Shape:
     """Return the shape of the key that a variable names, declaring the key if it is new."""
     if not variable.is_key:
         return own if variable == OWN_VALUE else Shape()
@@ -273,7 +275,7 @@ def _format_constant(value: object) -> str | None:
     return None if value is None else str(value)
 
 
-def is_chosen(variant: Row | Group, base: Sequence[ConfigNode]) -> bool:
+def is_chosen(variant: TableRow | TableGroup, base: Sequence[ConfigNode]) -> bool:
     """Return False for a form that does not apply below `base`, the nodes from the root on."""
     return not variant.forms or choose_form(variant.forms, base) is variant.path
 

@@ -13,7 +13,7 @@ from typing import Any
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused, Unavailable
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.access.images.download import Download
+from gitops_ctl.devices.access.images.download import ImageDownload
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal
 from gitops_ctl.devices.model import names
@@ -58,7 +58,7 @@ class GivenImages:
         self.hangs = False
 
     @contextlib.asynccontextmanager
-    async def download(self, _endpoint: Any, _login: Any) -> AsyncIterator[Download]:
+    async def download(self, _endpoint: Any, _login: Any) -> AsyncIterator[ImageDownload]:
         self.asked += 1
         if self.away:
             raise Unavailable("the image server does not answer: away", code=ErrorCode.IMAGE_SOURCE_UNREACHABLE)
@@ -68,7 +68,7 @@ class GivenImages:
                 await asyncio.Event().wait()
             yield self.content
 
-        yield Download(len(self.content), chunks())
+        yield ImageDownload(len(self.content), chunks())
 
 
 class NoExecutor:

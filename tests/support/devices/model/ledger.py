@@ -7,7 +7,7 @@ from typing import Any
 
 from gitops_ctl.devices.model.health import FleetMember
 from gitops_ctl.devices.model.ledger.codec import Ledger, ReleaseFence, Reservation, ReservationState
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.budgets import (
     BudgetLimits,
     EffectivePolicy,
@@ -116,7 +116,7 @@ def done(response: Ledger | Blocker) -> Ledger:
     return response
 
 
-def refused(response: object, reason: BlockReason) -> Blocker:
+def refused(response: object, reason: RolloutBlockReason) -> Blocker:
     """The refusal, which is for this reason."""
     assert isinstance(response, Blocker), response
     assert response.reason is reason, response

@@ -10,7 +10,7 @@ from gitops_ctl.devices.model.health import conditions_hash
 from gitops_ctl.devices.model.identity import device_identity_hash
 from gitops_ctl.devices.model.node import decode_node
 from gitops_ctl.devices.model.policy.evaluate import parse_policy
-from gitops_ctl.devices.model.projection import Projection, projected_labels
+from gitops_ctl.devices.model.projection import LabelProjection, projected_labels
 
 NOW = datetime(2026, 10, 2, 12, 0, tzinfo=UTC)
 SITE = "topology.cisco.vk/site"
@@ -115,7 +115,7 @@ def build_device(name="switch-1", *, policy=None, labels=None, spec=None):
         },
     }
     projection = projected_labels(decode_device(obj), policy or a_policy())
-    assert isinstance(projection, Projection), projection
+    assert isinstance(projection, LabelProjection), projection
     obj["status"]["topologyProjection"] = {
         "effectiveLabelHash": projection.hash,
         "sourceResourceVersion": "90",
@@ -164,7 +164,7 @@ def build_node(device=None, *, policy=None):
     """The Node of that device, its heartbeat 60 seconds ago."""
     seen = decode_device(build_device(policy=policy) if device is None else device)
     projection = projected_labels(seen, policy or a_policy())
-    assert isinstance(projection, Projection), projection
+    assert isinstance(projection, LabelProjection), projection
     ready = {"lastHeartbeatTime": before(60), "lastTransitionTime": before(7200)}
     return {
         "apiVersion": "v1",

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 from typing import Any, Literal
 
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
-from gitops_ctl.devices.access.images.download import Download
+from gitops_ctl.devices.access.images.download import ImageDownload
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.store import ClaimJournal
 from gitops_ctl.devices.model import names
@@ -195,7 +195,7 @@ class UpgradeHarness(AdmissionHarness):
         )
 
     @asynccontextmanager
-    async def _download(self) -> AsyncIterator[Download]:
+    async def _download(self) -> AsyncIterator[ImageDownload]:
         self.downloads += 1
         if self.on_download is not None:
             await self.on_download("download", "before")
@@ -204,7 +204,7 @@ class UpgradeHarness(AdmissionHarness):
         async def chunks() -> AsyncIterator[bytes]:
             yield data
 
-        yield Download(len(data), chunks())
+        yield ImageDownload(len(data), chunks())
 
     async def step(self, name: str = "edge-1", upgrade: str = "") -> float | None:
         """One call of the worker's entry."""

@@ -9,7 +9,7 @@ import yaml
 
 from gitops_ctl.api.names import ANNOTATION_SAMPLE_ROUTING
 from gitops_ctl.cli.main import run
-from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Neighbor
+from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, ObservedNeighbor
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
 from gitops_ctl.devices.model.handoff import RECORD, RECORDED_BY
 from gitops_ctl.devices.model.interfaces import is_same_interface
@@ -20,9 +20,9 @@ from tests.unit.devices.upgrades.validation.test_rules import said
 
 HOWTO = Path(__file__).parents[4] / "docs/howto/fleet-policy.md"
 GRAPH = HOWTO.read_text().split("```json\n")[1].split("```")[0]
-TO_SECOND = Neighbor("cdp", "access-2.example.net", "GigabitEthernet1/0/1")
-TO_CORE = Neighbor("cdp", "CORE-1", "TenGigabitEthernet1/1/1")
-TO_FIRST = Neighbor("cdp", "access-1.example.net", "GigabitEthernet1/0/2")
+TO_SECOND = ObservedNeighbor("cdp", "access-2.example.net", "GigabitEthernet1/0/1")
+TO_CORE = ObservedNeighbor("cdp", "CORE-1", "TenGigabitEthernet1/1/1")
+TO_FIRST = ObservedNeighbor("cdp", "access-1.example.net", "GigabitEthernet1/0/2")
 FIRST, SECOND = f"{NAMESPACE}/access-1", f"{NAMESPACE}/access-2"
 
 
@@ -67,7 +67,7 @@ def test_a_network_that_matches_has_no_finding(verify):
     assert (code, result["findings"], result["declaredLinks"], result["observedLinks"]) == (0, [], 2, 2)
 
 
-MOVED = Neighbor("cdp", TO_FIRST.id, "GigabitEthernet1/0/9")
+MOVED = ObservedNeighbor("cdp", TO_FIRST.id, "GigabitEthernet1/0/9")
 CHANGES = {
     "unplugged": ((TO_SECOND,), (TO_FIRST,), 2, [("DeclaredLinkMissing", FIRST), ("UnusedPeerMapping", "core-1")]),
     "moved": (
@@ -77,7 +77,12 @@ CHANGES = {
         [("RemoteInterfaceDiffers", FIRST), ("UnexpectedObservedLink", SECOND)],
     ),
     "one-sided": ((TO_SECOND, TO_CORE), (), 0, [("UnusedPeerMapping", TO_FIRST.id), ("AsymmetricLink", FIRST)]),
-    "phone": ((TO_SECOND, TO_CORE), (TO_FIRST, Neighbor("lldp", "phone", "Gi1/0/7")), 0, [("UnknownPeer", SECOND)]),
+    "phone": (
+        (TO_SECOND, TO_CORE),
+        (TO_FIRST, ObservedNeighbor("lldp", "phone", "Gi1/0/7")),
+        0,
+        [("UnknownPeer", SECOND)],
+    ),
 }
 
 
@@ -118,7 +123,11 @@ def test_a_declared_session_must_be_up_in_its_routing_domain(verify, state, vrf,
             {**link, "source": "bgp"},
         ],
     }
-    first = a_switch(1, Neighbor("ospf", "10.255.0.2", "Vlan10", state, vrf), Neighbor("bgp", "10.255.0.2", "", "full"))
+    first = a_switch(
+        1,
+        ObservedNeighbor("ospf", "10.255.0.2", "Vlan10", state, vrf),
+        ObservedNeighbor("bgp", "10.255.0.2", "", "full"),
+    )
     first["metadata"].setdefault("annotations", {})[ANNOTATION_SAMPLE_ROUTING] = str(is_sampled).lower()
     _, findings = list_findings(verify(first, a_switch(2), graph=json.dumps(graph)))
     assert findings == [(reason, FIRST) for reason in reasons]
@@ -143,7 +152,7 @@ def test_identities_that_do_not_fit_the_fleet_are_reported(verify):
 
 
 def test_without_a_graph_the_neighbors_are_listed_as_text(verify):
-    code, printed = verify(a_switch(1, Neighbor("lldp", "core\x1b[2J", "Gi1/0/1")), graph=None, options=())
+    code, printed = verify(a_switch(1, ObservedNeighbor("lldp", "core\x1b[2J", "Gi1/0/1")), graph=None, options=())
     assert (code, "UnknownPeer" in printed, "Gi1/0/1" in printed, "\x1b" in printed) == (0, True, True, False)
 
 

@@ -7,7 +7,7 @@ import pytest
 
 from gitops_ctl.devices.access.credentials import LoginRejected, parse_login
 from gitops_ctl.devices.access.netconf.client import NetconfClient
-from gitops_ctl.devices.access.passwords import draw_salt, encode_password, is_form_of
+from gitops_ctl.devices.access.passwords import encode_password, generate_salt, is_form_of
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxe.switch import SimulatedSwitch
 from gitops_ctl.lab.simulators.logins import AaaServer, DeviceLogins
@@ -48,6 +48,6 @@ async def test_the_password_that_last_worked_goes_first_and_two_wrong_ones_are_n
     ],
 )
 def test_a_password_is_recognized_in_the_form_of_a_real_device_and_in_our_own(encryption, stored):
-    for value in (stored, encode_password("cisco", encryption, draw_salt())):
+    for value in (stored, encode_password("cisco", encryption, generate_salt())):
         assert (is_form_of(value, encryption, "cisco"), is_form_of(value, encryption, "Cisco")) == (True, False)
     assert not is_form_of(stored, "5", "cisco")

@@ -10,8 +10,8 @@ from gitops_ctl.core.errors import ReplyLost, Unavailable
 from gitops_ctl.devices.access.netconf.client import NetconfRefused, NetconfReply, RpcError
 from gitops_ctl.devices.access.operational.model import DeviceReading, InstallState, Platform, SavedConfiguration
 from gitops_ctl.devices.access.outcome import CallRejected, CallUnknown
-from gitops_ctl.devices.apps.model import Problem, Step, Workload
-from gitops_ctl.devices.apps.plan import GiveUp, Wait, plan_untouched
+from gitops_ctl.devices.apps.model import AppProblem, AppStep, AppWorkload
+from gitops_ctl.devices.apps.plan import AppWait, GiveUp, plan_without_device
 from gitops_ctl.devices.drivers import registry
 from gitops_ctl.devices.drivers.operations import (
     APPS,
@@ -126,7 +126,7 @@ async def test_a_commit_that_fails_is_sent_once(driver, error, outcome):
 @pytest.mark.parametrize("driver", list_drivers(APPS.name))
 async def test_a_step_that_fails_is_sent_once(driver, error, outcome):
     session = Session(error)
-    result = await load_capability(driver, APPS).send_step(session, Step.STOP, Workload(name="probe"))
+    result = await load_capability(driver, APPS).send_step(session, AppStep.STOP, AppWorkload(name="probe"))
     assert (type(result), session.calls) == (outcome, 1)
 
 
@@ -143,17 +143,17 @@ def test_a_preflight_check_of_an_unread_device_blocks(driver):
 def test_a_pod_with_an_unsupported_feature_is_refused(driver):
     translator, pod = load_capability(driver, PODS), a_pod("probes", hostPID=True)
     assert list(translator.list_unsupported(pod))
-    assert isinstance(translator.translate_pod(pod, a_hosting("probes")), Problem)
+    assert isinstance(translator.translate_pod(pod, a_hosting("probes")), AppProblem)
 
 
 @pytest.mark.parametrize("driver", [*list_drivers(PODS.name), "NXOS"])
 def test_a_daemon_set_and_an_unlisted_namespace_are_refused_whatever_the_driver(driver):
     device = decode_device({"spec": {"driver": driver, "appHosting": a_hosting("probes")}})
     pod = a_pod("other")
-    waiting = plan_untouched(_read_workload(pod, device))
+    waiting = plan_without_device(_read_workload(pod, device))
     pod["metadata"]["ownerReferences"] = [{"kind": "DaemonSet"}]
-    given_up = plan_untouched(_read_workload(pod, device))
-    assert (type(waiting), waiting.problem.reason) == (Wait, "NamespaceNotAllowed")
+    given_up = plan_without_device(_read_workload(pod, device))
+    assert (type(waiting), waiting.problem.reason) == (AppWait, "NamespaceNotAllowed")
     assert "lacks other" in waiting.problem.message
     assert (type(given_up), given_up.problem.reason) == (GiveUp, "DaemonSetNotSupported")
 

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.projection import (
-    Projection,
+    LabelProjection,
     ProjectionProblem,
     identity_labels,
     projected_labels,
@@ -54,14 +54,14 @@ def test_the_published_device_would_be_projected_onto_exactly_that_node():
     labels = {key: value for key, value in published.items() if "/" in key and key != names.HOSTNAME}
     obj = build_device("cat9k-lab-103", labels=labels, policy=policy)
     result = projected_labels(decode_device(obj), policy)
-    assert isinstance(result, Projection)
+    assert isinstance(result, LabelProjection)
     assert list(result.labels.items()) == list(published.items())
     assert result.hash == published_hash("projection-hash")
 
 
 def test_a_node_carries_identity_and_projected_labels_and_no_risk_fact():
     result = projected()
-    assert isinstance(result, Projection)
+    assert isinstance(result, LabelProjection)
     assert result.labels == {**IDENTITY, **PROJECTED}
     assert not {REDUNDANCY, CACHE, names.IMAGE_FAMILY, names.MANAGED} & set(result.labels)
     assert list(result.labels) == sorted(result.labels)
@@ -76,7 +76,7 @@ def test_ordinary_labels_of_the_spec_are_projected_and_legacy_topology_that_agre
     legacy = {names.ZONE: "zone-a", REDUNDANCY: "pair-1", "type": "virtual-kubelet"}
     spec = {"region": "north", "zone": "zone-a", "labels": {"example.net/owner": "network", **legacy}}
     result = projected(spec=spec)
-    assert isinstance(result, Projection)
+    assert isinstance(result, LabelProjection)
     assert result.labels == {**IDENTITY, **PROJECTED, "example.net/owner": "network"}
 
 

@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from gitops_ctl.devices.model.encoding import sha256_json
-from gitops_ctl.devices.model.selector import Expression, Selector, parse_selector
+from gitops_ctl.devices.model.selector import Selector, SelectorRequirement, parse_selector
 from gitops_ctl.devices.model.strict_json import MalformedError
 
 LABELS = {"site": "a", "rack": "7", "empty": ""}
@@ -106,7 +106,7 @@ def test_a_hash_leaves_out_empty_parts_and_values():
 
 KEYS = st.sampled_from(["a", "b", "c/d", "e"])
 TERMS = st.builds(
-    lambda key, operator, values: Expression(key, operator, tuple(values)),
+    lambda key, operator, values: SelectorRequirement(key, operator, tuple(values)),
     KEYS,
     st.sampled_from(["In", "NotIn"]),
     st.lists(st.sampled_from("uvwxyz"), min_size=1, max_size=4, unique=True),
@@ -119,7 +119,7 @@ TERMS = st.builds(
 def test_the_hash_depends_on_no_order_and_hashing_reorders_nothing(labels, terms, seed):
     random = Random(seed)
     selector = Selector(labels, tuple(terms))
-    mixed = [Expression(t.key, t.operator, tuple(random.sample(t.values, len(t.values)))) for t in terms]
+    mixed = [SelectorRequirement(t.key, t.operator, tuple(random.sample(t.values, len(t.values)))) for t in terms]
     random.shuffle(mixed)
     other = Selector(dict(random.sample(sorted(labels.items()), len(labels))), tuple(mixed))
     before = (list(selector.match_labels), selector.expressions)

@@ -7,10 +7,10 @@ import pytest
 
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model import names
-from gitops_ctl.devices.model.projection import Projection
+from gitops_ctl.devices.model.projection import LabelProjection
 from gitops_ctl.devices.nodes.lifecycle.plan.node import (
+    BoundWorker,
     DesiredNode,
-    WorkerIdentity,
     build_node,
     check_ownership,
     check_reclassification,
@@ -24,9 +24,9 @@ from gitops_ctl.devices.nodes.reasons import DeviceReason
 from tests.doubles.apiserver.patches import merge_patched
 from tests.support.devices.nodes.objects import DEVICE_UID, NODE_UID, NOW, bound, device, node
 
-APP, NETWORK = WorkerIdentity("system:app"), WorkerIdentity("system:network")
-PROJECTION = Projection(labels={names.NODE_TYPE: names.TYPE_VIRTUAL, names.ZONE: "hall-1"}, hash="sha256:1")
-OTHER = Projection(labels={names.NODE_TYPE: names.TYPE_VIRTUAL, names.REGION: "north"}, hash="sha256:2")
+APP, NETWORK = BoundWorker("system:app"), BoundWorker("system:network")
+PROJECTION = LabelProjection(labels={names.NODE_TYPE: names.TYPE_VIRTUAL, names.ZONE: "hall-1"}, hash="sha256:1")
+OTHER = LabelProjection(labels={names.NODE_TYPE: names.TYPE_VIRTUAL, names.REGION: "north"}, hash="sha256:2")
 
 
 def wanted(**members: Any) -> DesiredNode:
@@ -119,11 +119,11 @@ def test_static_taints_of_the_device_are_managed_and_removed_with_it() -> None:
 def test_an_unknown_pod_leaves_the_binding_of_the_last_one() -> None:
     obj = made()
     first = patched(
-        obj, plan_node_patch(device(), obj, wanted(network=WorkerIdentity("system:network", "pod-1", "uid-1")))
+        obj, plan_node_patch(device(), obj, wanted(network=BoundWorker("system:network", "pod-1", "uid-1")))
     )
     assert plan_node_patch(device(), first, wanted()) is None
     other = patched(
-        first, plan_node_patch(device(), first, wanted(network=WorkerIdentity("system:network", "pod-2", "uid-2")))
+        first, plan_node_patch(device(), first, wanted(network=BoundWorker("system:network", "pod-2", "uid-2")))
     )
     assert other["metadata"]["annotations"][names.NETWORK_WORKER_POD_UID] == "uid-2"
 

@@ -23,8 +23,8 @@ from gitops_ctl.devices.nodes.lifecycle.plan.health import (
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import IdentityClaim
 from gitops_ctl.devices.nodes.lifecycle.plan.maintenance import MaintenanceStep
 from gitops_ctl.devices.nodes.lifecycle.plan.node import (
+    BoundWorker,
     DesiredNode,
-    WorkerIdentity,
     build_node,
     plan_node_patch,
     plan_projection,
@@ -35,7 +35,7 @@ from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
 from tests.doubles.apiserver.patches import merge_patched
 from tests.support.devices.nodes.objects import NODE_UID, NOW, device, policy
 
-APP, NETWORK = WorkerIdentity("system:app"), WorkerIdentity("system:network")
+APP, NETWORK = BoundWorker("system:app"), BoundWorker("system:network")
 IDLE = MaintenanceStep(False, None, Condition(names.MAINTENANCE_READY, "True", DeviceReason.IDLE, "idle"))
 VALIDATED = Condition(names.GNOI_READY, "True", DeviceReason.VALIDATED, "good")
 REVISION = "sha256:" + "1" * 64

@@ -46,7 +46,7 @@ def test_a_rejected_login_is_sent_once_and_nothing_counts_as_passed():
 
     assert points == ["before connect"]
     assert list_findings(report) == {"login": "Fails"}
-    assert report.count(model.Verdict.HOLDS) == 0
+    assert report.count(model.SelftestVerdict.HOLDS) == 0
 
 
 def test_a_device_with_one_session_fails_only_that_check():
@@ -77,7 +77,7 @@ def test_one_failed_reader_does_not_keep_the_others_from_being_tried(kind, verdi
     report = play(scenario)
 
     assert list_findings(report) == {"state-serial": verdict}
-    assert report.get_verdict(model.APPS) is model.Verdict.HOLDS
+    assert report.get_verdict(model.APPS) is model.SelftestVerdict.HOLDS
 
 
 def test_text_outside_utf8_is_located_and_lowers_the_share_of_the_import():

@@ -89,7 +89,7 @@ def test_a_driver_without_the_capability_is_only_read(monkeypatch):
     report, requests = play(scenario)
 
     assert not requests & {"lock", *WRITES}
-    assert report.get_verdict(model.SERIAL) is model.Verdict.HOLDS
+    assert report.get_verdict(model.SERIAL) is model.SelftestVerdict.HOLDS
     assert list_untried(report) >= {"state-install", *(item.id for item in model.ALL_WRITES)}
 
 
@@ -309,7 +309,7 @@ def test_after_ctrl_c_at_a_write_the_same_run_restores_the_device(device):
             assert task.cancelled()
             await restore_device(rig.writer)
             assert rig.show() == before, position
-            assert rig.device.report.get_verdict(model.RESTORED) is model.Verdict.HOLDS
+            assert rig.device.report.get_verdict(model.RESTORED) is model.SelftestVerdict.HOLDS
 
         play_on(device, scenario)
 

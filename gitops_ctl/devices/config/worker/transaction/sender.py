@@ -19,7 +19,7 @@ from gitops_ctl.devices.config.worker.transaction.steps import (
     require_clean_candidate,
 )
 from gitops_ctl.devices.drivers.base import ConfigSession
-from gitops_ctl.devices.drivers.model import Payload, SyncState
+from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload
 
 _SLOW_COMMIT_S: Final = 30.0
 MAX_EXTENSION_S: Final = 540
@@ -157,7 +157,9 @@ class EditSender:
         busy = find_busy_reason(self._state, refusal)
         if busy is None and not any(error.path or error.bad_commands for error in refusal.errors):
             with self._state.suppress(NetconfRefused, action="ask whether the device syncs"):
-                busy = TransactionReason.SYNCING if await self._session.read_sync_state() is SyncState.BUSY else None
+                busy = (
+                    TransactionReason.SYNCING if await self._session.read_sync_state() is DeviceSyncState.BUSY else None
+                )
         if busy is not None:
             return ChangeFailed(busy, f"the datastore is in use: {refusal.message}")
         # The first refusal is that of the change itself; a later one may be due to how it was split.

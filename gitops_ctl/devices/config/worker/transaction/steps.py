@@ -15,7 +15,7 @@ from gitops_ctl.devices.config.worker.transaction.state import (
     TransactionState,
 )
 from gitops_ctl.devices.drivers.base import ConfigSession
-from gitops_ctl.devices.drivers.model import Payload, SyncState
+from gitops_ctl.devices.drivers.model import DeviceSyncState, Payload
 
 RETRIED_CAUSES: Final = (TransactionReason.LOCK_HELD, TransactionReason.SYNCING, TransactionReason.INTERRUPTED)
 """Causes of a rollback for which the change is not at fault, so that it is tried again."""
@@ -50,7 +50,7 @@ async def await_sync(state: TransactionState, session: ConfigSession) -> None:
     """Wait, up to a limit, until the datastore shows what the device made of a write. A lock would hold that back."""
     with state.suppress(NetconfRefused, action="ask whether the device syncs"):
         for _ in range(SYNC_POLLS):
-            if await session.read_sync_state() is not SyncState.BUSY:
+            if await session.read_sync_state() is not DeviceSyncState.BUSY:
                 return
             await state.context.clock.sleep(SYNC_POLL_S)
 
@@ -180,15 +180,15 @@ def _raise_if_held(state: TransactionState, refusal: NetconfRefused, datastore: 
 
 async def _require_synced(state: TransactionState, session: ConfigSession) -> None:
     """Raise DeviceBusy unless the device's datastore has all that was typed at its command line."""
-    sync = SyncState.DONE
+    sync = DeviceSyncState.DONE
     # An account may lack permission for this query; the device then rejects the lock or the write while it syncs.
     with state.suppress(NetconfRefused, action="ask whether the device syncs"):
         sync = await session.read_sync_state()
-    if sync is SyncState.CANDIDATE_DIRTY:
+    if sync is DeviceSyncState.CANDIDATE_DIRTY:
         await require_clean_candidate(state, session, await state.read_all(session))
         message = "the candidate has uncommitted changes, which hold back the device's sync"
         raise DeviceBusy(TransactionReason.CANDIDATE_DIRTY, f"{message}; commit or discard them on the device")
-    if sync is SyncState.BUSY:
+    if sync is DeviceSyncState.BUSY:
         raise DeviceBusy(TransactionReason.SYNCING, _SYNCING)
 
 

@@ -28,11 +28,11 @@ from gitops_ctl.devices.apps.model import (
     NODE_LABEL,
     UNCONFIGURING,
     AppInventory,
+    AppResources,
     AppSpec,
+    AppStep,
+    AppWorkload,
     DeviceApp,
-    Resources,
-    Step,
-    Workload,
 )
 from gitops_ctl.devices.drivers.iosxe.apps.files import get_package_path, get_staging_path
 from gitops_ctl.devices.drivers.iosxe.apps.options import PROBE_PASSED
@@ -53,14 +53,14 @@ _WITHHELD: Final = "the device's text is withheld, because it may quote a Secret
 _ABSENT: Final = re.compile(r"no such file|not found|does not exist", re.IGNORECASE)
 
 
-async def send_step(session: NetconfSession, step: Step, workload: Workload) -> CallOutcome:
+async def send_step(session: NetconfSession, step: AppStep, workload: AppWorkload) -> CallOutcome:
     """Send one step, once.
 
     Raises:
         Unavailable: the step did not reach the device, or found its datastore locked. It may be sent again.
     """
     # A device may quote any part of a value, so redacting known values would not be enough.
-    is_secret = step not in (Step.INSTALL, Step.DELETE_FILES) and _may_have_secrets(workload)
+    is_secret = step not in (AppStep.INSTALL, AppStep.DELETE_FILES) and _may_have_secrets(workload)
     try:
         outcome = await _send(session, step, workload)
     except Unavailable as error:
@@ -70,17 +70,17 @@ async def send_step(session: NetconfSession, step: Step, workload: Workload) -> 
     return replace(outcome, message=_WITHHELD) if is_secret and not isinstance(outcome, CallAccepted) else outcome
 
 
-def _may_have_secrets(workload: Workload) -> bool:
+def _may_have_secrets(workload: AppWorkload) -> bool:
     return not workload.pod or any(source.kind == SECRET for source in list_variable_sources(workload.pod))
 
 
-async def _send(session: NetconfSession, step: Step, workload: Workload) -> CallOutcome:
+async def _send(session: NetconfSession, step: AppStep, workload: AppWorkload) -> CallOutcome:
     try:
-        if step is Step.SAVE:
+        if step is AppStep.SAVE:
             await IosXeSession(session).save_config()
         elif step in CONFIGURING | UNCONFIGURING:
             await _edit(NetconfEditor(session), build_request(step, workload))
-        elif step is Step.DELETE_FILES:
+        elif step is AppStep.DELETE_FILES:
             await _delete_leftovers(session, workload.name)
         else:
             return await _call(session, build_request(step, workload), timeout_s=workload.timeout_s)
@@ -162,11 +162,11 @@ async def _edit(editor: NetconfEditor, config: etree._Element) -> None:
             await editor.unlock()
 
 
-def build_request(step: Step, workload: Workload) -> etree._Element:
+def build_request(step: AppStep, workload: AppWorkload) -> etree._Element:
     """Return the configuration or the RPC of a step."""
     spec = workload.spec if isinstance(workload.spec, AppSpec) else None
     if step not in CONFIGURING | UNCONFIGURING:
-        package = {"package": spec.package} if spec is not None and step is Step.INSTALL else {}
+        package = {"package": spec.package} if spec is not None and step is AppStep.INSTALL else {}
         return _build_tree("rpc", "app-hosting", {step.lower(): {"appid": workload.name, **package}})
     settings = _build_settings(spec) if spec is not None and step in CONFIGURING else {}
     app = {"application-name": workload.name, **settings}
@@ -269,8 +269,8 @@ def _parse_app(entry: etree._Element) -> DeviceApp:
         state=get_leaf(entry, "details/state").upper()[:32] or "UNKNOWN",
         is_healthy=_parse_health(entry),
         address=next((address for address in addresses if address not in ("", "0.0.0.0")), ""),  # noqa: S104
-        reserved=Resources(
-            *(_read_number(entry, f"details/resource-reservation/{name}") for name in Resources._fields)
+        reserved=AppResources(
+            *(_read_number(entry, f"details/resource-reservation/{name}") for name in AppResources._fields)
         ),
     )
 
@@ -281,13 +281,13 @@ def _parse_health(entry: etree._Element) -> bool | None:
     return get_leaf(entry, "details/last-health-probe-output").strip() == PROBE_PASSED or None
 
 
-def _parse_resources(data: etree._Element | None, leaf: str) -> Resources | None:
+def _parse_resources(data: etree._Element | None, leaf: str) -> AppResources | None:
     resources = next(iter_entries(data, "app-resources"), None)
     if data is None or resources is None or get_leaf(data, "app-globals/iox-enabled") == "false":
         return None
     disks = {get_leaf(disk, "name"): _read_number(disk, leaf) for disk in iter_entries(resources, "storage-device")}
     disk = disks.get(_PERSISTENT_DISK, min(disks.values(), default=0))
-    return Resources(_read_number(resources, f"cpu/{leaf}-unit"), _read_number(resources, f"memory/{leaf}"), disk)
+    return AppResources(_read_number(resources, f"cpu/{leaf}-unit"), _read_number(resources, f"memory/{leaf}"), disk)
 
 
 def _read_number(entry: etree._Element, path: str) -> int:

@@ -14,7 +14,7 @@ from typing import Final
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.apps.inputs import find_reference, iter_mounts, parse_field_path
-from gitops_ctl.devices.apps.model import CONFIG_ERROR, AppSpec, PackageSource, PodInputs, Problem, Resources
+from gitops_ctl.devices.apps.model import CONFIG_ERROR, AppProblem, AppResources, AppSpec, PackageSource, PodInputs
 from gitops_ctl.devices.apps.pod_status import TIMEOUT_ANNOTATION, get_container, parse_timeout
 from gitops_ctl.devices.drivers.iosxe.apps import files, options
 from gitops_ctl.devices.model.apps import get_app_name
@@ -31,8 +31,8 @@ _IMAGE_RULE: Final = (
     "or https://HOST/PATH@sha256:DIGEST: a device pulls nothing from a registry"
 )
 _UNITS: Final = {"cpu": Fraction(1, 1000), "memory": Fraction(2**20), "ephemeral-storage": Fraction(2**20)}
-_DEFAULTS: Final = Resources(cpu=1000, memory=512, disk=1024)
-_MAXIMA: Final = Resources(cpu=20_000, memory=16_384, disk=65_535)
+_DEFAULTS: Final = AppResources(cpu=1000, memory=512, disk=1024)
+_MAXIMA: Final = AppResources(cpu=20_000, memory=16_384, disk=65_535)
 _POD_FIELDS: Final = (
     "initContainers",
     "hostNetwork",
@@ -60,15 +60,15 @@ _CONTAINER_FIELDS: Final = (
 )
 
 
-def translate_pod(pod: JsonObject, hosting: JsonObject, inputs: PodInputs | None = None) -> AppSpec | Problem:
+def translate_pod(pod: JsonObject, hosting: JsonObject, inputs: PodInputs | None = None) -> AppSpec | AppProblem:
     """Return the application for a Pod on a device with this `spec.appHosting`."""
     if unsupported := [what for _, what in list_unsupported(pod)]:
-        return Problem("UnsupportedPod", f"a device does not support {format_list(unsupported, limit=8)}")
+        return AppProblem("UnsupportedPod", f"a device does not support {format_list(unsupported, limit=8)}")
     if invalid := next(iter(check_values(pod)), None):
-        return Problem("InvalidPod", invalid[1])
+        return AppProblem("InvalidPod", invalid[1])
     container, inputs = get_container(pod), inputs or _read_literal_inputs(pod)
     if message := _check_inputs(pod, inputs):
-        return Problem(CONFIG_ERROR, message)
+        return AppProblem(CONFIG_ERROR, message)
     source, app = _parse_source(pod), get_app_name(get_str(pod, "metadata", "uid"))
     return AppSpec(
         package=files.get_package_path(app) if source else get_str(container, "image"),
@@ -151,10 +151,10 @@ def _list_reported_images(pod: JsonObject) -> set[str]:
     return {get_str(status, "image") for status in get_objects(pod, "status", "containerStatuses")}
 
 
-def _read_requests(container: JsonObject) -> Resources:
+def _read_requests(container: JsonObject) -> AppResources:
     requests = {name: amount for name, (_, amount) in _collect_requests(container).items()}
     amounts = (math.ceil((parse_quantity(requests.get(name)) or 0) / unit) for name, unit in _UNITS.items())
-    return Resources(*(amount or default for amount, default in zip(amounts, _DEFAULTS, strict=True)))
+    return AppResources(*(amount or default for amount, default in zip(amounts, _DEFAULTS, strict=True)))
 
 
 def _parse_source(pod: JsonObject) -> PackageSource | None:

@@ -16,7 +16,7 @@ import yaml
 
 from gitops_ctl.devices.drivers.iosxe.config.converters import MAX_VLAN, VOCABULARY, format_vlans, parse_vlans
 from gitops_ctl.devices.yang.data.tree import DataChange, DataKey, DataNode, DataStep, quote_text
-from gitops_ctl.devices.yang.tables.syntax import Variable, parse_conditions, parse_variable
+from gitops_ctl.devices.yang.tables.syntax import TableVariable, parse_conditions, parse_variable
 
 _TOKEN: Final = re.compile(r"(\{[^{}]*\}|\[|\])")
 _INTERFACE_TYPES: Final = {
@@ -36,7 +36,7 @@ Commands: TypeAlias = dict[tuple[str, int], "Command"]
 class _Placeholder:
     """`word` is set for a flag. `spellings` has the words for values; `*` stands for any other value."""
 
-    variable: Variable
+    variable: TableVariable
     word: str = ""
     spellings: Mapping[str, str] = field(default_factory=dict)
 
@@ -51,7 +51,7 @@ class DataScope:
     mappings: tuple[DataNode, ...]
     own: DataNode | None = None
 
-    def find(self, variable: Variable) -> DataNode | None:
+    def find(self, variable: TableVariable) -> DataNode | None:
         if not variable.is_key:
             return self.own
         return self.mappings[-1 - variable.up].find(tuple(map(DataStep, variable.keys)))
@@ -121,7 +121,7 @@ def _parse_placeholder(text: str) -> _Placeholder:
     return _Placeholder(parse_variable(name), spellings={value: word for value, _, word in pairs})
 
 
-def list_variables(template: str) -> Sequence[Variable]:
+def list_variables(template: str) -> Sequence[TableVariable]:
     """Return the variables of all placeholders."""
     return [_parse_placeholder(token[1:-1]).variable for token in _TOKEN.findall(template) if token.startswith("{")]
 

@@ -23,7 +23,7 @@ from gitops_ctl.devices.drivers.iosxe.config.stages import OrderedStages
 from gitops_ctl.devices.drivers.iosxe.config.stored_forms import StoredFormResends
 from gitops_ctl.devices.drivers.iosxe.session import IosXeSession, is_sync_refusal
 from gitops_ctl.devices.drivers.netconf import NetconfDriver
-from gitops_ctl.devices.yang.plan.model import Change, EditNode, EditStages, Plan
+from gitops_ctl.devices.yang.plan.model import Change, ConfigPlan, EditNode, EditStages
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -63,7 +63,7 @@ class IosXeDriver(NetconfDriver):
     def split_edit(self, edit: EditNode) -> EditStages:
         return OrderedStages(edit)
 
-    def list_resends(self, plan: Plan) -> list[tuple[ResendCause, Change]]:
+    def list_resends(self, plan: ConfigPlan) -> list[tuple[ResendCause, Change]]:
         return StoredFormResends(plan).list_resends()
 
     def list_unwritable(self, edit: EditNode, profile: DeviceProfile) -> Iterable[str]:

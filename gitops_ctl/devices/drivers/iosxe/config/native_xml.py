@@ -11,10 +11,10 @@ from lxml import etree
 
 from gitops_ctl.devices.drivers.iosxe.config.facts import NAMESPACE_PREFIX, load_facts
 from gitops_ctl.devices.drivers.iosxe.config.older_nodes import read_older_nodes
-from gitops_ctl.devices.drivers.iosxe.config.stored_forms import address_edit
+from gitops_ctl.devices.drivers.iosxe.config.stored_forms import convert_to_stored_forms
 from gitops_ctl.devices.yang.encoding.edit import build_edit_xml, build_subtree_filter
 from gitops_ctl.devices.yang.encoding.tree import parse_tree
-from gitops_ctl.devices.yang.plan.model import EditNode, Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.secret_mask import SecretMask
@@ -48,9 +48,11 @@ def build_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
     return select_moved_nodes(native)
 
 
-def build_edit(plan: Plan | EditNode) -> etree._Element:
+def build_edit(plan: ConfigPlan | EditNode) -> etree._Element:
     """Return the `native` element for an edit-config. It holds secrets."""
-    return write_moved_nodes(build_edit_xml(address_edit(plan.edit if isinstance(plan, Plan) else plan)))
+    return write_moved_nodes(
+        build_edit_xml(convert_to_stored_forms(plan.edit if isinstance(plan, ConfigPlan) else plan))
+    )
 
 
 def select_moved_nodes(subtree: etree._Element) -> etree._Element:

@@ -22,7 +22,7 @@ from gitops_ctl.devices.drivers.iosxe.config.validation.links import read_links
 from gitops_ctl.devices.drivers.iosxe.config.validation.references import check_references
 from gitops_ctl.devices.yang.data.tree import DataChange, DataNode
 from gitops_ctl.devices.yang.links import DeviceLinks
-from gitops_ctl.devices.yang.plan.model import Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan
 from gitops_ctl.devices.yang.plan.overlay import Trail
 from gitops_ctl.devices.yang.plan.ownership import Ownership
 from gitops_ctl.devices.yang.profile import DeviceProfile, Dialect
@@ -58,7 +58,7 @@ class _IosXeDialect(Dialect):
         upgrade_record(ownership)
         return ownership
 
-    def list_dropped(self, plan: Plan) -> list[tuple[Trail, str]]:
+    def list_dropped(self, plan: ConfigPlan) -> list[tuple[Trail, str]]:
         return [(trail, "interfaces") for trail in list_unmanaged_addresses(plan)]
 
     def find_mistyped_secrets(self, desired: DesiredConfig) -> Iterator[MappingDiagnostic]:

@@ -45,12 +45,12 @@ def _assume(parent: ConfigNode, node_id: tuple[str, ...], record: Ownership) -> 
     return node
 
 
-def address_users(edit: EditNode) -> EditNode:
+def expand_user_edits(edit: EditNode) -> EditNode:
     """Send a changed user whole, as it is one command."""
     children = []
     for child in edit.children:
         if not isinstance(child.observed, AssumedNode):
-            children.append(address_users(child))
+            children.append(expand_user_edits(child))
         else:
             children.append(child if child.operation == "remove" else replace(child, operation="replace"))
     return replace(edit, children=children)

@@ -13,7 +13,7 @@ from typing import Final
 
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import SPANNING_TREE
 from gitops_ctl.devices.drivers.iosxe.config.trunk_vlans import is_trunk_vlans
-from gitops_ctl.devices.yang.plan.model import EditNode, EditStages, Plan
+from gitops_ctl.devices.yang.plan.model import ConfigPlan, EditNode, EditStages
 from gitops_ctl.devices.yang.plan.overlay import Trail, find_entry, find_node, find_trail
 from gitops_ctl.devices.yang.plan.ownership import NodePath, hash_content
 from gitops_ctl.devices.yang.schema import NodeId
@@ -74,7 +74,7 @@ def _list_parts(edit: EditNode, trail: Trail = (), path: str = "") -> Iterator[_
             yield from _list_parts(child, (*trail, node), below)
 
 
-def _list_ruled_parts(edit: EditNode) -> list[_Part]:
+def _list_parts_with_rules(edit: EditNode) -> list[_Part]:
     """Return the parts in the sections that the rules above name, which saves listing thousands of VLANs."""
     sections = [child for child in edit.children if child.node.node_id[0] in _RULED_SECTIONS]
     return list(_list_parts(replace(edit, children=sections)))
@@ -90,7 +90,7 @@ class OrderedStages(EditStages):
 
     def __init__(self, edit: EditNode) -> None:
         super().__init__(edit)
-        parts = _list_ruled_parts(edit)
+        parts = _list_parts_with_rules(edit)
         self._stage = 0
         self._stages: dict[EditNode, int] = {}
         self._cleared: dict[EditNode, int] = {}
@@ -100,12 +100,12 @@ class OrderedStages(EditStages):
         """The observed addresses that are removed and set again."""
         for interface in _list_moved_interfaces(parts):
             for path in _ADDRESSES:
-                self._edit = self._write_again(self._edit, (*interface, *path))
+                self._edit = self._remove_and_rewrite(self._edit, (*interface, *path))
         for part in parts:
             if _NEEDS_REMOVAL.match(part.label) and part.edit.observed:
                 self._cleared[part.edit], self._stages[part.edit] = 0, 1
             elif part.label == _RECEIVER_PROTOCOL and part.edit.observed:
-                self._edit = self._write_again(self._edit, tuple(node.node_id for node in part.trail[:-1]))
+                self._edit = self._remove_and_rewrite(self._edit, tuple(node.node_id for node in part.trail[:-1]))
         labels = defaultdict(list)
         for part in parts:
             labels[part.label].append(part)
@@ -120,14 +120,14 @@ class OrderedStages(EditStages):
                 if entries and (not is_same_entry or _find_interface(part.trail) in entries)
             }
 
-    def _write_again(self, edit: EditNode, path: NodePath) -> EditNode:
+    def _remove_and_rewrite(self, edit: EditNode, path: NodePath) -> EditNode:
         """Remove a node in the first stage and write it in the second. Sent unchanged, it would be no command."""
         observed = edit.observed.children.get(path[0]) if edit.observed else None
         if observed is None:
             return edit
         old = next((child for child in edit.children if child.observed is observed), EditNode("merge", None, observed))
         if path[1:]:
-            new = self._write_again(old, path[1:])
+            new = self._remove_and_rewrite(old, path[1:])
         elif old.operation == "merge" and (result := old.build_result()).children:
             new = EditNode("replace", result, observed)
             self._cleared[new], self._stages[new] = 0, 1
@@ -256,9 +256,9 @@ def _list_moved_interfaces(parts: Iterable[_Part]) -> list[NodePath]:
     return list(dict.fromkeys(_find_interface(part.trail) for part in parts if _DROPS_ADDRESSES.match(part.label)))
 
 
-def list_unmanaged_addresses(plan: Plan) -> list[Trail]:
+def list_unmanaged_addresses(plan: ConfigPlan) -> list[Trail]:
     """Return the addresses that the data does not manage, on the interfaces that move to another VRF."""
-    mask, interfaces = plan.declared.mask, _list_moved_interfaces(_list_ruled_parts(plan.edit))
+    mask, interfaces = plan.declared.mask, _list_moved_interfaces(_list_parts_with_rules(plan.edit))
     result = plan.edit.build_result() if interfaces else plan.observed
     found = []
     for path in ((*interface, *address) for interface in interfaces for address in _ADDRESSES):

@@ -6,7 +6,7 @@ from itertools import groupby
 
 from gitops_ctl.api.cisco.iosxe_config_status import ResendCause
 from gitops_ctl.devices.drivers.iosxe.config.converters import format_vlans
-from gitops_ctl.devices.drivers.iosxe.config.snmp_users import address_users
+from gitops_ctl.devices.drivers.iosxe.config.snmp_users import expand_user_edits
 from gitops_ctl.devices.drivers.iosxe.config.spanning_tree import PRIORITY, SPANNING_TREE, parse_entry_id
 from gitops_ctl.devices.drivers.iosxe.config.stages import OrderedStages
 from gitops_ctl.devices.yang.plan.model import Change, EditNode
@@ -15,16 +15,16 @@ from gitops_ctl.devices.yang.plan.resends import ResendLister
 from gitops_ctl.devices.yang.tree import ConfigNode
 
 
-def address_edit(edit: EditNode) -> EditNode:
+def convert_to_stored_forms(edit: EditNode) -> EditNode:
     """Return the edit of `native` as it must be sent. Every edit that is made from a parsed tree needs this."""
-    return replace(edit, children=[_address_section(child) for child in edit.children])
+    return replace(edit, children=[_convert_section(child) for child in edit.children])
 
 
-def _address_section(edit: EditNode) -> EditNode:
+def _convert_section(edit: EditNode) -> EditNode:
     if edit.node.node_id == SPANNING_TREE:
-        return _address_spanning_tree(edit)
+        return _convert_spanning_tree(edit)
     if edit.node.node_id == ("snmp-server",):
-        return address_users(edit)
+        return expand_user_edits(edit)
     return _remove_synonyms(edit) if edit.node.node_id == ("router",) else edit
 
 
@@ -42,7 +42,7 @@ def _remove_synonyms(edit: EditNode) -> EditNode:
     return replace(edit, children=[*stale, *map(_remove_synonyms, edit.children)])
 
 
-def _address_spanning_tree(edit: EditNode) -> EditNode:
+def _convert_spanning_tree(edit: EditNode) -> EditNode:
     """Turn the edits of single VLANs into edits of whole entries and ranges.
 
     To remove an entry that has no setting is `no spanning-tree vlan`, which turns the protocol off. So only entries
@@ -107,7 +107,7 @@ class StoredFormResends(ResendLister):
     def list_resends(self) -> list[tuple[ResendCause, Change]]:
         stages = OrderedStages(self.plan.edit)
         self._addresses = stages.rewritten_addresses
-        self._visit(address_edit(stages.whole), ())
+        self._visit(convert_to_stored_forms(stages.whole), ())
         return self.found
 
     def _visit_child(self, parent: EditNode, child: EditNode, trail: Trail) -> None:

@@ -23,8 +23,8 @@ from gitops_ctl.devices.access.operational.model import (
     FlashFile,
     HostedApps,
     InstallState,
-    Interface,
-    Neighbor,
+    ObservedInterface,
+    ObservedNeighbor,
     Platform,
     SavedConfiguration,
     SoftwareVersion,
@@ -84,13 +84,13 @@ def parse_connectivity(trees: XmlTrees) -> DeviceReading[Connectivity]:
     )
 
 
-def _parse_interface(reader: LeafReader, entry: etree._Element) -> Interface | None:
+def _parse_interface(reader: LeafReader, entry: etree._Element) -> ObservedInterface | None:
     name = reader.read_str(entry, "name", subject="an interface")
     state = reader.read_str(entry, "oper-status", subject=name or "an interface")
     if not name or not state:
         return None
     ingress, egress = (_read_rate(reader, entry, f"statistics/{leaf}", name) for leaf in ("rx-kbps", "tx-kbps"))
-    return Interface(
+    return ObservedInterface(
         name,
         state == "if-oper-state-ready",
         reader.read_int(entry, "speed", subject=name, required=False),
@@ -104,23 +104,23 @@ def _read_rate(reader: LeafReader, entry: etree._Element, path: str, name: str) 
     return None if rate is None else rate * 1000
 
 
-def _parse_cdp_neighbors(reader: LeafReader, trees: XmlTrees) -> Iterator[Neighbor]:
+def _parse_cdp_neighbors(reader: LeafReader, trees: XmlTrees) -> Iterator[ObservedNeighbor]:
     container = reader.find_container(trees, "cdp-oper", "cdp-neighbor-details")
     for entry in iter_entries(container, "cdp-neighbor-detail"):
         name = reader.read_str(entry, "device-name", subject="a CDP neighbour")
         interface = reader.read_str(entry, "local-intf-name", subject=f"CDP neighbour {name}")
         if name and interface:
-            yield Neighbor("cdp", name, interface)
+            yield ObservedNeighbor("cdp", name, interface)
 
 
-def _parse_lldp_neighbors(reader: LeafReader, trees: XmlTrees) -> Iterator[Neighbor]:
+def _parse_lldp_neighbors(reader: LeafReader, trees: XmlTrees) -> Iterator[ObservedNeighbor]:
     container = reader.find_container(trees, "lldp-oper", "lldp-entries")
     for details in iter_entries(container, "lldp-intf-details"):
         interface = reader.read_str(details, "if-name", subject="an LLDP entry")
         for entry in iter_entries(details, "lldp-neighbor-details"):
             name = get_leaf(entry, "system-name") or reader.read_str(entry, "chassis-id", subject="an LLDP neighbour")
             if name and interface:
-                yield Neighbor("lldp", name, interface)
+                yield ObservedNeighbor("lldp", name, interface)
 
 
 def parse_install_state(trees: XmlTrees) -> DeviceReading[InstallState]:

@@ -52,7 +52,7 @@ async def read_network(session: "NetconfSession", routes: Sequence[RouteQuery]) 
     )
     if not isinstance(reading, HealthReading) or not reading.is_complete:
         return HealthReading(reading.value, reading.gaps)
-    asked = select_counted(reading.value)
+    asked = select_sessions_to_count(reading.value)
     counts = await _read_counts(session, asked)
     counted = {
         entry: entry._replace(sent=counts.get(_identify(entry), entry.sent), lacks_count=_identify(entry) not in counts)
@@ -61,7 +61,7 @@ async def read_network(session: "NetconfSession", routes: Sequence[RouteQuery]) 
     return HealthReading([counted.get(entry, entry) for entry in reading.value], (), reading.intent)
 
 
-def select_counted(entries: Sequence[HealthEntry]) -> list[HealthEntry]:
+def select_sessions_to_count(entries: Sequence[HealthEntry]) -> list[HealthEntry]:
     """Prefer the sessions that are sent the least, such as those with providers. The order changes little between reads."""
     sessions = [entry for entry in entries if entry.type == "BGP" and entry.is_up and entry.sent is not None]
     sessions.sort(key=lambda entry: (len(str(entry.sent)), entry.key))

@@ -7,7 +7,13 @@ from lxml import etree
 from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.access.operational.health import HealthEntry
 from gitops_ctl.devices.access.operational.leaves import GapReader, XmlTrees
-from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Interface, Neighbor, Platform
+from gitops_ctl.devices.access.operational.model import (
+    Connectivity,
+    DeviceReading,
+    ObservedInterface,
+    ObservedNeighbor,
+    Platform,
+)
 from gitops_ctl.devices.drivers.iosxr.operational import health
 from gitops_ctl.devices.drivers.iosxr.operational.filters import build_filter, read_state
 from gitops_ctl.devices.drivers.iosxr.operational.inventory import read_inventory, read_model
@@ -61,11 +67,13 @@ def parse_connectivity(trees: XmlTrees) -> DeviceReading[Connectivity]:
         state = reader.read_str(entry, "line-state", subject=name)
         kilos = (reader.read_int(entry, path, subject=name, required=False) for path in _KILO_LEAVES)
         if name and state:
-            interfaces.append(Interface(name, state == health.UP, *(kilo and kilo * 1000 for kilo in kilos)))
+            interfaces.append(ObservedInterface(name, state == health.UP, *(kilo and kilo * 1000 for kilo in kilos)))
     if not interfaces:
         reader.add_gap("the device reports no interfaces")
     entries = (*health.parse_lldp(reader, trees), *health.parse_cdp(reader, trees))
     seen = sorted({(entry.type, entry.name, entry.interface) for entry in entries if entry.name and entry.interface})
-    neighbors = tuple(Neighbor("cdp" if kind == "CDP" else "lldp", name, interface) for kind, name, interface in seen)
+    neighbors = tuple(
+        ObservedNeighbor("cdp" if kind == "CDP" else "lldp", name, interface) for kind, name, interface in seen
+    )
     interfaces.sort(key=lambda interface: interface.name)
     return DeviceReading(Connectivity(tuple(interfaces), neighbors, _RATE_SOURCE), tuple(reader.gaps))

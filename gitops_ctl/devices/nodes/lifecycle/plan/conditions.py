@@ -9,7 +9,7 @@ from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.handoff import HandoffPhase, get_handoff_phase
-from gitops_ctl.devices.model.projection import Projection
+from gitops_ctl.devices.model.projection import LabelProjection
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import check_chassis
 from gitops_ctl.devices.nodes.lifecycle.plan.node import check_status_writer, is_bound, is_guarded, is_projected
 from gitops_ctl.devices.nodes.reasons import DeviceProblem, DeviceReason
@@ -33,7 +33,7 @@ class TopologyState:
     node: JsonObject | None
     identity: DeviceProblem | None
     problem: DeviceProblem | None
-    projection: Projection | None
+    projection: LabelProjection | None
     projected_at: datetime | None
 
     @property

@@ -14,7 +14,7 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.handoff import NODE_MARKER
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
-from gitops_ctl.devices.model.projection import Projection, ProjectionProblem, projected_labels
+from gitops_ctl.devices.model.projection import LabelProjection, ProjectionProblem, projected_labels
 from gitops_ctl.devices.nodes.lifecycle.plan.identity import get_node_name
 from gitops_ctl.devices.nodes.lifecycle.plan.taints import (
     GUARD,
@@ -30,7 +30,7 @@ from gitops_ctl.kube.merge_patch import build_merge_patch
 
 
 @dataclass(frozen=True, slots=True)
-class WorkerIdentity:
+class BoundWorker:
     """A worker plane's user name, and its Pod once exactly one is ready."""
 
     username: str
@@ -94,7 +94,7 @@ def _check_adoption(device: JsonObject, node: JsonObject, *, belongs_to_other: b
     return None
 
 
-def plan_projection(device: JsonObject, policy: FleetPolicy) -> tuple[Projection | None, DeviceProblem | None]:
+def plan_projection(device: JsonObject, policy: FleetPolicy) -> tuple[LabelProjection | None, DeviceProblem | None]:
     """Return the desired projection, or the problem: missing or conflicting labels, or an unapproved change."""
     declared = decode_device({**device, "status": None})  # decoding the status would be most of the work
     projection = projected_labels(declared, policy)
@@ -104,7 +104,7 @@ def plan_projection(device: JsonObject, policy: FleetPolicy) -> tuple[Projection
     return (projection, None) if problem is None else (None, problem)
 
 
-def check_reclassification(device: JsonObject, projection: Projection) -> DeviceProblem | None:
+def check_reclassification(device: JsonObject, projection: LabelProjection) -> DeviceProblem | None:
     """Other programs rely on the current projection, so replacing it needs an approval of its exact hash."""
     recorded = get_str(device, "status", "topologyProjection", "effectiveLabelHash")
     if not recorded or recorded == projection.hash:
@@ -126,7 +126,7 @@ def check_reclassification(device: JsonObject, projection: Projection) -> Device
 
 
 def build_node(
-    device: JsonObject, projection: Projection, *, app: WorkerIdentity, network: WorkerIdentity
+    device: JsonObject, projection: LabelProjection, *, app: BoundWorker, network: BoundWorker
 ) -> JsonObject:
     """Build a new Node, tainted from the start. Its own UID is annotated once the server has assigned it."""
     taints = static_taints(device)
@@ -145,7 +145,7 @@ def build_node(
     }
 
 
-def build_binding(device: JsonObject, *, app: WorkerIdentity, network: WorkerIdentity) -> dict[str, str]:
+def build_binding(device: JsonObject, *, app: BoundWorker, network: BoundWorker) -> dict[str, str]:
     """Build the annotations that bind a Node to its device and workers, except the Node's own UID."""
     metadata = get_object(device, "metadata")
     binding = {
@@ -165,7 +165,7 @@ def build_binding(device: JsonObject, *, app: WorkerIdentity, network: WorkerIde
     return {key: value for key, value in binding.items() if value}
 
 
-def _projection_annotations(projection: Projection, taints: tuple[Taint, ...]) -> dict[str, str]:
+def _projection_annotations(projection: LabelProjection, taints: tuple[Taint, ...]) -> dict[str, str]:
     return {
         names.PROJECTED_KEYS: ",".join(sorted(projection.labels)),
         names.PROJECTION_HASH: projection.hash,
@@ -182,9 +182,9 @@ class DesiredNode:
         guard, maintenance: whether the initialization and maintenance taints are set.
     """
 
-    projection: Projection | None
-    app: WorkerIdentity
-    network: WorkerIdentity
+    projection: LabelProjection | None
+    app: BoundWorker
+    network: BoundWorker
     guard: bool
     maintenance: bool
 
@@ -217,7 +217,7 @@ def plan_node_patch(device: JsonObject, node: JsonObject, desired: DesiredNode) 
     return {**body, "metadata": {**metadata, **versions}}
 
 
-def is_projected(node: JsonObject, projection: Projection) -> bool:
+def is_projected(node: JsonObject, projection: LabelProjection) -> bool:
     """Return True if the Node has exactly this projection."""
     annotations, labels = _annotations(node), _labels(node)
     return (

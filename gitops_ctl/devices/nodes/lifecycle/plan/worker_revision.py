@@ -20,7 +20,7 @@ from gitops_ctl.devices.drivers.registry import list_drivers
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.jump_host import add_jump_version, get_jump_secret, list_secret_names
 from gitops_ctl.devices.model.worker_revision import get_device_secrets, worker_revision
-from gitops_ctl.devices.nodes.lifecycle.plan.node import WorkerIdentity
+from gitops_ctl.devices.nodes.lifecycle.plan.node import BoundWorker
 from gitops_ctl.devices.nodes.reasons import DeviceReason
 from gitops_ctl.devices.nodes.workers.plan import Plane, get_template_digest, is_worker_pod
 
@@ -47,12 +47,12 @@ class WorkerDeployment:
     pods: tuple[JsonObject, ...]
 
     @cached_property
-    def worker(self) -> WorkerIdentity:
+    def worker(self) -> BoundWorker:
         """The identity to bind. It has a Pod only if the Deployment is complete and exactly one is ready."""
         pod = self.sole_pod if not self.deployment_problem else None
         if pod is None:
-            return WorkerIdentity(self.username)
-        return WorkerIdentity(self.username, *(get_str(pod, "metadata", key) for key in ("name", "uid")))
+            return BoundWorker(self.username)
+        return BoundWorker(self.username, *(get_str(pod, "metadata", key) for key in ("name", "uid")))
 
     @cached_property
     def deployment_problem(self) -> str:

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.access.gnoi.install_stream import ImageContent, InstallLimits, InstallParameters
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget
-from gitops_ctl.devices.access.images.download import Download
+from gitops_ctl.devices.access.images.download import ImageDownload
 from gitops_ctl.devices.access.images.spool import ImageSpool
 from gitops_ctl.devices.access.journal.records import ClaimKey, JournalClaim, JournalStep
 from gitops_ctl.devices.access.journal.store import ClaimJournal, JournalDisk
@@ -59,13 +59,13 @@ def image(version: str) -> Package:
 
 
 @asynccontextmanager
-async def _download(endpoint: Any, _login: None) -> AsyncIterator[Download]:
+async def _download(endpoint: Any, _login: None) -> AsyncIterator[ImageDownload]:
     data = (_folder() / endpoint.file.removeprefix("/")).read_bytes()
 
     async def chunks() -> AsyncIterator[bytes]:
         yield data
 
-    yield Download(len(data), chunks())
+    yield ImageDownload(len(data), chunks())
 
 
 class WaitingClock(JumpingClock):

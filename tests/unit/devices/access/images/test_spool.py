@@ -14,7 +14,7 @@ import pytest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused, Unavailable
 from gitops_ctl.devices.access.images import spool as spool_module
-from gitops_ctl.devices.access.images.download import Download
+from gitops_ctl.devices.access.images.download import ImageDownload
 from gitops_ctl.devices.access.images.spool import ImageSpec, ImageSpool, SpooledImage, SpoolFull
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
 from tests.support.kube.clocks import JumpingClock
@@ -39,13 +39,13 @@ class Server:
         self._size = len(content) if size is None else size
         self._says_size = says_size
 
-    def __call__(self) -> AbstractAsyncContextManager[Download]:
+    def __call__(self) -> AbstractAsyncContextManager[ImageDownload]:
         return self._open()
 
     @asynccontextmanager
-    async def _open(self) -> AsyncIterator[Download]:
+    async def _open(self) -> AsyncIterator[ImageDownload]:
         self.asked += 1
-        yield Download(self._size if self._says_size else None, self._chunks())
+        yield ImageDownload(self._size if self._says_size else None, self._chunks())
 
     async def _chunks(self) -> AsyncIterator[bytes]:
         for begin in range(0, len(self.content), 300):

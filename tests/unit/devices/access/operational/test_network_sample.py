@@ -7,19 +7,19 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from gitops_ctl.api.cisco.device_status import NetworkSample
-from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, Interface, Neighbor
+from gitops_ctl.devices.access.operational.model import Connectivity, DeviceReading, ObservedInterface, ObservedNeighbor
 from gitops_ctl.devices.access.operational.network_sample import SampleCollector, SampleRun, build_sample
 from gitops_ctl.devices.model.network_gate import ExpectedProducer, NetworkRules, check_sample
 
 START = datetime(2026, 11, 30, 18, 0, tzinfo=UTC)
 LOOK = SampleRun(START, START + timedelta(seconds=2), sequence=7)
 BY = SampleCollector("pod-1", "sha256:" + "b" * 64, "sha256:" + "c" * 64)
-UPLINK = Interface("Te1/1/1", up=True, speed=10**10, ingress=4 * 10**9, egress=10**9)
-CORE = Neighbor("cdp", "core-1.example.net", "Te1/1/1")
+UPLINK = ObservedInterface("Te1/1/1", up=True, speed=10**10, ingress=4 * 10**9, egress=10**9)
+CORE = ObservedNeighbor("cdp", "core-1.example.net", "Te1/1/1")
 
 
 def seen(
-    *interfaces: Interface, neighbors: tuple[Neighbor, ...] = (), gaps: tuple[str, ...] = ()
+    *interfaces: ObservedInterface, neighbors: tuple[ObservedNeighbor, ...] = (), gaps: tuple[str, ...] = ()
 ) -> DeviceReading[Connectivity]:
     return DeviceReading(Connectivity(interfaces, neighbors, "counters"), gaps)
 

@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from gitops_ctl.devices.apps.model import PodInputs, Resources
+from gitops_ctl.devices.apps.model import AppResources, PodInputs
 from gitops_ctl.devices.apps.pod_status import TIMEOUT_ANNOTATION, parse_timeout
 from gitops_ctl.devices.drivers.iosxe.apps.translate import translate_pod
 from tests.support.devices.access.apps import a_hosting, a_pod, a_pod_spec
@@ -68,7 +68,7 @@ def test_requests_are_rounded_up_and_the_additions_of_admission_are_accepted():
     container = {"resources": {"requests": {"memory": "100M"}, "limits": {"cpu": "1500m"}}, "env": [{"name": "A"}]}
     pod = a_pod("edge", container, securityContext={}, volumes=[{"name": "kube-api-access-x7k2p"}])
     spec = translate_pod(pod, HOSTING)
-    assert (spec.resources, spec.vcpus) == (Resources(1500, 96, 1024), 2)
+    assert (spec.resources, spec.vcpus) == (AppResources(1500, 96, 1024), 2)
     assert spec.options[-1].endswith(" -e A=")
 
 

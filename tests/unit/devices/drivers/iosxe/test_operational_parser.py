@@ -9,8 +9,8 @@ from lxml import etree
 from gitops_ctl.devices.access.operational.model import (
     BootMode,
     Flash,
-    Interface,
-    Neighbor,
+    ObservedInterface,
+    ObservedNeighbor,
     VersionState,
     get_inventory_state,
 )
@@ -55,10 +55,13 @@ class TestSurroundings:
         )
         assert seen.is_complete
         assert seen.value.interfaces == (
-            Interface("Te1/1/1", up=True, speed=10**10, ingress=1_000_000, egress=2_000_000),
-            Interface("Te1/1/2", up=False, speed=10**10, ingress=1_000_000, egress=2_000_000),
+            ObservedInterface("Te1/1/1", up=True, speed=10**10, ingress=1_000_000, egress=2_000_000),
+            ObservedInterface("Te1/1/2", up=False, speed=10**10, ingress=1_000_000, egress=2_000_000),
         )
-        assert seen.value.neighbors == (Neighbor("cdp", "core-1", "Te1/1/1"), Neighbor("cdp", "core-2", "Te1/1/2"))
+        assert seen.value.neighbors == (
+            ObservedNeighbor("cdp", "core-1", "Te1/1/1"),
+            ObservedNeighbor("cdp", "core-2", "Te1/1/2"),
+        )
 
     def test_an_lldp_neighbour_without_a_name_has_the_id_of_its_chassis(self):
         entries = (
@@ -66,12 +69,12 @@ class TestSurroundings:
             "<port-id>1</port-id></lldp-neighbor-details></lldp-intf-details>"
         )
         seen = parse_connectivity((interfaces(interface()), tree("lldp-oper", "lldp-entries", entries)))
-        assert seen.value.neighbors == (Neighbor("lldp", "c092.2a31.3508", "Te1/1/1"),)
+        assert seen.value.neighbors == (ObservedNeighbor("lldp", "c092.2a31.3508", "Te1/1/1"),)
 
     def test_a_device_leaves_out_rates_that_it_does_not_have(self):
         seen = parse_connectivity((without(without(interfaces(interface()), "statistics"), "speed"),))
         assert seen.is_complete
-        assert seen.value.interfaces == (Interface("Te1/1/1", up=True, speed=None, ingress=None, egress=None),)
+        assert seen.value.interfaces == (ObservedInterface("Te1/1/1", up=True, speed=None, ingress=None, egress=None),)
 
     @pytest.mark.parametrize(
         ("trees", "gap"),

@@ -5,14 +5,14 @@ import pytest
 from gitops_ctl.api.cisco.network_checks import NetworkChecks
 from gitops_ctl.devices.access.operational.health import ChangeImpact, HealthEntry
 from gitops_ctl.devices.access.operational.intent import NetworkState
-from gitops_ctl.devices.access.operational.model import Neighbor
+from gitops_ctl.devices.access.operational.model import ObservedNeighbor
 from gitops_ctl.devices.config.worker.network.check import NetworkCheck
 from gitops_ctl.devices.config.worker.network.compare import NetworkComparison
 from gitops_ctl.devices.drivers.iosxr.config.driver import CONFIG_DRIVER
 from gitops_ctl.devices.drivers.iosxr.config.profile import XrProfile
 from gitops_ctl.devices.drivers.iosxr.operational.health import parse_health
 from gitops_ctl.devices.drivers.iosxr.operational.intent import parse_intent
-from gitops_ctl.devices.drivers.iosxr.operational.network import MAX_COUNTED_PATHS, select_counted
+from gitops_ctl.devices.drivers.iosxr.operational.network import MAX_COUNTED_PATHS, select_sessions_to_count
 from gitops_ctl.devices.drivers.iosxr.operational.queries import read_connectivity
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.devices.yang.tables.engine import render_configuration
@@ -165,7 +165,7 @@ def test_a_router_with_full_tables_counts_only_for_the_neighbors_that_it_sends_t
         HealthEntry("BGP", f"10.0.0.{number}", "Established", True, received=MAX_COUNTED_PATHS // 8, sent=sent)
         for number, sent in enumerate((900_000, 40, 900_000, 4))
     ]
-    assert [entry.sent for entry in select_counted(sessions)] == [4, 40]
+    assert [entry.sent for entry in select_sessions_to_count(sessions)] == [4, 40]
 
 
 @pytest.mark.parametrize(("refused", "result"), [((), "Degraded"), ((3,), "Unreadable"), ((1, 3), "Passed")])
@@ -200,7 +200,7 @@ async def test_a_port_with_a_switch_that_speaks_only_cdp_is_no_host_port(roles, 
         reading = await session.read_health(())
         neighbors = (await read_connectivity(session.session)).value.neighbors
     assert [entry.is_edge for entry in reading.value if entry.label == f"Interface {PORT}"] == [is_host]
-    assert (neighbors, router.requests.count("get")) == ((Neighbor("cdp", "access-1", PORT),) * has_package, 2)
+    assert (neighbors, router.requests.count("get")) == ((ObservedNeighbor("cdp", "access-1", PORT),) * has_package, 2)
 
 
 @pytest.mark.parametrize(

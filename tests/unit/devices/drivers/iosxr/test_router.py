@@ -8,7 +8,7 @@ import pytest
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused
 from gitops_ctl.devices.access.operational.health import PingTarget, RouteQuery
-from gitops_ctl.devices.access.operational.model import Interface, Neighbor, Platform
+from gitops_ctl.devices.access.operational.model import ObservedInterface, ObservedNeighbor, Platform
 from gitops_ctl.devices.config.worker.transaction.model import PreparedChange
 from gitops_ctl.devices.config.worker.transaction.run import run_transaction
 from gitops_ctl.devices.config.worker.transaction.state import TransactionContext
@@ -200,8 +200,8 @@ async def test_the_state_of_every_protocol_is_read(router):
         [True, False],
         Platform("FOC-1", release="24.4.2"),
     )
-    assert connectivity.value.interfaces[1] == Interface(PORT, True, 10**10, 3000, 0)
-    assert connectivity.value.neighbors[0] == Neighbor("lldp", "core-2", PORT)
+    assert connectivity.value.interfaces[1] == ObservedInterface(PORT, True, 10**10, 3000, 0)
+    assert connectivity.value.neighbors[0] == ObservedNeighbor("lldp", "core-2", PORT)
     assert health.gaps + pings.gaps + platform.gaps + connectivity.gaps == ()
 
 

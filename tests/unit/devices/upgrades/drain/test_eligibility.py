@@ -8,7 +8,7 @@ import pytest
 from gitops_ctl.devices.model.placement import REQUIRED, accepts_pod
 from gitops_ctl.devices.model.policy.model import WorkloadDrain
 from gitops_ctl.devices.upgrades.drain.eligibility import (
-    Workload,
+    DrainCandidate,
     check_allowed,
     check_recovered,
     check_template,
@@ -38,9 +38,11 @@ def a_budget(selector: Any = ..., **status: int) -> Any:
     return {**obj, "spec": obj["spec"] if selector is ... else {"selector": selector}, "status": HEALTHY | status}
 
 
-def a_workload(**spec: Any) -> Workload:
+def a_workload(**spec: Any) -> DrainCandidate:
     owner = stored(deployment("edge", replicas=2, **spec))
-    return Workload({**stored(owner["spec"]["template"]), "status": pod_status("1")}, [owner, owner], [a_budget()])
+    return DrainCandidate(
+        {**stored(owner["spec"]["template"]), "status": pod_status("1")}, [owner, owner], [a_budget()]
+    )
 
 
 @pytest.mark.parametrize(("own", "used"), [(None, 30), (0, 1), (45, 45), (3600, 60)])

@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.upgrade import IOSXESoftwareUpgrade
-from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import Activation, UpgradePlan, control_to_json
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
 from gitops_ctl.devices.upgrades.plan.sources import FrozenSource
@@ -99,8 +99,8 @@ def test_an_activation_only_activates_in_its_window() -> None:
 
 def test_the_window_is_evaluated_by_our_clock() -> None:
     assert ACTIVATION.check_window(NOW) is None
-    early = refused(ACTIVATION.check_window(NOW - timedelta(seconds=1)), BlockReason.WINDOW_NOT_OPEN)
-    late = refused(ACTIVATION.check_window(NOW + timedelta(hours=2)), BlockReason.WINDOW_CLOSED)
+    early = refused(ACTIVATION.check_window(NOW - timedelta(seconds=1)), RolloutBlockReason.WINDOW_NOT_OPEN)
+    late = refused(ACTIVATION.check_window(NOW + timedelta(hours=2)), RolloutBlockReason.WINDOW_CLOSED)
 
     assert early.target_reason == "ActivationWindowNotOpen"
     assert late.target_reason == "ActivationWindowClosed"
@@ -137,7 +137,7 @@ async def test_an_activation_outside_of_its_window_is_not_admitted() -> None:
     async with harness.client() as client:
         response = await admit(harness.ports(client), harness.campaign(), harness.target(), activation=late)
 
-    refused(response, BlockReason.WINDOW_CLOSED)
+    refused(response, RolloutBlockReason.WINDOW_CLOSED)
     assert harness.faults.writes == []
 
 

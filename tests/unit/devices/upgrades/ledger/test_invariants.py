@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 import pytest
 
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation, ReservationState, decode_ledger, encode_ledger
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.budgets import BudgetLimits, EffectivePolicy, merge_members, reserve
 from gitops_ctl.devices.upgrades.ledger.transitions import (
     Acquisition,
@@ -76,7 +76,7 @@ class World:
     targets: list[Target] = field(default_factory=list)
     flights: list[tuple[str, Iterator[None]]] = field(default_factory=list)
     takings: int = 0
-    refusals: set[BlockReason] = field(default_factory=set)
+    refusals: set[RolloutBlockReason] = field(default_factory=set)
 
     def __post_init__(self) -> None:
         self.ledger = decode_ledger(self.text, LEDGER_UID)
@@ -155,7 +155,7 @@ def acquire(harness: World, target: Target) -> Iterator[None]:
 
     def under_lock(ledger: Ledger) -> Ledger | Blocker:
         if harness.locks.get(target.device) != (rollout, which, True):
-            return Blocker(BlockReason.STALE, "the lock is gone")
+            return Blocker(RolloutBlockReason.STALE, "the lock is gone")
         return reserve(
             ledger,
             harness.policy(),
@@ -282,7 +282,7 @@ def assert_laws(harness: World, before: Ledger) -> None:
         late = a_request(replace(gone, state=ReservationState.RESERVED, child_uid=""))
         refused(
             reserve(ledger, replace(harness.policy(), epoch=gone.policy_epoch), harness.fleet(), late),
-            BlockReason.STALE,
+            RolloutBlockReason.STALE,
         )
     grown = len(ledger.reservations) > len(before.reservations)
     if grown:  # budgets are judged when one is added: health may sink afterwards
@@ -339,7 +339,7 @@ def test_a_fence_wins_over_a_reserve_that_is_in_flight() -> None:
 
     assert list(flight) == [None]  # the write met a conflict, and the callback refused
     assert harness.ledger.reservations == ()
-    assert harness.refusals == {BlockReason.STALE}
+    assert harness.refusals == {RolloutBlockReason.STALE}
 
 
 def test_two_rollouts_that_reserve_one_chassis_at_once_get_one_reservation() -> None:
@@ -356,7 +356,7 @@ def test_two_rollouts_that_reserve_one_chassis_at_once_get_one_reservation() -> 
         list(flight)
 
     assert [record.campaign_uid for record in harness.ledger.reservations] == ["uid-spring"]
-    assert harness.refusals == {BlockReason.ALREADY_RESERVED}
+    assert harness.refusals == {RolloutBlockReason.ALREADY_RESERVED}
 
 
 def _asked(rollout: str) -> Reservation:

@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.core.errors import Conflict
 from gitops_ctl.devices.model.device import decode_device
-from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.evaluate.preconditions import build_lock_claim
 from gitops_ctl.devices.upgrades.ledger.lock import LockClaim, ReleaseFirst, Unlocked, check_held, evaluate_lock
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
@@ -105,7 +105,7 @@ async def test_a_device_that_is_written_again_and_again_is_not_locked(
 async def test_any_other_lock_is_waited_for(harness: AdmissionHarness, ports: StepDependencies, changes: Any) -> None:
     await ports.locks.acquire(claim_of(harness))
 
-    refusal = refused(await ports.locks.acquire(claim_of(harness, **changes)), BlockReason.DEVICE_LOCKED)
+    refusal = refused(await ports.locks.acquire(claim_of(harness, **changes)), RolloutBlockReason.DEVICE_LOCKED)
     assert refusal.message.startswith("device edge-1 is locked by rollout prod/spring (Active, epoch 1, since 2026-")
 
 
@@ -117,8 +117,10 @@ async def test_a_lock_of_ours_that_is_being_released_is_ended_first(
     assert await ports.locks.begin_release(claim_of(harness), taken)
 
     assert evaluate_lock(seen(harness), claim_of(harness)) == ReleaseFirst(taken)
-    refused(evaluate_lock(seen(harness), claim_of(harness, campaign_uid="winter-uid")), BlockReason.DEVICE_LOCKED)
-    refused(check_held(seen(harness), claim_of(harness), taken), BlockReason.STALE)
+    refused(
+        evaluate_lock(seen(harness), claim_of(harness, campaign_uid="winter-uid")), RolloutBlockReason.DEVICE_LOCKED
+    )
+    refused(check_held(seen(harness), claim_of(harness), taken), RolloutBlockReason.STALE)
 
 
 @pytest.mark.parametrize(
@@ -136,7 +138,7 @@ async def test_a_device_that_is_not_the_frozen_one_takes_no_lock(
 ) -> None:
     harness.change(DEVICES, "edge-1", *path, to=value)
 
-    refusal = refused(await ports.locks.acquire(claim_of(harness)), BlockReason.TARGET_CHANGED)
+    refusal = refused(await ports.locks.acquire(claim_of(harness)), RolloutBlockReason.TARGET_CHANGED)
     assert part in refusal.message
     assert harness.faults.writes == []
 
@@ -146,7 +148,7 @@ async def test_exactly_this_acquisition_holds_the_device(harness: AdmissionHarne
     assert isinstance(taken, Acquisition)
 
     assert await ports.locks.check(claim_of(harness), taken) is None
-    refused(await ports.locks.check(claim_of(harness), taken._replace(lock_id="f" * 32)), BlockReason.STALE)
+    refused(await ports.locks.check(claim_of(harness), taken._replace(lock_id="f" * 32)), RolloutBlockReason.STALE)
     assert isinstance(evaluate_lock(seen(AdmissionHarness(1)), claim_of(harness)), Unlocked)
 
 
@@ -169,7 +171,7 @@ async def test_a_lock_is_not_cleared_before_it_is_released(harness: AdmissionHar
 
     refused(
         await ports.locks.clear(claim_of(harness), taken, store=ports.ledger(harness.campaign())),
-        BlockReason.NOT_PROVEN,
+        RolloutBlockReason.NOT_PROVEN,
     )
 
 
@@ -180,7 +182,7 @@ async def test_a_lock_is_not_cleared_while_any_record_is_of_the_device(
     await ports.locks.begin_release(claim_of(harness), admitted.acquisition)
     refusal = await ports.locks.clear(claim_of(harness), admitted.acquisition, store=ports.ledger(harness.campaign()))
 
-    assert "still reserved by prod/" in refused(refusal, BlockReason.NOT_PROVEN).message
+    assert "still reserved by prod/" in refused(refusal, RolloutBlockReason.NOT_PROVEN).message
     cleared = '{"version":"v1","uid":"ledger-uid","reservations":{}}'
     harness.change(CONFIG_MAPS, "topology-ledger", "data", "ledger.json", to=cleared, namespace=SYSTEM)
     assert (

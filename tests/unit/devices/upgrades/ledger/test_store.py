@@ -7,7 +7,7 @@ import pytest
 
 from gitops_ctl.core.errors import Conflict, NotFound, Refused
 from gitops_ctl.devices.model.ledger.codec import Ledger
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.budgets import reserve
 from gitops_ctl.devices.upgrades.ledger.store import LedgerIdentity, LedgerUpdate
 from gitops_ctl.devices.upgrades.ledger.transitions import bind_child, fence_unbound_acquisition, get_record_acquisition
@@ -57,7 +57,9 @@ async def test_an_update_that_changes_nothing_writes_nothing(bench: LedgerHarnes
 async def test_a_refusal_writes_nothing(bench: LedgerHarness) -> None:
     async with bench.client() as client:
         await bench.store(client).update(reserving())
-        refused(await bench.store(client).update(reserving(a_record(rollout="winter"))), BlockReason.ALREADY_RESERVED)
+        refused(
+            await bench.store(client).update(reserving(a_record(rollout="winter"))), RolloutBlockReason.ALREADY_RESERVED
+        )
 
     assert len(bench.faults.writes) == 1
 
@@ -92,7 +94,7 @@ async def test_a_fence_that_comes_first_refuses_the_reserve_behind_it(bench: Led
                 await bench.store(others).update(fence)
             return reserve(ledger, a_policy(), a_fleet(8), a_request(a_record()))
 
-        refused(await bench.store(client).update(late), BlockReason.STALE)
+        refused(await bench.store(client).update(late), RolloutBlockReason.STALE)
 
     assert len(rounds) == 2
     assert bench.ledger.reservations == ()

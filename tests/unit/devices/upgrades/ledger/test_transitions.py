@@ -6,7 +6,7 @@ from collections.abc import Callable
 import pytest
 
 from gitops_ctl.devices.model.ledger.codec import Ledger, Reservation, ReservationState
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.transitions import (
     Acquisition,
     AttestedProof,
@@ -85,7 +85,7 @@ def test_each_call_goes_from_its_states_to_its_state_and_from_no_other(call: str
     desired = ROWS[call].get(state)
 
     if desired is None:
-        refused(response, BlockReason.TRANSITION)
+        refused(response, RolloutBlockReason.TRANSITION)
     elif desired == GONE:
         fence = done(response).last_release_fence
         assert done(response).reservations == ()
@@ -114,7 +114,7 @@ def test_each_call_that_was_done_is_done_again_without_a_change(call: str, state
 def test_no_call_hits_a_later_acquisition_of_the_same_reservation(call: str, which: Acquisition) -> None:
     state = min(ROWS[call], key=list(ReservationState).index)
 
-    refused(CALLS[call](with_records(record_in(state)), which), BlockReason.STALE)
+    refused(CALLS[call](with_records(record_in(state)), which), RolloutBlockReason.STALE)
 
 
 @pytest.mark.parametrize("call", list(CALLS))
@@ -122,7 +122,7 @@ def test_a_record_that_is_gone_only_gets_its_fence_or_is_stale(call: str) -> Non
     response = CALLS[call](empty(), WHICH)
 
     if call not in LEAVES_A_FENCE:
-        refused(response, BlockReason.STALE)
+        refused(response, RolloutBlockReason.STALE)
         return
     fence = done(response).last_release_fence
     assert fence is not None
@@ -133,28 +133,28 @@ def test_a_record_that_is_gone_only_gets_its_fence_or_is_stale(call: str) -> Non
 def test_no_call_takes_another_upgrade(call: str) -> None:
     state = min(set(ROWS[call]) - {R}, key=list(ReservationState).index)
 
-    refused(CALLS[call](with_records(record_in(state, child_uid="leaf-2")), WHICH), BlockReason.TRANSITION)
+    refused(CALLS[call](with_records(record_in(state, child_uid="leaf-2")), WHICH), RolloutBlockReason.TRANSITION)
 
 
 @pytest.mark.parametrize("call", ["grant", "revoke", "revoke-unclaimed", "release", "settle", "attest"])
 @pytest.mark.parametrize("state", [G, V], ids=str)
 def test_a_record_with_drain_data_goes_no_other_way(call: str, state: ReservationState) -> None:
-    refused(CALLS[call](with_records(drained(state)), WHICH), BlockReason.TRANSITION)
+    refused(CALLS[call](with_records(drained(state)), WHICH), RolloutBlockReason.TRANSITION)
 
 
 def test_an_upgrade_of_another_reservation_is_never_bound() -> None:
     other = a_record("edge-2", state=B, child_uid=LEAF)
 
-    refused(bind_child(with_records(a_record(), other), WHICH, child_uid=LEAF), BlockReason.TRANSITION)
-    refused(revoke(with_records(a_record(), other), WHICH, child_uid=LEAF, revision=1), BlockReason.TRANSITION)
-    refused(bind_child(with_records(a_record()), WHICH, child_uid=""), BlockReason.TRANSITION)
+    refused(bind_child(with_records(a_record(), other), WHICH, child_uid=LEAF), RolloutBlockReason.TRANSITION)
+    refused(revoke(with_records(a_record(), other), WHICH, child_uid=LEAF, revision=1), RolloutBlockReason.TRANSITION)
+    refused(bind_child(with_records(a_record()), WHICH, child_uid=""), RolloutBlockReason.TRANSITION)
 
 
 def test_a_grant_is_of_this_ledger_and_of_no_older_control() -> None:
     ledger = with_records(record_in(B, control_revision=3))
 
-    refused(grant(ledger, WHICH, ledger_uid="other", child_uid=LEAF, revision=3), BlockReason.IDENTITY)
-    refused(grant(ledger, WHICH, ledger_uid=LEDGER_UID, child_uid=LEAF, revision=2), BlockReason.TRANSITION)
+    refused(grant(ledger, WHICH, ledger_uid="other", child_uid=LEAF, revision=3), RolloutBlockReason.IDENTITY)
+    refused(grant(ledger, WHICH, ledger_uid=LEDGER_UID, child_uid=LEAF, revision=2), RolloutBlockReason.TRANSITION)
     granted = done(grant(ledger, WHICH, ledger_uid=LEDGER_UID, child_uid=LEAF, revision=3))
     raised = done(grant(granted, WHICH, ledger_uid=LEDGER_UID, child_uid=LEAF, revision=5))
     assert raised.reservations[0].control_revision == 5
@@ -164,22 +164,24 @@ def test_a_revocation_needs_a_larger_revision() -> None:
     ledger = with_records(record_in(G, control_revision=3))
 
     for revision in (2, 3):
-        refused(revoke(ledger, WHICH, child_uid=LEAF, revision=revision), BlockReason.TRANSITION)
+        refused(revoke(ledger, WHICH, child_uid=LEAF, revision=revision), RolloutBlockReason.TRANSITION)
     gone = done(revoke(ledger, WHICH, child_uid=LEAF, revision=4))
     assert revoke(gone, WHICH, child_uid=LEAF, revision=4) is gone
-    refused(revoke(gone, WHICH, child_uid=LEAF, revision=3), BlockReason.TRANSITION)
+    refused(revoke(gone, WHICH, child_uid=LEAF, revision=3), RolloutBlockReason.TRANSITION)
 
 
 def test_an_unclaimed_revocation_takes_the_same_revision_and_no_lower_one() -> None:
     ledger = with_records(record_in(G, control_revision=3))
 
-    refused(revoke_unclaimed_at_epoch(ledger, WHICH, proof=UnclaimedProof(LEAF), revision=2), BlockReason.TRANSITION)
+    refused(
+        revoke_unclaimed_at_epoch(ledger, WHICH, proof=UnclaimedProof(LEAF), revision=2), RolloutBlockReason.TRANSITION
+    )
     gone = done(revoke_unclaimed_at_epoch(ledger, WHICH, proof=UnclaimedProof(LEAF), revision=3))
     assert gone.reservations[0].state is V
 
 
 def test_a_revoked_record_is_released_only_with_proof_about_its_upgrade() -> None:
-    refused(release_unclaimed_at_epoch(with_records(record_in(V)), WHICH, proof=None), BlockReason.TRANSITION)
+    refused(release_unclaimed_at_epoch(with_records(record_in(V)), WHICH, proof=None), RolloutBlockReason.TRANSITION)
     assert done(release_unclaimed_at_epoch(with_records(record_in(R)), WHICH, proof=None)).reservations == ()
 
 
@@ -205,4 +207,4 @@ def test_a_later_acquisition_is_not_stopped_by_the_fence_of_the_former() -> None
     ledger = dataclasses.replace(with_records(later), last_release_fence=fence_of(WHICH))
 
     assert done(bind_child(ledger, get_record_acquisition(later), child_uid=LEAF)).reservations[0].state is B
-    refused(fence_unbound_acquisition(ledger, WHICH), BlockReason.STALE)
+    refused(fence_unbound_acquisition(ledger, WHICH), RolloutBlockReason.STALE)

@@ -13,7 +13,12 @@ from gitops_ctl.devices.model.device import Preflight, PreflightCheck
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.plan.freeze import FrozenPlan, freeze
 from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, parse_frozen_rollout
-from gitops_ctl.devices.upgrades.proposals.desired import GitLocation, ProposalInputs, approval_due, desired_proposals
+from gitops_ctl.devices.upgrades.proposals.desired import (
+    GitLocation,
+    RolloutProposalInputs,
+    desired_proposals,
+    get_approval_deadline,
+)
 from gitops_ctl.devices.upgrades.proposals.messages import format_preflight
 from gitops_ctl.devices.upgrades.proposals.writer import find_document_index
 from gitops_ctl.documents.edit.editor import YamlEdit
@@ -52,8 +57,8 @@ def seen(
     *,
     upgrades: tuple[Upgrade, ...] = (),
     after_s: float = 0.0,
-) -> ProposalInputs:
-    return ProposalInputs(of, preflights or {}, upgrades, NOW + timedelta(seconds=after_s), 3600.0)
+) -> RolloutProposalInputs:
+    return RolloutProposalInputs(of, preflights or {}, upgrades, NOW + timedelta(seconds=after_s), 3600.0)
 
 
 def every(of: FrozenRollout, **more: Any) -> dict[str, Preflight]:
@@ -64,12 +69,12 @@ def place(spec: JsonObject = SPEC, *, base: str = "", document: int = 0) -> GitL
     return GitLocation("prod", "network", FILE, document, base, spec)
 
 
-def wanted(looked: ProposalInputs, at: GitLocation | None = None) -> dict[str, Any]:
+def wanted(looked: RolloutProposalInputs, at: GitLocation | None = None) -> dict[str, Any]:
     result = desired_proposals(looked, at or place())
     return {item.purpose.partition("/")[0]: item for item in result}
 
 
-def after(looked: ProposalInputs, spec: Any, purpose: str) -> Any:
+def after(looked: RolloutProposalInputs, spec: Any, purpose: str) -> Any:
     """The spec as it stands in Git after the merge."""
     data = yaml.safe_dump({"kind": "X", "spec": spec}, sort_keys=False).encode()
     result = apply_edits(lambda _path: (0o100644, data), wanted(looked, place(spec))[purpose].changes)
@@ -193,7 +198,7 @@ def test_a_missing_preflight_is_waited_for_one_interval(after_s: float, is_asked
     of = campaign()
     looked = seen(of, {"edge-1": preflight(of)}, after_s=after_s)
     assert ("rollout-approval" in wanted(looked)) is is_asked
-    assert approval_due(looked) == NOW + timedelta(seconds=3600)
+    assert get_approval_deadline(looked) == NOW + timedelta(seconds=3600)
 
 
 def test_an_approval_that_stands_in_git_is_not_asked_for_and_one_of_another_plan_is_mended() -> None:

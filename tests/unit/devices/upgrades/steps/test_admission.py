@@ -5,7 +5,7 @@ from collections.abc import Callable
 import pytest
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
 from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget
 from tests.support.devices.model.ledger import refused
@@ -246,7 +246,7 @@ async def test_a_lock_that_a_crash_left_is_released_when_the_target_is_refused_n
 async def test_a_full_budget_names_who_has_it_and_gives_the_lock_back() -> None:
     harness = AdmissionHarness(4, policy={"globalMaxUnavailable": 1})
     await admitting(harness, "edge-1")
-    refusal = refused(await admitting(harness, "edge-2"), BlockReason.UNAVAILABLE_BUDGET)
+    refusal = refused(await admitting(harness, "edge-2"), RolloutBlockReason.UNAVAILABLE_BUDGET)
 
     assert refusal.message == f"1 of 1 unavailable in the fleet: prod/{harness.target('edge-1').child_name}"
     assert refusal.blocks_target
@@ -273,7 +273,7 @@ async def test_a_device_that_another_rollout_has_is_waited_for_by_name(harness: 
         "acquiredAt": ago(60),
     }
     harness.change(DEVICES, "edge-1", "status", "topologyLock", to=lock)
-    refusal = refused(await admitting(harness), BlockReason.DEVICE_LOCKED)
+    refusal = refused(await admitting(harness), RolloutBlockReason.DEVICE_LOCKED)
 
     assert "prod/winter" in refusal.message
     assert refusal.blocks_target
@@ -287,7 +287,7 @@ async def test_a_release_that_was_begun_is_ended_before_the_device_is_taken_agai
     harness.reborn()
     harness.change(DEVICES, "edge-1", "status", "topologyLock", "state", to="Releasing")
 
-    refused(await admitting(harness), BlockReason.DEVICE_LOCKED)
+    refused(await admitting(harness), RolloutBlockReason.DEVICE_LOCKED)
     assert_nothing_held(harness)
     assert isinstance(await admitting(harness), AdmittedTarget)
     assert_admitted(harness)
@@ -301,7 +301,7 @@ async def test_someone_elses_upgrade_under_the_name_is_never_taken(harness: Admi
     fresh = AdmissionHarness()
     fresh.put(LEAVES, stranger)
 
-    refusal = refused(await admitting(fresh), BlockReason.CHILD_CONFLICT)
+    refusal = refused(await admitting(fresh), RolloutBlockReason.CHILD_CONFLICT)
     assert "plan-hash" in refusal.message
     assert not refusal.blocks_target
     assert_nothing_held(fresh)
@@ -384,7 +384,7 @@ async def test_a_missing_or_failed_preflight_blocks_only_this_target(
     harness: AdmissionHarness, changes: dict[str, object], reason: str, part: str
 ) -> None:
     _preflight(harness, **changes)
-    refusal = refused(await admitting(harness), BlockReason.PREFLIGHT)
+    refusal = refused(await admitting(harness), RolloutBlockReason.PREFLIGHT)
 
     assert refusal.target_reason == reason
     assert part in refusal.message
@@ -407,14 +407,14 @@ async def test_a_pod_that_may_run_blocks_the_target(harness: AdmissionHarness, p
 
     assert isinstance(response, Blocker) is blocks
     if isinstance(response, Blocker):
-        assert refused(response, BlockReason.WORKLOADS).message == "1 Pod on Node edge-1: prod/web"
+        assert refused(response, RolloutBlockReason.WORKLOADS).message == "1 Pod on Node edge-1: prod/web"
 
 
 async def test_an_ended_pod_that_still_terminates_blocks_too(harness: AdmissionHarness) -> None:
     harness.pod("web", "edge-1", "Succeeded")
     harness.change(("", "pods"), "web", "metadata", "deletionTimestamp", to=ago(0))
 
-    refused(await admitting(harness), BlockReason.WORKLOADS)
+    refused(await admitting(harness), RolloutBlockReason.WORKLOADS)
 
 
 async def test_a_prepared_upgrade_of_another_rollout_owns_the_device_until_it_is_consumed(
@@ -429,7 +429,7 @@ async def test_a_prepared_upgrade_of_another_rollout_owns_the_device_until_it_is
     prepared["status"] = {"phase": "Prepared"}
     fresh.put(LEAVES, prepared)
 
-    refusal = refused(await admitting(fresh), BlockReason.PREPARED_OWNERSHIP)
+    refusal = refused(await admitting(fresh), RolloutBlockReason.PREPARED_OWNERSHIP)
     assert "prod/winter" in refusal.message
     assert refusal.target_reason == "PreparedOwnershipRetained"
     annotations["topology.cisco.vk/prepared-upgrade-uid"] = "winter-leaf"
@@ -442,13 +442,13 @@ async def test_a_prepared_upgrade_of_another_rollout_owns_the_device_until_it_is
 async def test_nothing_is_admitted_before_the_informers_saw_the_fleet(harness: AdmissionHarness) -> None:
     harness.unseen = True
 
-    refused(await admitting(harness), BlockReason.FLEET_INVALID)
+    refused(await admitting(harness), RolloutBlockReason.FLEET_INVALID)
     assert harness.faults.writes == []
 
 
 async def test_one_badly_formed_device_anywhere_is_named(harness: AdmissionHarness) -> None:
     _break_fleet(harness)
-    refusal = refused(await admitting(harness), BlockReason.FLEET_INVALID)
+    refusal = refused(await admitting(harness), RolloutBlockReason.FLEET_INVALID)
 
     assert "prod/edge-3" in refusal.message
     assert refusal.holders == ("prod/edge-3",)
@@ -459,7 +459,7 @@ async def test_an_unhealthy_device_elsewhere_only_counts() -> None:
     harness = AdmissionHarness(4, policy={"globalMaxUnavailable": 1})
     harness.change(DEVICES, "edge-3", "status", "phase", to="Error")
 
-    refusal = refused(await admitting(harness), BlockReason.UNAVAILABLE_BUDGET)
+    refusal = refused(await admitting(harness), RolloutBlockReason.UNAVAILABLE_BUDGET)
     assert "chassis foc-edge-3-uid" in refusal.message
 
 
@@ -470,7 +470,7 @@ async def test_a_second_device_object_with_the_same_chassis_stops_the_admission(
     harness.change(DEVICES, "twin", "status", "nodeIdentity", "physicalIdentity", to="foc-edge-1-uid")
     harness.change(NODES, "twin", "status", "nodeInfo", "machineID", to="FOC-edge-1-uid", namespace="")
 
-    refusal = refused(await admitting(harness), BlockReason.FLEET_AMBIGUOUS)
+    refusal = refused(await admitting(harness), RolloutBlockReason.FLEET_AMBIGUOUS)
     assert "foc-edge-1-uid" in refusal.message
     assert_nothing_held(harness)
 

@@ -18,7 +18,7 @@ from gitops_ctl.devices.upgrades.plan.frozen import FrozenRollout, RolloutContro
 from gitops_ctl.devices.upgrades.plan.targets import FrozenTarget
 from gitops_ctl.devices.upgrades.steps.admission import admit
 from gitops_ctl.devices.upgrades.steps.dependencies import StepDependencies
-from gitops_ctl.devices.upgrades.steps.fence import FenceResult, Revocation, fence
+from gitops_ctl.devices.upgrades.steps.fence import FenceResult, RevocationCause, fence
 from gitops_ctl.devices.upgrades.steps.grant import grant
 from gitops_ctl.devices.upgrades.steps.settlement import settle_target
 from gitops_ctl.kube.client import KubeClient
@@ -105,9 +105,9 @@ class Walk:
                 )
             else:
                 plan = UpgradePlan(rollout, target, service_account_username(NAMESPACE, "network-management"))
-                why = self.chance.choice((Revocation.EPOCH, Revocation.SIBLING))
+                why = self.chance.choice((RevocationCause.EPOCH, RevocationCause.SIBLING))
                 response = await fence(ports, plan, why, control=RolloutControl())
-                if why is Revocation.SIBLING and self._is_at_work(target):
+                if why is RevocationCause.SIBLING and self._is_at_work(target):
                     self.seen.add("revoked at work")
             self.seen.add(type(response).__name__)
 
@@ -235,7 +235,7 @@ class Walk:
 
     async def _wound_up(self, ports: StepDependencies, rollout: FrozenRollout, target: FrozenTarget) -> None:
         plan = UpgradePlan(rollout, target, service_account_username(NAMESPACE, "network-management"))
-        fenced = await fence(ports, plan, Revocation.CANCELLED, control=RolloutControl(9, cancel=True))
+        fenced = await fence(ports, plan, RevocationCause.CANCELLED, control=RolloutControl(9, cancel=True))
         assert isinstance(fenced, FenceResult), fenced
         if not fenced.released:
             since = self.harness.clock.wall().replace(year=2020)

@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
 from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget
-from gitops_ctl.devices.upgrades.steps.fence import FenceResult, Revocation, fence
+from gitops_ctl.devices.upgrades.steps.fence import FenceResult, RevocationCause, fence
 from gitops_ctl.devices.upgrades.steps.grant import GrantResult
 from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
@@ -26,7 +26,7 @@ from tests.support.devices.upgrades.planning import ago
 from tests.support.kube.crash import Crash
 
 CANCEL = RolloutControl(1, cancel=True)
-WHYS = (Revocation.EPOCH, Revocation.SIBLING, Revocation.CANCELLED)
+WHYS = (RevocationCause.EPOCH, RevocationCause.SIBLING, RevocationCause.CANCELLED)
 
 
 @pytest.fixture
@@ -35,7 +35,7 @@ def harness() -> AdmissionHarness:
 
 
 async def fencing(
-    harness: AdmissionHarness, why: Revocation = Revocation.EPOCH, control: RolloutControl = RolloutControl()
+    harness: AdmissionHarness, why: RevocationCause = RevocationCause.EPOCH, control: RolloutControl = RolloutControl()
 ) -> Any:
     async with harness.client() as client:
         return await fence(harness.ports(client), harness.plan(), why, control=control)
@@ -68,17 +68,17 @@ STAGES = ("none", "locked", "reserved", "made", "bound", "pending", "granted")
 @pytest.mark.parametrize("stage", STAGES)
 @pytest.mark.parametrize("why", WHYS, ids=lambda why: why.name.lower())
 async def test_whatever_was_begun_the_upgrade_is_revoked_and_the_device_is_free(
-    harness: AdmissionHarness, stage: str, why: Revocation
+    harness: AdmissionHarness, stage: str, why: RevocationCause
 ) -> None:
     await reach(harness, stage)
-    control = CANCEL if why is Revocation.CANCELLED else RolloutControl()
+    control = CANCEL if why is RevocationCause.CANCELLED else RolloutControl()
     response = await fencing(harness, why, control)
 
     assert isinstance(response, FenceResult)
     assert response.released
     assert_free(harness)
     admission = harness.admission()
-    if why is Revocation.CANCELLED:
+    if why is RevocationCause.CANCELLED:
         assert admission["state"] == "Settled"
         assert harness.upgrade()["status"]["managerControl"]["cancel"] is True
     else:
@@ -104,20 +104,20 @@ async def test_a_fence_that_breaks_off_is_ended_by_the_next_reconcile(
     await reach(harness, stage)
     harness.faults.at = {write: fault}
     try:
-        await fencing(harness, Revocation.CANCELLED, CANCEL)
+        await fencing(harness, RevocationCause.CANCELLED, CANCEL)
     except (Crash, GitopsError):
         assert_consistent(harness)
         harness.reborn()
-        assert isinstance(await fencing(harness, Revocation.CANCELLED, CANCEL), FenceResult)
+        assert isinstance(await fencing(harness, RevocationCause.CANCELLED, CANCEL), FenceResult)
 
     assert_free(harness)
     assert harness.admission()["state"] == "Settled"
 
 
 async def test_a_tombstone_keeps_a_late_admission_out(harness: AdmissionHarness) -> None:
-    await fencing(harness, Revocation.SIBLING)
+    await fencing(harness, RevocationCause.SIBLING)
 
-    refused(await admitting(harness), BlockReason.CHILD_CONFLICT)
+    refused(await admitting(harness), RolloutBlockReason.CHILD_CONFLICT)
     assert_free(harness)
     assert harness.admission()["revocationReason"] == "CampaignTargetFailed"
 
@@ -171,8 +171,10 @@ async def test_two_managers_that_admit_one_target_end_in_one_admission(harness: 
     assert_consistent(harness)
 
 
-@pytest.mark.parametrize("why", [Revocation.EPOCH, Revocation.POLICY, Revocation.SOURCE], ids=str)
-async def test_claimed_work_keeps_its_grant_its_record_and_its_lock(harness: AdmissionHarness, why: Revocation) -> None:
+@pytest.mark.parametrize("why", [RevocationCause.EPOCH, RevocationCause.POLICY, RevocationCause.SOURCE], ids=str)
+async def test_claimed_work_keeps_its_grant_its_record_and_its_lock(
+    harness: AdmissionHarness, why: RevocationCause
+) -> None:
     await granted(harness)
     harness.claim()
     before = harness.ledger
@@ -188,7 +190,7 @@ async def test_claimed_work_keeps_its_grant_its_record_and_its_lock(harness: Adm
 async def test_a_cancellation_revokes_claimed_work_and_keeps_its_record(harness: AdmissionHarness) -> None:
     await granted(harness)
     harness.claim()
-    response = await fencing(harness, Revocation.CANCELLED, CANCEL)
+    response = await fencing(harness, RevocationCause.CANCELLED, CANCEL)
 
     assert isinstance(response, FenceResult)
     assert not response.released
@@ -197,7 +199,7 @@ async def test_a_cancellation_revokes_claimed_work_and_keeps_its_record(harness:
     assert harness.ledger.reservations[0].control_revision == 1
     assert harness.lock()["state"] == "Active"
     harness.faults.writes.clear()
-    await fencing(harness, Revocation.CANCELLED, CANCEL)
+    await fencing(harness, RevocationCause.CANCELLED, CANCEL)
     assert harness.faults.writes == []
 
 
@@ -218,7 +220,7 @@ async def test_someone_elses_upgrade_is_not_touched(harness: AdmissionHarness) -
     await admitting(harness)
     harness.change(LEAVES, harness.target().child_name, "metadata", "ownerReferences", to=[])
 
-    refused(await fencing(harness), BlockReason.CHILD_CONFLICT)
+    refused(await fencing(harness), RolloutBlockReason.CHILD_CONFLICT)
 
 
 async def test_a_device_that_is_gone_still_gets_its_tombstone(harness: AdmissionHarness) -> None:
@@ -232,7 +234,7 @@ async def test_a_device_that_is_gone_still_gets_its_tombstone(harness: Admission
 async def test_an_epoch_rearms_what_it_fenced_with_a_new_acquisition(harness: AdmissionHarness) -> None:
     await granted(harness)
     first = harness.admission()
-    await fencing(harness, Revocation.EPOCH)
+    await fencing(harness, RevocationCause.EPOCH)
     _next_epoch(harness)
 
     assert isinstance(await admitting(harness), AdmittedTarget)
@@ -250,7 +252,7 @@ async def test_an_epoch_rearms_what_it_fenced_with_a_new_acquisition(harness: Ad
 @pytest.mark.parametrize("write", [1, 2, 4, 5])
 async def test_a_rearm_that_breaks_off_is_ended_by_the_next_reconcile(harness: AdmissionHarness, write: int) -> None:
     await granted(harness)
-    await fencing(harness, Revocation.EPOCH)
+    await fencing(harness, RevocationCause.EPOCH)
     _next_epoch(harness)
     harness.faults.writes.clear()
     harness.faults.at = {write: "crash after"}
@@ -263,13 +265,13 @@ async def test_a_rearm_that_breaks_off_is_ended_by_the_next_reconcile(harness: A
     assert_consistent(harness)
 
 
-@pytest.mark.parametrize("why", [Revocation.SIBLING, Revocation.POLICY], ids=str)
-async def test_only_the_end_of_an_epoch_is_rearmed(harness: AdmissionHarness, why: Revocation) -> None:
+@pytest.mark.parametrize("why", [RevocationCause.SIBLING, RevocationCause.POLICY], ids=str)
+async def test_only_the_end_of_an_epoch_is_rearmed(harness: AdmissionHarness, why: RevocationCause) -> None:
     await granted(harness)
     await fencing(harness, why)
     _next_epoch(harness)
 
-    refused(await admitting(harness), BlockReason.CHILD_CONFLICT)
+    refused(await admitting(harness), RolloutBlockReason.CHILD_CONFLICT)
     assert_free(harness)
 
 
@@ -287,13 +289,13 @@ def lose_journal(harness: AdmissionHarness, state: str = "HistoryLost", name: st
 @pytest.mark.parametrize("why", WHYS, ids=lambda why: why.name.lower())
 @pytest.mark.parametrize("stage", ["locked", "reserved", "made", "bound", "pending", "granted"])
 async def test_while_the_journal_is_lost_nothing_of_the_device_is_released(
-    harness: AdmissionHarness, stage: str, why: Revocation
+    harness: AdmissionHarness, stage: str, why: RevocationCause
 ) -> None:
     await reach(harness, stage)
     lock, records = harness.lock(), harness.ledger.reservations
     lose_journal(harness)
 
-    refusal = refused(await fencing(harness, why, CANCEL), BlockReason.NOT_PROVEN)
+    refusal = refused(await fencing(harness, why, CANCEL), RolloutBlockReason.NOT_PROVEN)
     assert refusal.check == "ClaimHistoryLost"
     assert (harness.lock(), harness.ledger.reservations) == (lock, records)
     assert harness.admission()["state"] == "Revoked"
@@ -309,7 +311,7 @@ async def test_a_lost_journal_does_not_keep_what_two_people_said_something_about
     output = {"outcome": "OutcomeVerifiedByHand", "claims": [], "persons": ["a", "b"], "commit": "c" * 40}
     harness.change(LEAVES, harness.target().child_name, "status", "managerRecovery", to=output)
 
-    assert isinstance(await fencing(harness, Revocation.CANCELLED, CANCEL), FenceResult)
+    assert isinstance(await fencing(harness, RevocationCause.CANCELLED, CANCEL), FenceResult)
     assert_free(harness)
 
 
@@ -321,7 +323,7 @@ async def test_a_device_that_was_taken_gets_its_upgrade_when_its_journal_is_lost
     lock, records = harness.lock(), harness.ledger.reservations
     lose_journal(harness)
 
-    refusal = refused(await admitting(harness), BlockReason.TARGET_UNAVAILABLE)
+    refusal = refused(await admitting(harness), RolloutBlockReason.TARGET_UNAVAILABLE)
     assert refusal.target_reason == "ClaimHistoryLost"
     assert (harness.lock(), harness.ledger.reservations) == (lock, records)
     assert (harness.admission()["state"], harness.admission()["topologyLockID"]) == ("Revoked", lock["acquisitionID"])
@@ -335,7 +337,7 @@ async def test_a_reservation_without_its_lock_gets_its_upgrade_too_when_the_jour
     harness.change(DEVICES, "edge-1", "status", "topologyLock", to=None)
     lose_journal(harness)
 
-    refusal = refused(await admitting(harness), BlockReason.TARGET_UNAVAILABLE)
+    refusal = refused(await admitting(harness), RolloutBlockReason.TARGET_UNAVAILABLE)
     assert refusal.target_reason == "ClaimHistoryLost"
     assert len(harness.ledger.reservations) == 1
     assert harness.admission()["state"] == "Revoked"
@@ -343,5 +345,5 @@ async def test_a_reservation_without_its_lock_gets_its_upgrade_too_when_the_jour
 
 async def test_a_target_that_took_nothing_gets_no_upgrade_when_its_journal_is_lost(harness: AdmissionHarness) -> None:
     lose_journal(harness)
-    refused(await admitting(harness), BlockReason.TARGET_UNAVAILABLE)
+    refused(await admitting(harness), RolloutBlockReason.TARGET_UNAVAILABLE)
     assert harness.upgrade() is None

@@ -5,7 +5,7 @@ from collections.abc import Callable
 import pytest
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.steps.grant import GrantResult, renew_network_authorization
 from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
@@ -88,7 +88,7 @@ async def test_the_worker_has_to_have_seen_exactly_what_is_granted(
     harness: AdmissionHarness, changes, part: str
 ) -> None:
     harness.acknowledge(**changes)
-    refusal = refused(await granting(harness), BlockReason.NOT_ACKNOWLEDGED)
+    refusal = refused(await granting(harness), RolloutBlockReason.NOT_ACKNOWLEDGED)
 
     assert part in refusal.message
     assert harness.states() == ["Bound"]
@@ -98,13 +98,13 @@ async def test_the_worker_has_to_have_seen_exactly_what_is_granted(
 async def test_a_worker_that_has_not_looked_yet_is_waited_for(harness: AdmissionHarness) -> None:
     harness.change(LEAVES, harness.target().child_name, "status", "workerControl", to=None)
 
-    refused(await granting(harness), BlockReason.NOT_ACKNOWLEDGED)
+    refused(await granting(harness), RolloutBlockReason.NOT_ACKNOWLEDGED)
 
 
 async def test_a_worker_whose_revision_is_not_proven_any_more_gets_no_grant(harness: AdmissionHarness) -> None:
     harness.change(DEVICES, "edge-1", "status", "networkWorkerRevision", "observedRevision", to=f"sha256:{'7' * 64}")
 
-    refused(await granting(harness), BlockReason.TARGET_UNAVAILABLE)
+    refused(await granting(harness), RolloutBlockReason.TARGET_UNAVAILABLE)
     assert harness.states() == ["Bound"]
 
 
@@ -185,7 +185,7 @@ async def test_a_record_that_is_gone_grants_no_upgrade(harness: AdmissionHarness
         ("", "configmaps"), "topology-ledger", "data", "ledger.json", to=cleared, namespace="topology-system"
     )
 
-    refused(await granting(harness), BlockReason.STALE)
+    refused(await granting(harness), RolloutBlockReason.STALE)
     assert harness.admission()["state"] == "Pending"
 
 
@@ -217,7 +217,7 @@ async def test_a_grant_with_a_network_gate_rests_on_the_accepteda_sample(gated_h
 async def test_an_interface_that_is_not_seen_any_more_refuses_the_grant(gated_harness: AdmissionHarness) -> None:
     _accept(gated_harness, interfaces=[])
 
-    refusal = refused(await granting(gated_harness), BlockReason.TARGET_UNAVAILABLE)
+    refusal = refused(await granting(gated_harness), RolloutBlockReason.TARGET_UNAVAILABLE)
     assert "InterfaceEvidenceMissing" in refusal.message
     assert gated_harness.states() == ["Bound"]
 

@@ -3,7 +3,7 @@
 import pytest
 
 from gitops_ctl.devices.model.upgrade import decode_upgrade
-from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.steps.grant import GrantResult
 from tests.support.devices.upgrades.admission_harness import (
     DEVICES,
@@ -37,7 +37,7 @@ async def test_no_grant_while_a_device_that_went_away_after_the_admission_fills_
     set_ready(harness, "edge-2", "False")
     response = await granting(harness)
     assert harness.states() == ["Bound"]
-    assert response.reason is BlockReason.UNAVAILABLE_BUDGET
+    assert response.reason is RolloutBlockReason.UNAVAILABLE_BUDGET
     set_ready(harness, "edge-2", "True")
     assert isinstance(await granting(harness), GrantResult)
 

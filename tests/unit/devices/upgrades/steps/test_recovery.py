@@ -9,7 +9,7 @@ import pytest
 from gitops_ctl.api.cisco.rollout_status import RecoveryStatus
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.blockers import BlockReason
+from gitops_ctl.devices.upgrades.blockers import RolloutBlockReason
 from gitops_ctl.devices.upgrades.steps.recovery import (
     HeldReason,
     RecoveryHold,
@@ -164,7 +164,7 @@ async def test_a_retired_device_is_never_admitted_again(harness: AdmissionHarnes
     harness.change(DEVICES, "edge-1", "status", "phase", to="Ready")
     harness.api.store.remove(LEAVES, ("prod", harness.target().child_name))
 
-    refusal = refused(await admitting(harness), BlockReason.TARGET_UNAVAILABLE)
+    refusal = refused(await admitting(harness), RolloutBlockReason.TARGET_UNAVAILABLE)
     assert refusal.target_reason == "DeviceRetired"
     assert refusal.blocks_target
 
@@ -172,7 +172,7 @@ async def test_a_retired_device_is_never_admitted_again(harness: AdmissionHarnes
 async def test_a_device_that_was_looked_at_by_hand_waits_for_its_worker(harness: AdmissionHarness) -> None:
     assert isinstance(await taking_up(harness, said(harness, outcome="OutcomeVerifiedByHand")), Upgrade)
 
-    refused(await retiring(harness), BlockReason.NOT_PROVEN)
+    refused(await retiring(harness), RolloutBlockReason.NOT_PROVEN)
     assert harness.states() == ["Granted"]
     assert harness.lock()["state"] == "Active"
     assert "retired" not in harness.get_object(DEVICES, "edge-1")["status"]

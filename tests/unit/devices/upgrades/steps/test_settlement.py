@@ -9,9 +9,9 @@ import pytest
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.model.upgrade import Upgrade
-from gitops_ctl.devices.upgrades.blockers import Blocker, BlockReason
+from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.plan.frozen import RolloutControl
-from gitops_ctl.devices.upgrades.steps.fence import Revocation, fence
+from gitops_ctl.devices.upgrades.steps.fence import RevocationCause, fence
 from gitops_ctl.devices.upgrades.steps.settlement import SoakInProgress, Unsettled, settle_retired, settle_target
 from tests.support.devices.model.ledger import refused
 from tests.support.devices.upgrades.admission_harness import (
@@ -249,7 +249,7 @@ async def test_health_that_is_lost_inside_the_swap_keeps_the_record(harness: Adm
     pass_time(harness, 601)
     harness.faults.after = lambda number: _sick(harness) if number == 1 else None
 
-    refused(await settling(harness, since=since), BlockReason.NOT_PROVEN)
+    refused(await settling(harness, since=since), RolloutBlockReason.NOT_PROVEN)
     assert harness.states() == ["Granted"]
     assert harness.lock()["state"] == "Releasing"
     harness.faults.after = lambda _number: None
@@ -278,7 +278,9 @@ async def test_a_network_gate_needs_a_sample_that_began_after_the_end() -> None:
 
 async def test_a_revoked_upgrade_with_a_proven_outcome_is_settled_too(harness: AdmissionHarness) -> None:
     async with harness.client() as client:
-        await fence(harness.ports(client), harness.plan(), Revocation.CANCELLED, control=RolloutControl(1, cancel=True))
+        await fence(
+            harness.ports(client), harness.plan(), RevocationCause.CANCELLED, control=RolloutControl(1, cancel=True)
+        )
     assert harness.states() == ["Revoked"]
     ended(harness, "Failed")
     since = harness.clock.wall()
@@ -359,5 +361,5 @@ async def test_a_claim_that_the_two_people_did_not_know_settles_nothing(harness:
     _attest(harness)
     harness.claim(stage="PrimaryActivation")
 
-    refused(await retiring(harness), BlockReason.NOT_PROVEN)
+    refused(await retiring(harness), RolloutBlockReason.NOT_PROVEN)
     assert harness.states() == ["Granted"]

@@ -8,7 +8,7 @@ from typing import Final
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.drivers.iosxe.config.converters import ALIASES, format_vlans
 from gitops_ctl.devices.drivers.iosxe.config.impact import is_in_network
-from gitops_ctl.devices.yang.links import Address, BgpNeighbor, DeviceLinks, LinkEnd, Setting
+from gitops_ctl.devices.yang.links import BgpNeighbor, DeviceLinks, LinkAddress, LinkEnd, LinkSetting
 
 _TYPES: Final = {"ethernets": "", "port_channels": "Port-channel", "vlans": "Vlan", "loopbacks": "Loopback"}
 _DEFAULT_MTU: Final = 1500
@@ -17,10 +17,10 @@ _DEFAULT_MTU: Final = 1500
 def read_links(configuration: JsonObject) -> DeviceLinks:
     """Return the interfaces, router IDs and BGP neighbors of one device."""
     bgp = get_object(configuration, "routing", "bgp")
-    router_ids = {"BGP": Setting(get_str(bgp, "router_id"), "/routing/bgp/router_id")}
+    router_ids = {"BGP": LinkSetting(get_str(bgp, "router_id"), "/routing/bgp/router_id")}
     for position, process in enumerate(get_objects(configuration, "routing", "ospf_processes")):
         name = f"OSPF in VRF {vrf}" if (vrf := get_str(process, "vrf")) else "OSPF"
-        router_ids[name] = Setting(get_str(process, "router_id"), f"/routing/ospf_processes/{position}/router_id")
+        router_ids[name] = LinkSetting(get_str(process, "router_id"), f"/routing/ospf_processes/{position}/router_id")
     return DeviceLinks(
         tuple(_read_interface(configuration, *found) for found in _list_interfaces(configuration)),
         {name: setting for name, setting in router_ids.items() if setting.value},
@@ -44,17 +44,17 @@ def _list_interfaces(configuration: JsonObject) -> Iterator[tuple[str, JsonObjec
 def _read_interface(configuration: JsonObject, name: str, item: JsonObject, pointer: str) -> LinkEnd:
     addresses = tuple(_list_addresses(configuration, name, item, pointer))
     mtu = item.get("mtu") or get_object(configuration, "system").get("mtu") or _DEFAULT_MTU
-    settings = {"MTU": Setting(str(mtu), f"{pointer}/mtu")}
+    settings = {"MTU": LinkSetting(str(mtu), f"{pointer}/mtu")}
     if addresses:
         # Between routed ports, a frame size above the IP MTU does no harm.
         key = "ip_mtu" if "ip_mtu" in item else "mtu"
-        settings["MTU"] = Setting(str(item.get("ip_mtu") or mtu), f"{pointer}/{key}")
+        settings["MTU"] = LinkSetting(str(item.get("ip_mtu") or mtu), f"{pointer}/{key}")
     settings |= _read_ospf(configuration, item, pointer) | _read_switchport(get_object(item, "switchport"), pointer)
     channel = f"Port-channel{item['port_channel_id']}" if "port_channel_id" in item else ""
     return LinkEnd(name, get_str(item, "vrf_forwarding"), channel, addresses, settings)
 
 
-def _list_addresses(configuration: JsonObject, name: str, item: JsonObject, pointer: str) -> Iterator[Address]:
+def _list_addresses(configuration: JsonObject, name: str, item: JsonObject, pointer: str) -> Iterator[LinkAddress]:
     ipv4 = get_object(item, "ipv4")
     found = {f"{pointer}/ipv4/address": f"{ipv4['address']}/{ipv4.get('address_mask')}"} if "address" in ipv4 else {}
     for position, entry in enumerate(get_objects(item, "ipv6", "addresses")):
@@ -65,7 +65,9 @@ def _list_addresses(configuration: JsonObject, name: str, item: JsonObject, poin
     for where, text in found.items():
         with suppress(ValueError):
             address = ip_interface(text)
-            yield Address(address, where, is_gateway or is_marked or str(address.ip) in _list_rendezvous(configuration))
+            yield LinkAddress(
+                address, where, is_gateway or is_marked or str(address.ip) in _list_rendezvous(configuration)
+            )
 
 
 def _list_rendezvous(configuration: JsonObject) -> Iterator[JsonValue]:
@@ -75,11 +77,11 @@ def _list_rendezvous(configuration: JsonObject) -> Iterator[JsonValue]:
         yield from (entry.get("rp_address") for entry in get_objects(table, "rp_addresses"))
 
 
-def _read_ospf(configuration: JsonObject, item: JsonObject, pointer: str) -> dict[str, Setting]:
+def _read_ospf(configuration: JsonObject, item: JsonObject, pointer: str) -> dict[str, LinkSetting]:
     """Return the OSPF area and timers of an interface. Its own area counts before that of a `network` statement."""
     ospf, address = get_object(item, "ospf"), get_str(item, "ipv4", "address")
     areas = [
-        Setting(_format_area(area), f"{pointer}/ospf/process_ids/{position}/areas/0")
+        LinkSetting(_format_area(area), f"{pointer}/ospf/process_ids/{position}/areas/0")
         for position, process in enumerate(get_objects(ospf, "process_ids"))
         for area in get_list(process, "areas")
     ]
@@ -92,32 +94,34 @@ def _read_ospf(configuration: JsonObject, item: JsonObject, pointer: str) -> dic
         if networks and get_str(process, "vrf") == get_str(item, "vrf_forwarding"):
             _, index, network = min(networks, key=lambda found: IPv4Address(found[0]))
             where = f"/routing/ospf_processes/{position}/networks/{index}/area"
-            areas.append(Setting(_format_area(network.get("area")), where))
+            areas.append(LinkSetting(_format_area(network.get("area")), where))
     if not areas:
         return {}
     is_slow = get_str(ospf, "network_type") in ("non-broadcast", "point-to-multipoint")
     hello = str(ospf.get("hello_interval") or (30 if is_slow else 10))
-    settings = {"OSPF area": areas[0], "OSPF hello interval": Setting(hello, f"{pointer}/ospf/hello_interval")}
+    settings = {"OSPF area": areas[0], "OSPF hello interval": LinkSetting(hello, f"{pointer}/ospf/hello_interval")}
     with suppress(ValueError):
         dead = str(ospf.get("dead_interval") or 4 * int(hello))
-        settings["OSPF dead interval"] = Setting(dead, f"{pointer}/ospf/dead_interval")
+        settings["OSPF dead interval"] = LinkSetting(dead, f"{pointer}/ospf/dead_interval")
     return settings
 
 
-def _read_switchport(switchport: JsonObject, pointer: str) -> dict[str, Setting]:
+def _read_switchport(switchport: JsonObject, pointer: str) -> dict[str, LinkSetting]:
     if not (mode := get_str(switchport, "mode")):
         return {}
     pointer += "/switchport"
-    settings = {"switchport mode": Setting(mode, f"{pointer}/mode")}
+    settings = {"switchport mode": LinkSetting(mode, f"{pointer}/mode")}
     if mode != "trunk":
         return settings
-    settings["native VLAN"] = Setting(str(switchport.get("trunk_native_vlan_id", 1)), f"{pointer}/trunk_native_vlan_id")
+    settings["native VLAN"] = LinkSetting(
+        str(switchport.get("trunk_native_vlan_id", 1)), f"{pointer}/trunk_native_vlan_id"
+    )
     allowed, legacy = get_object(switchport, "trunk_allowed_vlans"), switchport.get("trunk_allowed_vlans_legacy")
     # The other forms change a list that the device has.
     if allowed.keys() <= {"vlans", "all", "none"}:
         with suppress(ValueError):
             vlans = format_vlans(allowed.get("vlans") or legacy or ([] if allowed.get("none") else "1-4094"))
-            settings["trunk VLANs"] = Setting(vlans or "none", f"{pointer}/trunk_allowed_vlans")
+            settings["trunk VLANs"] = LinkSetting(vlans or "none", f"{pointer}/trunk_allowed_vlans")
     return settings
 
 
@@ -136,7 +140,7 @@ def _list_neighbors(bgp: JsonObject) -> Iterator[BgpNeighbor]:
             if "remote_as" not in item:
                 source, where = templates.get(get_str(item, "inherit_peer_session"), (EMPTY, ""))
             if "remote_as" in source and item.get("shutdown") is not True:
-                remote_as = Setting(_format_as(source["remote_as"]), f"{where}/remote_as")
+                remote_as = LinkSetting(_format_as(source["remote_as"]), f"{where}/remote_as")
                 yield BgpNeighbor(
                     get_str(item, "ip"), get_str(table, "vrf"), remote_as, _format_as(item.get("local_as"))
                 )
