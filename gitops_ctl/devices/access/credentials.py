@@ -43,7 +43,7 @@ class LoginRejected(BlockedError):
 
 @dataclass(slots=True, eq=False, weakref_slot=True)
 class LoginChoice:
-    """Which of two logins to try first; see `next_login`. `rejections` counts those since the last success."""
+    """Which of two logins to try first; see `open_with_either_login`. `rejections` counts those since the last success."""
 
     prefers_next: bool = False
     rejections: int = 0

@@ -95,8 +95,14 @@ APP_WORKER_CONFIG_REVISION: Final = "topology.cisco.vk/app-worker-config-revisio
 # Lease annotations.
 MAINTENANCE: Final = "topology.cisco.vk/maintenance-"
 MAINTENANCE_FIELDS: Final = (
-    *("request-version", "session-token", "requested-at", "operation-namespace", "operation-name"),
-    *("operation-uid", "control-revision", "purpose"),
+    "request-version",
+    "session-token",
+    "requested-at",
+    "operation-namespace",
+    "operation-name",
+    "operation-uid",
+    "control-revision",
+    "purpose",
 )
 """Annotation suffixes of a maintenance request; each follows `MAINTENANCE`."""
 LEASE_PURPOSE: Final = "topology.cisco.vk/lease-purpose"
@@ -165,35 +171,96 @@ OVER_BUDGET: Final = "topology.cisco.vk/over-budget"  # on a granted upgrade: th
 MUTATION_LEASE: Final = "device-disruptive-mutation"  # also hashed into the suffix of the Lease name
 PROTECTION_REASONS: Final = ("CriticalService", "SingletonPath")  # no other reason is accepted
 POLICY_SEMANTIC_FIELDS: Final = (
-    *("appHostingServiceAccountName", "networkManagementServiceAccountName", "configLeaseNamespace", "version"),
-    *("fleetSelector", "requiredTopologyKeys", "projectedTopologyKeys", "globalMaxConcurrentTransfers"),
-    *("globalMaxUnavailable", "domainMaxConcurrentTransfers", "domainMaxUnavailable", "healthFreshnessSeconds"),
-    *("maxCampaignTargets", "maxActiveReservations", "maxLedgerBytes", "workloadDrain"),
-    *("disruptionProtections", "riskGroups", "ledgerName"),
+    "appHostingServiceAccountName",
+    "networkManagementServiceAccountName",
+    "configLeaseNamespace",
+    "version",
+    "fleetSelector",
+    "requiredTopologyKeys",
+    "projectedTopologyKeys",
+    "globalMaxConcurrentTransfers",
+    "globalMaxUnavailable",
+    "domainMaxConcurrentTransfers",
+    "domainMaxUnavailable",
+    "healthFreshnessSeconds",
+    "maxCampaignTargets",
+    "maxActiveReservations",
+    "maxLedgerBytes",
+    "workloadDrain",
+    "disruptionProtections",
+    "riskGroups",
+    "ledgerName",
 )  # hash input, in this order
 POLICY_STRUCTURAL_FIELDS: Final = (
-    *("version", "appHostingServiceAccountName", "networkManagementServiceAccountName", "configLeaseNamespace"),
-    *("fleetSelector", "requiredTopologyKeys", "projectedTopologyKeys", "disruptionProtections", "riskGroups"),
-    *("transferDomainKeys", "unavailableDomainKeys", "ledgerName"),
+    "version",
+    "appHostingServiceAccountName",
+    "networkManagementServiceAccountName",
+    "configLeaseNamespace",
+    "fleetSelector",
+    "requiredTopologyKeys",
+    "projectedTopologyKeys",
+    "disruptionProtections",
+    "riskGroups",
+    "transferDomainKeys",
+    "unavailableDomainKeys",
+    "ledgerName",
 )  # hash input, in this order
 PROTECTION_FIELDS: Final = ("name", "reason", "selector")  # hash input, in this order
 RESERVATION_FIELDS: Final = (
-    *("id", "campaignUID", "planHash", "policyUID", "policyVersion", "policyEpoch", "topologyLockID", "physicalID"),
-    *("deviceUID", "nodeUID", "childNamespace", "childName", "domains", "riskGroups", "controlRevision", "childUID"),
-    *("state", "drainSessionToken", "drainStartedAt", "drainCompletedAt"),
+    "id",
+    "campaignUID",
+    "planHash",
+    "policyUID",
+    "policyVersion",
+    "policyEpoch",
+    "topologyLockID",
+    "physicalID",
+    "deviceUID",
+    "nodeUID",
+    "childNamespace",
+    "childName",
+    "domains",
+    "riskGroups",
+    "controlRevision",
+    "childUID",
+    "state",
+    "drainSessionToken",
+    "drainStartedAt",
+    "drainCompletedAt",
 )  # field order in the ledger
 SAMPLE_FIELDS: Final = (
-    *("workerPodUID", "collectionStartedAt", "collectionEndedAt", "sampleSequence", "observedAt", "complete"),
-    *("unknownReason", "producerRevision", "deviceIdentityHash", "interfaces", "neighbors"),
+    "workerPodUID",
+    "collectionStartedAt",
+    "collectionEndedAt",
+    "sampleSequence",
+    "observedAt",
+    "complete",
+    "unknownReason",
+    "producerRevision",
+    "deviceIdentityHash",
+    "interfaces",
+    "neighbors",
 )  # hash input, in this order
 SAMPLE_INTERFACE_FIELDS: Final = (
-    *("name", "operUp", "headroomPercent", "capacityBitsPerSecond", "ingressBitsPerSecond", "egressBitsPerSecond"),
+    "name",
+    "operUp",
+    "headroomPercent",
+    "capacityBitsPerSecond",
+    "ingressBitsPerSecond",
+    "egressBitsPerSecond",
     "rateSource",
 )  # hash input, in this order
 SAMPLE_NEIGHBOR_FIELDS: Final = ("identity", "id", "interface", "routingDomain", "state", "source")  # hash input
 ACTIVATION_PROTOCOL: Final = "activation-approval-v1"
 ACTIVATION_FIELDS: Final = (
-    *("protocol", "campaignUID", "planHash", "receipts", "notBefore", "notAfter", "approvedBy", "approvedAt"),
+    "protocol",
+    "campaignUID",
+    "planHash",
+    "receipts",
+    "notBefore",
+    "notAfter",
+    "approvedBy",
+    "approvedAt",
 )  # hash input of an activation approval, in this order
 ACTIVATION_RECEIPT_FIELDS: Final = ("deviceUID", "upgradeUID", "receiptHash")  # hash input, in this order
 ROLLOUT_ENDED_PHASES: Final = ("Succeeded", "Failed", "Cancelled")  # a rollout starts nothing more in these

@@ -35,7 +35,12 @@ INSTALL_S: Final = 3600
 """The default of `installTimeoutSeconds`."""
 
 STAGES: Final = (
-    *("Staging", "PrimaryInstall", "StandbyInstall", "StandbyActivation", "PrimaryActivation", "RollbackActivation"),
+    "Staging",
+    "PrimaryInstall",
+    "StandbyInstall",
+    "StandbyActivation",
+    "PrimaryActivation",
+    "RollbackActivation",
 )
 ACTIVATIONS: Final = frozenset({"StandbyActivation", "PrimaryActivation", "RollbackActivation"})
 
@@ -78,10 +83,21 @@ class UpgradeBinding(Record, frozen=True):
         """True if all annotations that the manager sets at creation are present."""
         return self.managed and all(
             (
-                *(self.campaign_namespace, self.campaign_name, self.campaign_uid, self.plan_hash, self.ledger_uid),
-                *(self.reservation_id, self.device_namespace, self.device_name, self.device_uid),
-                *(self.device_generation, self.node_name, self.node_uid, self.worker_username),
-                *(self.network_worker_username, self.worker_protocol),
+                self.campaign_namespace,
+                self.campaign_name,
+                self.campaign_uid,
+                self.plan_hash,
+                self.ledger_uid,
+                self.reservation_id,
+                self.device_namespace,
+                self.device_name,
+                self.device_uid,
+                self.device_generation,
+                self.node_name,
+                self.node_uid,
+                self.worker_username,
+                self.network_worker_username,
+                self.worker_protocol,
             )
         )
 

@@ -6,19 +6,23 @@ admission policies are verified.
 """
 
 from collections.abc import Callable, Mapping
+from datetime import datetime, timedelta
+from typing import Final
 
 import structlog
 
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_int
+from gitops_ctl.core.json_fields import get_time
+from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
+from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
 from gitops_ctl.devices.nodes.admission_check import verify_policies
 from gitops_ctl.devices.nodes.cached import CachedDevice, CachedDeviceNode, CachedLease, CachedUpgrade
 from gitops_ctl.devices.nodes.caches import TopologyCaches, TopologyInformers
 from gitops_ctl.devices.nodes.daemon_sets import DaemonSetReconciler
 from gitops_ctl.devices.nodes.dependencies import BindPolicy, TopologyDependencies, VerifyAdmission
-from gitops_ctl.devices.nodes.foreign_leader import require_no_foreign_leader
 from gitops_ctl.devices.nodes.lifecycle.plan.health import EvidenceNeeds, get_freshness_limit, is_due
 from gitops_ctl.devices.nodes.lifecycle.reconciler import DeviceReconciler
 from gitops_ctl.devices.nodes.options import ManagedTopologyOptions
@@ -35,6 +39,7 @@ log = structlog.get_logger(__name__)
 
 SHORT_WRITE_S = 20.0
 """A configuration write shows in the Node and the device only if it lasts this long, or if a Pod could be placed there."""
+_LEASES_PATH: Final = "/apis/coordination.k8s.io/v1/leases"
 
 
 class ManagedTopologyController(ManagedController):
@@ -288,3 +293,29 @@ class ManagedTopologyController(ManagedController):
 
 def _get_worker_inputs(device: CachedDevice) -> tuple[object, ...]:
     return device.spec_key, device.app_node, device.is_released
+
+
+def find_foreign_leader(leases: list[JsonObject], *, now: datetime) -> str:
+    """Describe the active cisco-virtual-kubelet leader, or return "". An unreadable Lease counts as held."""
+    for lease in leases:
+        spec = get_object(lease, "spec")
+        holder = get_str(spec, "holderIdentity")
+        renewed = get_time(spec, "renewTime")
+        limit = timedelta(seconds=get_int(spec, "leaseDurationSeconds"))
+        if holder and (renewed is None or now < renewed + limit):
+            location = f"{get_str(lease, 'metadata', 'namespace')}/{get_str(lease, 'metadata', 'name')}"
+            until = f"until {(renewed + limit).isoformat()}" if renewed is not None else "with no renewal time"
+            return f"Lease {location} is held by {holder} {until}"
+    return ""
+
+
+async def require_no_foreign_leader(client: KubeClient) -> None:
+    """Raise BlockedError if a cisco-virtual-kubelet manager holds a leader Lease in any namespace.
+
+    Nothing may be written then.
+    """
+    leases: list[JsonObject] = []
+    async for page in client.list_pages(_LEASES_PATH, field_selector=f"metadata.name={names.FOREIGN_LEADER_LEASE}"):
+        leases += page.items
+    if message := find_foreign_leader(leases, now=client.clock.wall()):
+        raise BlockedError(message, code=ErrorCode.REFERENCE_LEADS, subject=f"Lease/{names.FOREIGN_LEADER_LEASE}")

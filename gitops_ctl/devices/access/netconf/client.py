@@ -14,21 +14,22 @@ import queue
 import threading
 from collections.abc import AsyncIterator, Callable
 from concurrent.futures import Future
-from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager, nullcontext
 from functools import partial
 from typing import Final, Protocol, TypeVar
+from weakref import WeakKeyDictionary
 
 import structlog
 from lxml import etree
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
-from gitops_ctl.devices.access.credentials import Login, SshEndpoint, parse_ssh_endpoint
+from gitops_ctl.devices.access.credentials import Login, LoginChoice, LoginRejected, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.devices.access.netconf.exchanges import NetconfExchange, get_listeners, report_session_end
 from gitops_ctl.devices.access.netconf.reply import BASE, NetconfRefused, NetconfReply, RpcError, UnusableResponse
 from gitops_ctl.devices.access.netconf.session import NetconfLimits, PinnedSession, silence_library_logs
 from gitops_ctl.devices.access.netconf.unreadable import require_readable
-from gitops_ctl.devices.access.next_login import open_with_either_login
+from gitops_ctl.devices.access.suppression import log_device_event
 
 __all__ = [
     "Login",
@@ -49,6 +50,7 @@ log = structlog.get_logger(__name__)
 T = TypeVar("T")
 
 MAX_SESSIONS: Final = 256
+_LOGIN_LOCKS: Final[WeakKeyDictionary[LoginChoice, asyncio.Lock]] = WeakKeyDictionary()
 
 
 class NetconfSession:
@@ -256,3 +258,30 @@ def _resolve_future(done: "Future[T]", call: Callable[[], T]) -> None:
         done.set_result(call())
     except BaseException as error:  # noqa: BLE001  it is raised where somebody waits for it
         done.set_exception(error)
+
+
+@asynccontextmanager
+async def open_with_either_login(
+    endpoint: SshEndpoint, open_session: Callable[[SshEndpoint], AbstractAsyncContextManager[T]]
+) -> AsyncIterator[T]:
+    """Yield a session of `open_session`. During a password change, try the other stored login if the first fails.
+
+    The login that last worked is tried first, so a change costs one failed login. Failures count towards a lockout, so
+    the logins to one device run one at a time, and a device that has rejected both is sent only one of them in each
+    later try.
+    """
+    login, choice = endpoint.login, endpoint.login.choice
+    async with AsyncExitStack() as stack:
+        async with _LOGIN_LOCKS.setdefault(choice, asyncio.Lock()) if login.next else nullcontext():
+            while True:
+                try:
+                    session = await stack.enter_async_context(open_session(endpoint))
+                    break
+                except LoginRejected:
+                    choice.prefers_next = login.next is not None and not choice.prefers_next
+                    choice.rejections += 1
+                    if login.next is None or choice.rejections > 1:
+                        raise
+                    log_device_event("trying the other stored password", device=endpoint.name)
+            choice.rejections = 0
+        yield session

@@ -1,6 +1,7 @@
 """Prepares one command for a device, and sends it. It takes no lock, so that no write or upgrade waits for it."""
 
 import asyncio
+import json
 from dataclasses import dataclass, replace
 
 from gitops_ctl.api.cisco.device_operation import (
@@ -19,11 +20,11 @@ from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.devices.access.command_client import CommandReply
 from gitops_ctl.devices.access.credentials import SshEndpoint, get_known_hosts, select_ssh_port
 from gitops_ctl.devices.diagnostics.model import DiagnosticState
-from gitops_ctl.devices.diagnostics.output import build_output
 from gitops_ctl.devices.diagnostics.worker.dependencies import DiagnosticsDependencies
 from gitops_ctl.devices.drivers.diagnostics import DiagnosticCommand, Diagnostics
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.worker.device_context import DeviceContext, require_endpoint
+from gitops_ctl.devices.yang.encoding.masking import mask_text
 from gitops_ctl.devices.yang.secret_mask import SecretMask, compile_search
 
 
@@ -134,3 +135,24 @@ def _judge_reply(driver: Diagnostics, reply: CommandReply) -> DiagnosticState:
     if driver.is_unanswered(reply.text):
         return DiagnosticState("Failed", "Unanswered", "no echo was answered")
     return DiagnosticState("Succeeded", "Completed")
+
+
+def build_output(command: str, reply: CommandReply, mask: SecretMask) -> OperationOutput:
+    """Return printable lines without secrets, as many as fit into the limit as JSON."""
+    lines = reply.text.replace("\r", "").split("\n")
+    if reply.end != "complete":
+        lines.pop()  # it can end in the first half of a secret
+    text = "\n".join(map(_drop_controls, lines)).strip("\n")
+    masked = mask_text(text, mask)
+    kept, size = [], 0
+    for line in masked.split("\n"):
+        if (size := size + len(json.dumps(line))) > MAX_OUTPUT_BYTES:
+            break
+        kept.append(line)
+    is_cut = reply.end != "complete" or size > MAX_OUTPUT_BYTES
+    return OperationOutput(command=command, output="\n".join(kept), truncated=is_cut, redacted=masked != text)
+
+
+def _drop_controls(line: str) -> str:
+    """A neighbor chooses its own name, and could move the cursor of whoever reads it."""
+    return line if line.isprintable() else "".join(filter(str.isprintable, line.expandtabs()))

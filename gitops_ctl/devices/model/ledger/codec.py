@@ -137,8 +137,18 @@ def _decode_fence(text: bytes) -> ReleaseFence:
 # ---- strict parser ----
 
 _STRING_FIELDS: Final = (
-    *("id", "campaignUID", "planHash", "policyUID", "policyVersion", "topologyLockID", "physicalID", "deviceUID"),
-    *("nodeUID", "childNamespace", "childName", "state"),
+    "id",
+    "campaignUID",
+    "planHash",
+    "policyUID",
+    "policyVersion",
+    "topologyLockID",
+    "physicalID",
+    "deviceUID",
+    "nodeUID",
+    "childNamespace",
+    "childName",
+    "state",
 )
 _OPTIONAL_STRING_FIELDS: Final = ("childUID", "drainSessionToken", "drainStartedAt", "drainCompletedAt")
 _INT_FIELDS: Final = frozenset({"policyEpoch", "controlRevision"})
@@ -289,7 +299,14 @@ def _validate_record(record: Reservation) -> tuple[str, str] | None:
 
 
 _PRINTABLE_FIELDS: Final = (
-    *("id", "campaignUID", "planHash", "policyUID", "policyVersion", "physicalID", "deviceUID", "nodeUID"),
+    "id",
+    "campaignUID",
+    "planHash",
+    "policyUID",
+    "policyVersion",
+    "physicalID",
+    "deviceUID",
+    "nodeUID",
     *_OPTIONAL_STRING_FIELDS,
 )
 _get_printable_values: Final = attrgetter(*(_ATTRIBUTES[name] for name in _PRINTABLE_FIELDS))

@@ -28,6 +28,7 @@ from gitops_ctl.kube.resources import (
 )
 from gitops_ctl.kube.worker_pod import ADDRESS_ARGS, GRACE_PERIOD_S, build_probes
 
+_WORKER_COMMAND: Final = ("worker", "device")
 OWNED: Final = {"app.kubernetes.io/managed-by": "gitops-ctl", "app.kubernetes.io/part-of": "managed-topology"}
 """Labels on all worker objects."""
 PLANE_LABEL: Final = "app.kubernetes.io/component"
@@ -302,7 +303,9 @@ def pod_template(
         "name": "worker",
         "image": options.worker_image,
         "args": [
-            *("worker", "device", f"--plane={plane.value}", f"--namespace={tenant.namespace}"),
+            *_WORKER_COMMAND,
+            f"--plane={plane.value}",
+            f"--namespace={tenant.namespace}",
             f"--lease-namespace={tenant.lease_namespace}",
             *ADDRESS_ARGS,
             *arguments,

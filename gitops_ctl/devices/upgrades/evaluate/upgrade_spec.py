@@ -4,6 +4,8 @@ An upgrade is created once and its spec never changes. An object with the planne
 foreign.
 """
 
+import re
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
@@ -16,7 +18,6 @@ from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.identity import activation_child_name
 from gitops_ctl.devices.model.node import DeviceNode
-from gitops_ctl.devices.model.trace_context import extract_trace_context
 from gitops_ctl.devices.model.upgrade import PREPARE_ONLY, NetworkAuthorization, Upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker, RolloutBlockReason
 from gitops_ctl.devices.upgrades.ledger.transitions import Acquisition
@@ -28,8 +29,11 @@ API_VERSION: Final = f"{names.OPERATIONS_GROUP}/v1alpha1"
 CONTROL_REASON: Final = "CampaignControl"
 
 _WORKER_BINDING: Final = (
-    *(names.APP_WORKER_USERNAME, names.APP_WORKER_POD_NAME, names.APP_WORKER_POD_UID),
-    *(names.NETWORK_WORKER_POD_NAME, names.NETWORK_WORKER_POD_UID),
+    names.APP_WORKER_USERNAME,
+    names.APP_WORKER_POD_NAME,
+    names.APP_WORKER_POD_UID,
+    names.NETWORK_WORKER_POD_NAME,
+    names.NETWORK_WORKER_POD_UID,
 )
 """Copied from the Node and renewed with it, so not compared."""
 _BINDING: Final = (
@@ -47,6 +51,18 @@ _DEFAULTS: Final[dict[str, JsonValue]] = {
     "maxRetries": 3,
     "installTimeoutSeconds": 3600,
     "rebootTimeoutSeconds": 1800,
+}
+_TRACE_MAX_LENGTH: Final = 512
+_TRACE_PARENT: Final = r"00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}"
+"""W3C Trace Context version 00. An all-zero ID is invalid."""
+_TRACE_STATE_MEMBER: Final = r"[a-z0-9][a-z0-9_*/@-]*=[ -+\--<>-~]+"
+"""The value is printable ASCII without commas or equals signs."""
+_TRACE_PATTERNS: Final = {
+    names.TRACEPARENT: _TRACE_PARENT,
+    names.UPSTREAM_TRACEPARENT: _TRACE_PARENT,
+    names.TRACESTATE: rf"{_TRACE_STATE_MEMBER}(, *{_TRACE_STATE_MEMBER}){{0,31}}",
+    names.TRACE_WINDOW_END: r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)",
+    names.LIFECYCLE_ID: r"[A-Za-z0-9][\w.:/@-]{0,127}",
 }
 
 
@@ -262,8 +278,11 @@ def control_patch(control: RolloutControl, *, now: datetime) -> dict[str, JsonVa
 
 
 NETWORK_FIELDS: Final = (
-    *("networkEvidenceHash", "networkEvidenceProducerRevision", "networkEvidenceWorkerPodUID"),
-    *("networkEvidenceSampleSequence", "networkEvidenceNotAfter"),
+    "networkEvidenceHash",
+    "networkEvidenceProducerRevision",
+    "networkEvidenceWorkerPodUID",
+    "networkEvidenceSampleSequence",
+    "networkEvidenceNotAfter",
 )
 """The admission fields that identify the sample behind a grant."""
 
@@ -287,3 +306,15 @@ def get_admitted_acquisition(upgrade: Upgrade) -> Acquisition | None:
     if admission is None or not admission.topology_lock_id or not admission.reservation_id:
         return None
     return Acquisition(admission.reservation_id, admission.policy_epoch, admission.topology_lock_id)
+
+
+def extract_trace_context(annotations: Mapping[str, str]) -> dict[str, str]:
+    """Return the trace context annotations that upgrades inherit from their rollout.
+
+    Anyone who can annotate a rollout can set them, so only known keys with well-formed values are copied, and no
+    decision depends on them.
+    """
+    known = {
+        key: value for key, value in annotations.items() if key in _TRACE_PATTERNS and len(value) <= _TRACE_MAX_LENGTH
+    }
+    return {key: value for key, value in known.items() if re.fullmatch(_TRACE_PATTERNS[key], value, re.ASCII)}

@@ -16,15 +16,43 @@ MAX_PLAN_BYTES: Final = 262144
 """Limit for the encoded hash input."""
 
 SNAPSHOT_FIELDS: Final = (
-    *("name", "namespace", "uid", "resourceVersion", "semanticHash", "structuralHash", "maxTargets"),
-    *("maxConcurrentTransfers", "maxUnavailable", "domains", "healthFreshnessSeconds", "ledgerNamespace"),
-    *("ledgerName", "ledgerUID", "maxActiveReservations", "maxLedgerSizeBytes"),
+    "name",
+    "namespace",
+    "uid",
+    "resourceVersion",
+    "semanticHash",
+    "structuralHash",
+    "maxTargets",
+    "maxConcurrentTransfers",
+    "maxUnavailable",
+    "domains",
+    "healthFreshnessSeconds",
+    "ledgerNamespace",
+    "ledgerName",
+    "ledgerUID",
+    "maxActiveReservations",
+    "maxLedgerSizeBytes",
 )
 DOMAIN_FIELDS: Final = ("topologyKey", "maxConcurrentTransfers", "maxUnavailable")
 TARGET_FIELDS: Final = (
-    *("deviceName", "deviceUID", "deviceGeneration", "physicalIdentity", "nodeName", "nodeUID", "driver"),
-    *("imageFamily", "source", "qualificationCohort", "workerProtocolVersion", "projectionHash", "topology"),
-    *("riskGroups", "maxTransferBytesPerSecond", "canaryCohort", "wave", "childName"),
+    "deviceName",
+    "deviceUID",
+    "deviceGeneration",
+    "physicalIdentity",
+    "nodeName",
+    "nodeUID",
+    "driver",
+    "imageFamily",
+    "source",
+    "qualificationCohort",
+    "workerProtocolVersion",
+    "projectionHash",
+    "topology",
+    "riskGroups",
+    "maxTransferBytesPerSecond",
+    "canaryCohort",
+    "wave",
+    "childName",
 )
 SOURCE_FIELDS: Final = ("catalystCenter", "name", "priority", "url", "sha256", "secretName", "secretUID")
 

@@ -6,11 +6,13 @@ Two upgrades of one device never run at the same time.
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
+from datetime import UTC, datetime
 from typing import Final, TypeAlias
 
 from gitops_ctl.core.errors import Conflict
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.access.journal.store import JournalUnavailable
-from gitops_ctl.devices.model.upgrade import Upgrade
+from gitops_ctl.devices.model.upgrade import Upgrade, find_retained
 from gitops_ctl.devices.upgrades.worker import status
 from gitops_ctl.devices.upgrades.worker.context import StabilityTracker, StepContext
 from gitops_ctl.devices.upgrades.worker.dependencies import AccessProvider, UpgradeDependencies
@@ -25,7 +27,6 @@ from gitops_ctl.devices.upgrades.worker.model import (
     UpgradeStep,
 )
 from gitops_ctl.devices.upgrades.worker.plan import plan_action, plan_follow_up
-from gitops_ctl.devices.upgrades.worker.queue import is_first_in_queue
 from gitops_ctl.devices.upgrades.worker.steps import flash_file, prepare, release, send, settle, start, wait
 from gitops_ctl.devices.upgrades.worker.store import UpgradeStore
 
@@ -58,6 +59,7 @@ _STEPS: Final[dict[UpgradeStep, _Step]] = {
 }
 _MAX_ITERATIONS: Final = 64
 """Per reconcile. A whole upgrade needs fewer than twenty."""
+_LATEST_TIME = datetime.max.replace(tzinfo=UTC)
 
 
 class UpgradeReconciler:
@@ -131,3 +133,41 @@ class UpgradeReconciler:
         recorded = await self._store.patch_status_with_retry(upgrade, result.response)
         del self._unrecorded[upgrade.uid]
         return recorded
+
+
+async def is_first_in_queue(store: UpgradeStore, observed: UpgradeObservation) -> bool:
+    """Return True if the upgrade may run. The queue only holds back one that is about to claim."""
+    upgrade = observed.upgrade
+    if upgrade.is_terminal or upgrade.claims or not observed.gate.may_claim:
+        return True
+    return find_queue_head(await store.list_upgrades(upgrade.namespace), upgrade) == upgrade.uid
+
+
+def find_queue_head(upgrades: tuple[Upgrade, ...], upgrade: Upgrade) -> str:
+    """Return the UID of the upgrade that may run next on the device of `upgrade`.
+
+    Started upgrades come first, then the oldest, then by name. A prepared upgrade stays first until it is consumed or
+    invalidated; only its own activation may pass it.
+    """
+    device = (upgrade.device_name, upgrade.binding.device_uid)
+    same_device = [other for other in upgrades if (other.device_name, other.binding.device_uid) == device]
+    for other in find_retained(same_device):
+        if other.uid not in (upgrade.uid, upgrade.binding.prepared_upgrade_uid):
+            return other.uid
+    return min((upgrade, *filter(_is_waiting, same_device)), key=_rank_in_queue).uid
+
+
+def _is_waiting(upgrade: Upgrade) -> bool:
+    """Return False for upgrades that remain in the cluster but will never run.
+
+    These are the tombstones of a failed or fenced rollout, and an upgrade whose admission was interrupted: it needs the
+    device's lock to be admitted, and the upgrade behind it holds that lock.
+    """
+    if upgrade.admission is None and not upgrade.claims:
+        return False
+    return not (upgrade.is_outcome_resolved or upgrade.is_released or upgrade.is_abandoned)
+
+
+def _rank_in_queue(upgrade: Upgrade) -> tuple[bool, datetime, str]:
+    has_started = bool(upgrade.claims) or bool(get_str(upgrade.status, "startTime"))
+    return not has_started, upgrade.created or _LATEST_TIME, upgrade.name

@@ -1,24 +1,38 @@
 """Supplies the steps that need more than the Pod: its variables, its files and its package."""
 
 import asyncio
+import base64
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_SSH_PORT
-from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.json_fields import get_strings
-from gitops_ctl.core.json_value import get_object
+from gitops_ctl.core.errors import Forbidden, GitopsError
+from gitops_ctl.core.json_fields import get_str_map, get_strings
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.access.credentials import SshEndpoint, select_ssh_port
 from gitops_ctl.devices.access.netconf.client import NetconfSession
 from gitops_ctl.devices.access.outcome import CallOutcome, CallRejected
 from gitops_ctl.devices.access.shell import ShellFactory
-from gitops_ctl.devices.apps.model import CONFIGURING, AppProblem, AppSpec, AppStep, AppWorkload, PackageSource
+from gitops_ctl.devices.apps.inputs import SECRET, InputSource, list_sources, resolve_inputs
+from gitops_ctl.devices.apps.model import (
+    CONFIG_ERROR,
+    CONFIGURING,
+    AppProblem,
+    AppSpec,
+    AppStep,
+    AppWorkload,
+    PackageSource,
+    PodInputs,
+)
 from gitops_ctl.devices.drivers.operations import APPS, STATE, require_capability
 from gitops_ctl.devices.drivers.rules import PODS
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.worker.device_context import DeviceWorkerDependencies
-from gitops_ctl.devices.worker.node.app_inputs import fetch_inputs
 from gitops_ctl.devices.worker.node.app_packages import PackageDownloads
+from gitops_ctl.devices.worker.secret_reader import SecretReader
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import CONFIG_MAP
 
 _FLASH_RESERVE: Final = 512 * 2**20
 """A package must leave this much for the configuration, logs and crash dumps."""
@@ -104,3 +118,31 @@ class AppSupply:
             needs = f"the package has {size} bytes and must leave {_FLASH_RESERVE // 2**20} MiB"
             return AppProblem("FlashSpaceInsufficient", f"{needs}, but {free} bytes are free: delete files from flash")
         return None
+
+
+async def fetch_inputs(client: KubeClient, pod: JsonObject, *, username: str) -> PodInputs | AppProblem:
+    """Read the Pod's Secrets and ConfigMaps, and return its variables and files, or why they cannot be read.
+
+    Nothing is cached. The manager grants no access to them: the owner of the Pod's namespace allows `get` on each by
+    name. `username` is the worker's, for the message.
+    """
+    namespace = get_str(pod, "metadata", "namespace")
+    data: dict[InputSource, Mapping[str, bytes] | None] = {}
+    for source in list_sources(pod):
+        try:
+            data[source] = await _fetch_source(client, namespace, source)
+        except Forbidden:
+            fix = f"give {username} a Role in {namespace} with get on it"
+            return AppProblem(CONFIG_ERROR, f"the node worker may not read {source.kind} {source.name}: {fix}")
+    return resolve_inputs(pod, data)
+
+
+async def _fetch_source(client: KubeClient, namespace: str, source: InputSource) -> Mapping[str, bytes] | None:
+    if source.kind == SECRET:
+        secret = await SecretReader(client, namespace=namespace).read(source.name)
+        return secret.data if secret else None
+    obj = await client.find(CONFIG_MAP.path(namespace, source.name))
+    if obj is None:
+        return None
+    binary = {key: base64.b64decode(text) for key, text in get_str_map(obj, "binaryData").items()}
+    return binary | {key: text.encode() for key, text in get_str_map(obj, "data").items()}

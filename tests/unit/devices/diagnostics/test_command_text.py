@@ -9,7 +9,7 @@ import yaml
 from gitops_ctl.api.cisco.device_operation import MAX_OUTPUT_BYTES
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.access.command_client import CommandReply
-from gitops_ctl.devices.diagnostics.output import build_output
+from gitops_ctl.devices.diagnostics.worker.execution import build_output
 from gitops_ctl.devices.drivers.iosxe.diagnostics import SHOW_WITH_ARGUMENTS, SHOW_WITHOUT_ARGUMENTS, parse_command
 from gitops_ctl.devices.yang.secret_mask import SecretMask
 from tests.support.api.device_operations import an_operation

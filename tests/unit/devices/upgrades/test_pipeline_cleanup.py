@@ -10,7 +10,7 @@ from gitops_ctl.devices.upgrades.blockers import Blocker
 from gitops_ctl.devices.upgrades.explain.reader import RolloutReader
 from gitops_ctl.devices.upgrades.explain.rollout import explain_rollout
 from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget, admit
-from gitops_ctl.devices.upgrades.worker.queue import find_queue_head
+from gitops_ctl.devices.upgrades.worker.reconciler import find_queue_head
 from tests.support.devices.upgrades.admission_harness import DEVICES, LEAVES, AdmissionHarness
 from tests.support.devices.upgrades.pipeline_harness import PipelineHarness
 from tests.support.devices.upgrades.planning import NAMESPACE, rollout

@@ -7,7 +7,7 @@ import pytest
 
 from gitops_ctl.cli.device.login.progress import LiveConfig, judge_write
 from gitops_ctl.devices.access.credentials import LoginRejected
-from gitops_ctl.devices.access.next_login import open_with_either_login
+from gitops_ctl.devices.access.netconf.client import open_with_either_login
 from gitops_ctl.devices.access.passwords import encode_password
 from gitops_ctl.documents.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 from gitops_ctl.lab.simulators.iosxe.console import enter_commands

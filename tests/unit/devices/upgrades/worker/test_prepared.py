@@ -7,7 +7,7 @@ import pytest
 from gitops_ctl.devices.model.receipt import validate_receipt
 from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.devices.upgrades.evaluate.upgrade_spec import Activation
-from gitops_ctl.devices.upgrades.worker.queue import find_queue_head
+from gitops_ctl.devices.upgrades.worker.reconciler import find_queue_head
 from tests.support.devices.upgrades.admission_harness import LEAVES
 from tests.support.devices.upgrades.planning import NOW, ago
 from tests.support.devices.upgrades.worker_harness import NEW, OLD
