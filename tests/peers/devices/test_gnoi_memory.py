@@ -30,7 +30,7 @@ from pathlib import Path
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.access.gnoi.client import open_gnoi_session
 from gitops_ctl.devices.access.gnoi.target import GnoiTarget, TlsMaterial
-from gitops_ctl.devices.access.images.download import Download
+from gitops_ctl.devices.access.images.download import ImageDownload
 from gitops_ctl.devices.access.gnoi.install_stream import InstallParameters, InstallLimits
 from gitops_ctl.devices.access.credentials import Login
 from gitops_ctl.devices.access.rate_limiter import ByteRateLimiter
@@ -48,7 +48,7 @@ async def blocks(path):
 
 @asynccontextmanager
 async def opening():
-    yield Download(told["size"], blocks(told["image"]))
+    yield ImageDownload(told["size"], blocks(told["image"]))
 
 
 def kib(name):
