@@ -164,6 +164,9 @@ FINALIZER: Final = f"{GROUP}/finalizer"
 FIELD_MANAGER: Final = "gitops-ctl"
 """Field manager of the objects that a Sync applies."""
 
+CLI_MANAGER: Final = "gitops-ctl-cli"
+"""The field manager of what a command writes."""
+
 FIELD_MANAGER_STATUS: Final = "gitops-ctl-status"
 """Field manager of the status of the gitops-ctl.dev kinds."""
 

@@ -3,7 +3,6 @@
 import asyncio
 import functools
 import os
-import re
 import ssl
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
@@ -14,7 +13,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 import click
 from click.core import ParameterSource
 
-from gitops_ctl.api import patterns
+from gitops_ctl.api.object_names import validate_namespace
 from gitops_ctl.cli.checkout_cluster import CheckoutCluster, read_checkout_cluster
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -26,8 +25,6 @@ if TYPE_CHECKING:
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 T = TypeVar("T")
-_NAME_LENGTH = 253
-_LABEL_LENGTH = 63
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,35 +44,6 @@ def require_namespace(namespace: str, *, subject: str = "") -> None:
     """
     if not namespace:
         raise Refused("a namespace is required", code=ErrorCode.USAGE, subject=subject, hint="add --namespace")
-
-
-def validate_name(name: str) -> str:
-    """Return an object name from the command line after validating it; it becomes part of a URL.
-
-    Raises:
-        Refused: USAGE, the name is invalid.
-    """
-    if len(name) > _NAME_LENGTH or not re.fullmatch(patterns.NAME, name):
-        hint = (
-            f"use up to {_NAME_LENGTH} lower-case letters, digits, '-' and '.', starting and ending with a letter or "
-            "digit"
-        )
-        raise Refused(f"{name!r} is not a valid object name", code=ErrorCode.USAGE, hint=hint)
-    return name
-
-
-def validate_namespace(namespace: str) -> str:
-    """Return a namespace from the command line after validating it. It may be empty.
-
-    Raises:
-        Refused: USAGE, the name is invalid.
-    """
-    if len(namespace) > _LABEL_LENGTH or not re.fullmatch(patterns.OPTIONAL_LABEL, namespace):
-        hint = (
-            f"use up to {_LABEL_LENGTH} lower-case letters, digits and '-', starting and ending with a letter or digit"
-        )
-        raise Refused(f"{namespace!r} is not a valid namespace name", code=ErrorCode.USAGE, hint=hint)
-    return namespace
 
 
 def cluster_options(function: Callable[..., T]) -> Callable[..., T]:

@@ -5,14 +5,9 @@ from typing import Final
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE, IOSXEConfig
+from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.cli.commit.signing import draft_files, find_draft_refusal
-from gitops_ctl.cli.connection import (
-    ClusterTarget,
-    is_cluster_named,
-    run_with_client,
-    validate_name,
-    validate_namespace,
-)
+from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, run_with_client
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import DocumentLocation
 from gitops_ctl.core.codes import ErrorCode

@@ -1,23 +1,20 @@
-"""Object references on the command line, such as `gsrc/network`, and how commands list objects and ask for work."""
+"""Object references on the command line, such as `gsrc/network`, and the aliases of each kind."""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.cli.connection import require_namespace, validate_name
-from gitops_ctl.core.clock import Clock
+from gitops_ctl.api.object_names import validate_name
+from gitops_ctl.cli.connection import require_namespace
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.json_value import get_str
-from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube import resources
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-CLI_MANAGER: Final = "gitops-ctl-cli"
-"""The field manager of what a command writes."""
 _LISTED_NAMES = 10
 
 
@@ -113,8 +110,3 @@ async def suggest_existing_names(client: "KubeClient", ref: ObjectRef) -> AsyncI
                 else f"{ref.namespace} has no {ref.kind.name}; `gitops-ctl status` lists all namespaces"
             )
         raise
-
-
-def make_request_token(clock: Clock) -> str:
-    """Return a new value for a request annotation. The controller repeats it in the status when it is done."""
-    return f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"

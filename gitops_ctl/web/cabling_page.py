@@ -12,7 +12,7 @@ from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_bool, get_str
-from gitops_ctl.devices.config.explain.progress import Stage
+from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_policy_limit, read_device_change
 from gitops_ctl.devices.config.plan.pace import read_devices_at_once
 from gitops_ctl.kube import resources
@@ -116,16 +116,16 @@ async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> 
     snapshot = request.state.snapshot
     enforced = [item for item in devices if get_bool(snapshot.config_summaries[item.key], "enforced")]
 
-    def select(*stages: Stage) -> list[Key]:
+    def select(*stages: CommitStage) -> list[Key]:
         return sort_keys({(item.key[0], item.device) for item in enforced if item.stage in stages})
 
-    done, writing = select(Stage.APPLIED, Stage.UNCHANGED), select(Stage.WRITING)
+    done, writing = select(CommitStage.APPLIED, CommitStage.UNCHANGED), select(CommitStage.WRITING)
     waves = [
         Wave("Done", "✓", done),
-        Wave("Stopped", "✕", select(*(stage for stage in Stage if stage.is_failure))),
+        Wave("Stopped", "✕", select(*(stage for stage in CommitStage if stage.is_failure))),
         Wave("Being written", "now", writing),
     ]
-    waiting = [item.key for item in enforced if item.stage is Stage.WAITING]
+    waiting = [item.key for item in enforced if item.stage is CommitStage.WAITING]
     if waiting and (fleet := await _build_fleet(request, waiting[0])):
         changes = [read_device_change(NamespacedName(*key), snapshot.configs[key]) for key in waiting]
         changes = [replace(item, hostname=snapshot.hostnames.get(item.device, "")) for item in changes]
@@ -135,7 +135,7 @@ async def _list_waves(request: PageRequest, devices: Sequence[CommitDevice]) -> 
             for number, keys in enumerate(forecast, 1)
         )
     else:
-        waves.append(Wave("Waiting", "…", select(Stage.WAITING)))
+        waves.append(Wave("Waiting", "…", select(CommitStage.WAITING)))
     return [wave for wave in waves if wave.devices]
 
 

@@ -6,7 +6,7 @@ from typing import Final
 
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.devices.config.explain.progress import Stage
+from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.kube import resources
 from gitops_ctl.web.changes import group_changes
 from gitops_ctl.web.commit_progress import CommitDevice, TrackedCommit, count_stages
@@ -50,7 +50,7 @@ def _list_causes(
     item = request.get_summary(resources.GIT_SOURCE, source)
     if row.ready == "False" or row.verdict == "Waiting" or row.is_stale:
         return [item]
-    is_waiting = any(device.stage is Stage.WAITING for device in devices)
+    is_waiting = any(device.stage is CommitStage.WAITING for device in devices)
     return request.list_syncs(source) if is_waiting else []
 
 

@@ -11,17 +11,17 @@ from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object
 from gitops_ctl.core.reasons import load_meanings
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
-from gitops_ctl.devices.config.explain.progress import DeviceProgress, Stage, assess_progress, list_commits
+from gitops_ctl.devices.config.explain.progress import CommitStage, ConfigProgress, assess_progress, list_commits
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.web.commits import CommitRow
 from gitops_ctl.web.devices import split_numbers
 from gitops_ctl.web.snapshot import Key, Snapshot
 
-_STAGES: Final = tuple(Stage)
+_STAGES: Final = tuple(CommitStage)
 _COLORS: Final = {
-    **{stage: "False" if stage.is_failure else "Unknown" for stage in Stage},
-    **dict.fromkeys((Stage.APPLIED, Stage.UNCHANGED), "True"),
-    **dict.fromkeys((Stage.COMPARED, Stage.PAUSED, Stage.SUPERSEDED), "neutral"),
+    **{stage: "False" if stage.is_failure else "Unknown" for stage in CommitStage},
+    **dict.fromkeys((CommitStage.APPLIED, CommitStage.UNCHANGED), "True"),
+    **dict.fromkeys((CommitStage.COMPARED, CommitStage.PAUSED, CommitStage.SUPERSEDED), "neutral"),
 }
 
 
@@ -33,7 +33,7 @@ def explain_reason(reason: str) -> str:
     return meaning.partition(". ")[0].removesuffix(".").replace("`", "")
 
 
-def get_stage_color(stage: Stage | None) -> str:
+def get_stage_color(stage: CommitStage | None) -> str:
     """Return the `ready` of a badge."""
     return _COLORS[stage] if stage else "neutral"
 
@@ -50,18 +50,20 @@ class CommitDevice:
     key: Key
     device: str
     spec: DeviceSpec | None
-    progress: DeviceProgress | None
+    progress: ConfigProgress | None
     note: str = ""
 
     @property
-    def stage(self) -> Stage | None:
+    def stage(self) -> CommitStage | None:
         return self.progress.stage if self.progress else None
 
     def describe(self) -> str:
         """Say why it is at its stage. The advice of a halt is left to the page of the device that failed."""
         if self.progress is None:
             return self.note
-        message = self.progress.message.partition("; ")[0] if self.stage is Stage.HALTED else self.progress.message
+        message = (
+            self.progress.message.partition("; ")[0] if self.stage is CommitStage.HALTED else self.progress.message
+        )
         return ": ".join(filter(None, (self.progress.reason, message or explain_reason(self.progress.reason))))
 
 
@@ -71,7 +73,7 @@ class TrackedCommit:
 
     source: Key
     row: CommitRow
-    stages: tuple[tuple[Stage, int], ...]
+    stages: tuple[tuple[CommitStage, int], ...]
 
     @property
     def ready(self) -> str:
@@ -90,7 +92,7 @@ class Activity:
     write: JsonObject | None = None
 
 
-def count_stages(stages: Iterable[Stage | None]) -> tuple[tuple[Stage, int], ...]:
+def count_stages(stages: Iterable[CommitStage | None]) -> tuple[tuple[CommitStage, int], ...]:
     """Return the number of devices at each stage, worst first."""
     counts = Counter(stages)
     return tuple((stage, counts[stage]) for stage in _STAGES if counts[stage])
@@ -133,7 +135,11 @@ class CommitTracker:
             devices[key] = CommitDevice(key, progress.device, None, progress)
         return sorted(
             devices.values(),
-            key=lambda item: (_STAGES.index(item.stage or Stage.SUPERSEDED), split_numbers(item.device), item.key),
+            key=lambda item: (
+                _STAGES.index(item.stage or CommitStage.SUPERSEDED),
+                split_numbers(item.device),
+                item.key,
+            ),
         )
 
     def find_running(self) -> tuple[str, list[CommitDevice]]:

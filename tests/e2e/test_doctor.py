@@ -8,7 +8,7 @@ from contextlib import AsyncExitStack
 import pytest
 import pytest_asyncio
 
-from gitops_ctl.cli.doctor.command import check_cluster
+from gitops_ctl.app.doctor.cluster import check_cluster
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.kube import resources

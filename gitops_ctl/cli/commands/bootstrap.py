@@ -21,6 +21,7 @@ from gitops_ctl.api import patterns
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, POLICY_PATH, PRODUCT_MANAGER
+from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.app.bootstrap.grant import plan_grant
 from gitops_ctl.app.bootstrap.install import (
     TENANT_MANAGER,
@@ -45,14 +46,7 @@ from gitops_ctl.app.bootstrap.update import (
     has_sync,
     merge_existing_settings,
 )
-from gitops_ctl.cli.connection import (
-    ClusterTarget,
-    connect,
-    require_namespace,
-    run_async,
-    validate_name,
-    validate_namespace,
-)
+from gitops_ctl.cli.connection import ClusterTarget, connect, require_namespace, run_async
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.setup.permissions import build_permissions, format_objects, list_account_resources, write_next_steps
 from gitops_ctl.cli.setup.wait import wait_for_source, wait_until_ready

@@ -9,24 +9,15 @@ from typing import TYPE_CHECKING
 
 import click
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_REQUESTED_AT
-from gitops_ctl.cli.connection import (
-    ClusterTarget,
-    cluster_options,
-    connect,
-    run_async,
-    run_with_client,
-    validate_name,
-    validate_namespace,
-)
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_REQUESTED_AT, CLI_MANAGER
+from gitops_ctl.api.object_names import validate_name, validate_namespace
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async, run_with_client
 from gitops_ctl.cli.kinds import (
-    CLI_MANAGER,
     DEVICE_CONFIGS,
     GIT_SOURCE,
     NETWORK_CONTROLLER_CONFIG,
     SYNC,
     ObjectRef,
-    make_request_token,
     parse_object_ref,
     suggest_existing_names,
 )
@@ -36,6 +27,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, get_ready_condition
 from gitops_ctl.core.errors import Conflict, NotFound, Refused, TransientError
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_objects, get_str
+from gitops_ctl.kube.reconcile_requests import make_request_token
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

@@ -7,8 +7,10 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from gitops_ctl.api.cisco.device_operation import RUN_WITHIN_S, START_WITHIN_S
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client, validate_name
-from gitops_ctl.cli.kinds import CLI_MANAGER, CliKind, ObjectRef, suggest_existing_names
+from gitops_ctl.api.names import CLI_MANAGER
+from gitops_ctl.api.object_names import validate_name
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client
+from gitops_ctl.cli.kinds import CliKind, ObjectRef, suggest_existing_names
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition

@@ -13,8 +13,11 @@ import click
 
 from gitops_ctl.api.gitops.kinds import parse_sync
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.api.object_names import validate_namespace
+from gitops_ctl.app.status.configs import explain_config
 from gitops_ctl.app.status.controllers import explain_controller_object, format_controller_explanation
 from gitops_ctl.app.status.migrations import OPERATION, explain_operation
+from gitops_ctl.cli.config_status import format_config_explanation, format_config_verdict, locate_unverified
 from gitops_ctl.cli.connection import (
     ClusterTarget,
     cluster_options,
@@ -23,16 +26,9 @@ from gitops_ctl.cli.connection import (
     require_namespace,
     run_async,
     run_with_client,
-    validate_namespace,
 )
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.explain_reason import explain_word
-from gitops_ctl.cli.iosxe.status import (
-    explain_config,
-    format_config_explanation,
-    format_config_verdict,
-    locate_unverified,
-)
 from gitops_ctl.cli.kinds import CONTROLLER_KINDS, DEVICE_CONFIGS, GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.explain import rollout

@@ -11,8 +11,9 @@ import click
 import pygit2
 
 from gitops_ctl.api.cisco.device_operation import MAX_HISTORY_DEVICES, MAX_HISTORY_RESULTS
+from gitops_ctl.api.object_names import validate_name
 from gitops_ctl.cli.checkout_options import checkout_option
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async, run_with_client, validate_name
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async, run_with_client
 from gitops_ctl.cli.nac.history_command import format_entry_json
 from gitops_ctl.cli.nac.history_source import list_locations, location_option, parse_time
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result

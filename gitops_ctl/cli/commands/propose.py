@@ -2,22 +2,16 @@
 
 import click
 
-from gitops_ctl.api.names import ANNOTATION_REOPEN_AT
-from gitops_ctl.cli.connection import (
-    ClusterTarget,
-    cluster_options,
-    connect,
-    require_namespace,
-    run_async,
-    validate_name,
-)
-from gitops_ctl.cli.kinds import CLI_MANAGER, make_request_token
+from gitops_ctl.api.names import ANNOTATION_REOPEN_AT, CLI_MANAGER
+from gitops_ctl.api.object_names import validate_name
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, require_namespace, run_async
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.kube.reconcile_requests import make_request_token
 from gitops_ctl.kube.resources import PROPOSAL
 
 _POLL_S = 0.2

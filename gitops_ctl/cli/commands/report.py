@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from gitops_ctl.app.status.events import list_newest_events
 from gitops_ctl.app.status.migrations import list_migration_summaries
 from gitops_ctl.app.status.scheduling import topology_summaries
-from gitops_ctl.cli.commands.events import list_newest_events
+from gitops_ctl.cli.config_status import list_config_summaries
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_with_client
-from gitops_ctl.cli.iosxe.status import list_config_summaries
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import API_VERSION, echo
 from gitops_ctl.cli.rollout.status import rollout_summaries

@@ -13,19 +13,12 @@ import click
 
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
 from gitops_ctl.api.names import REQUEST_FOR_SECRET
+from gitops_ctl.api.object_names import validate_name
 from gitops_ctl.api.write_holds import get_owning_sync
-from gitops_ctl.cli.connection import (
-    ClusterTarget,
-    cluster_options,
-    connect,
-    require_namespace,
-    validate_name,
-)
+from gitops_ctl.app.pause.scope import list_owners
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, require_namespace
 from gitops_ctl.cli.device.login.users import LocalUser, find_login_password
-from gitops_ctl.cli.iosxe.requests import request_comparisons
-from gitops_ctl.cli.kinds import make_request_token
 from gitops_ctl.cli.output import confirm, echo
-from gitops_ctl.cli.pause.scope import list_owners
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Forbidden, Refused
@@ -33,6 +26,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
+from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS
 from gitops_ctl.kube.write_holds import fetch_holds
 

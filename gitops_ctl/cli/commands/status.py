@@ -1,5 +1,6 @@
 """`gitops-ctl status`: show readiness and revisions, and the reason for anything that is not ready."""
 
+import os
 import re
 import sys
 from collections.abc import Iterator, Sequence
@@ -9,6 +10,7 @@ from typing import TYPE_CHECKING
 import click
 
 from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, DRIVER_BY_CONFIG_KIND, RESOLVED_FILES_STALE
+from gitops_ctl.app.status.configs import is_config_pending
 from gitops_ctl.app.status.controllers import (
     format_controller_details,
     is_controller_pending,
@@ -19,16 +21,14 @@ from gitops_ctl.app.status.migrations import is_acceptable, list_migration_summa
 from gitops_ctl.app.status.objects import list_resume_words, summarize_object
 from gitops_ctl.app.status.scheduling import is_running, list_model_summaries, topology_summaries
 from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
-from gitops_ctl.cli.iosxe.status import (
+from gitops_ctl.cli.config_status import (
     format_config_details,
     format_enforcing,
     format_next_steps,
-    is_config_pending,
     list_config_summaries,
 )
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
-from gitops_ctl.cli.manager_hint import build_worker_hint
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
 from gitops_ctl.core.clock import SystemClock
@@ -110,6 +110,22 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
                 checks = (is_acceptable, is_running, is_in_progress, is_config_pending, is_controller_pending)
                 return 0 if not unserved and all(any(check(item) for check in checks) for item in items) else 1
             await clock.sleep(_REFRESH_S)
+
+
+def build_worker_hint(target: ClusterTarget) -> str:
+    """Return a warning if the local system that `onboard` used here now runs without the worker of its devices."""
+    recorded = read_checkout_cluster(Path())
+    named = target.kubeconfig or os.environ.get("KUBECONFIG")
+    if recorded is None or target.context or (named and Path(named).absolute() != recorded.kubeconfig):
+        return ""
+    from gitops_ctl.server.state import SystemDirectory  # noqa: PLC0415 - slow to import
+
+    system = SystemDirectory(recorded.kubeconfig.parent)
+    state = system.state() if recorded.kubeconfig == system.admin_kubeconfig else None
+    if state is None or state.kind != "processes" or state.devices == recorded.namespace:
+        return ""
+    fix = f"run `{system.format_command('down')}`, then `{system.format_command('up')}` in this directory"
+    return f"warning: the local system runs without its device worker, so no device is compared or written; {fix}"
 
 
 def warn_of_edited_data(directory: Path) -> None:

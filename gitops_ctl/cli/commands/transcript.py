@@ -5,8 +5,9 @@ from typing import TYPE_CHECKING
 
 import click
 
+from gitops_ctl.api.object_names import validate_name
 from gitops_ctl.cli.commands.diagnose import run_operation
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client, validate_name
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client
 from gitops_ctl.cli.kinds import CliKind, ObjectRef
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.codes import ErrorCode

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.app.checkout_sources import reads_checkout
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
 from gitops_ctl.cli.authority import list_held_documents
-from gitops_ctl.cli.checkout_sources import reads_checkout
 from gitops_ctl.cli.commit.branches import get_branch
 from gitops_ctl.cli.commit.draft import Draft
 from gitops_ctl.cli.commit.shared_data import require_authorized_data

@@ -4,16 +4,18 @@ import asyncio
 from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
-from gitops_ctl.cli.checkout_sources import list_checkout_sources
-from gitops_ctl.cli.connection import ClusterTarget, connect, run_async, validate_name, validate_namespace
-from gitops_ctl.cli.iosxe.waves import fetch_paced_fleet
+from gitops_ctl.app.checkout_sources import list_checkout_sources
+from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
+from gitops_ctl.cli.output import echo
 from gitops_ctl.core.errors import Forbidden, GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
-from gitops_ctl.devices.config.explain.waves import PacedFleet
+from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet
 from gitops_ctl.devices.config.objects import fetch_config
 from gitops_ctl.kube.resources import DEVICE, SECRET
 from gitops_ctl.kube.write_holds import fetch_holds
@@ -106,7 +108,8 @@ async def _read_devices(
 
     await _read_each(read_config, devices)
     configs = [*view.configs.values()]
-    fleet = await fetch_paced_fleet(client, configs, on_device=keep_device) if len(devices) > 1 else None
+    warn = partial(echo, err=True)
+    fleet = await fetch_paced_fleet(client, configs, warn=warn, on_device=keep_device) if len(devices) > 1 else None
     await _read_each(read_device, devices)
     return replace(view, fleet=fleet)
 

@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
+from gitops_ctl.app.checkout_sources import describe_ref, reads_checkout
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
-from gitops_ctl.cli.checkout_sources import describe_ref, reads_checkout
 from gitops_ctl.cli.commit.branches import ReviewBranches, find_remote, get_branch
 from gitops_ctl.cli.commit.draft import Draft
 from gitops_ctl.cli.commit.signing import advance_head, write_files

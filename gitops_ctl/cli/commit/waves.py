@@ -14,7 +14,7 @@ from gitops_ctl.devices.config.driver import load_driver
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_syncs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
-from gitops_ctl.devices.config.explain.waves import DeviceChange, PacedFleet, format_estimate
+from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange, format_estimate
 from gitops_ctl.devices.config.model import read_hostname
 from gitops_ctl.devices.config.plan.pace import DEFAULT_DEVICES_AT_ONCE, read_devices_at_once
 from gitops_ctl.devices.config.worker.network.compare import LINK_SETTLE_S
@@ -61,16 +61,16 @@ def describe_waves(
     yield from _describe_limits(fleet, changes)
 
 
-def _build_change(namespace: str, spec: DeviceSpec, diff: DeviceDiff, *, has_cli: bool) -> DeviceChange | None:
+def _build_change(namespace: str, spec: DeviceSpec, diff: DeviceDiff, *, has_cli: bool) -> PendingChange | None:
     changes = (*diff.changes, *(diff.pending.changes if diff.pending else ()))
     if not changes and not has_cli:
         return None
     is_harmless = not has_cli and load_driver(spec.driver).assess_impact(changes).is_harmless
     group = tuple(map(str, get_list(json.loads(spec.settings.get("checks.group", "{}")), "members")))
-    return DeviceChange(NamespacedName(namespace, spec.device), is_harmless, read_hostname(spec.configuration), group)
+    return PendingChange(NamespacedName(namespace, spec.device), is_harmless, read_hostname(spec.configuration), group)
 
 
-def _estimate_write_s(change: DeviceChange, spec: DeviceSpec, live: JsonObject) -> int:
+def _estimate_write_s(change: PendingChange, spec: DeviceSpec, live: JsonObject) -> int:
     """The check waits for the timers of the device's protocols, which only its last check has shown."""
     if change.is_harmless or spec.settings.get("checks.mode") not in ("undo", "undo-fleet"):
         return _WRITE_S
@@ -86,7 +86,7 @@ def _apply_draft(fleet: PacedFleet, store: ObjectStore, changed: ChangedSpecs) -
     return fleet
 
 
-def _describe_limits(fleet: PacedFleet, changes: Sequence[DeviceChange]) -> Iterator[str]:
+def _describe_limits(fleet: PacedFleet, changes: Sequence[PendingChange]) -> Iterator[str]:
     if fleet.policy_limit:
         yield f"The fleet policy allows {fleet.policy_limit} at once. Its limits for zones and risk groups can add waves."
     elif not fleet.setting:

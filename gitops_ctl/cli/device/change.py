@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import Any, Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
+from gitops_ctl.api.object_names import validate_namespace
 from gitops_ctl.app.projects.trees import RepositoryTree, find_resolved_files, open_work_tree
 from gitops_ctl.cli.commit.command import commit_options
 from gitops_ctl.cli.commit.draft import require_plain_head
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
-from gitops_ctl.cli.connection import validate_namespace
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import DocumentLocation, list_documents

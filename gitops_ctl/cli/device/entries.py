@@ -12,6 +12,7 @@ from gitops_ctl.api.names import (
     CONSENT_ANNOTATIONS,
 )
 from gitops_ctl.api.write_holds import parse_pauses
+from gitops_ctl.app.pause.records import edit_pauses
 from gitops_ctl.cli.connection import run_with_client
 from gitops_ctl.cli.device.change import DeclaredDevice, DeviceChange, device_command, is_resolved
 from gitops_ctl.cli.device.live import (
@@ -24,7 +25,6 @@ from gitops_ctl.cli.device.live import (
     wait_for_removal,
 )
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.pause.records import edit_pauses
 from gitops_ctl.cli.prepare_change import list_documents
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list

@@ -7,10 +7,12 @@ from typing import Final
 
 import msgspec
 
+from gitops_ctl.api.names import CLI_MANAGER
+from gitops_ctl.api.object_names import validate_name
 from gitops_ctl.api.write_holds import Pause, get_owning_sync, parse_pauses
-from gitops_ctl.cli.connection import require_namespace, validate_name
+from gitops_ctl.cli.connection import require_namespace
 from gitops_ctl.cli.device.change import DeclaredDevice
-from gitops_ctl.cli.kinds import CLI_MANAGER, SYNC
+from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.onboard.credential_secrets import is_own_secret
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName

@@ -21,6 +21,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_MODEL,
     ANNOTATION_RECREATE,
     ANNOTATION_TAKES_OVER,
+    CLI_MANAGER,
     CONSENT_ANNOTATIONS,
 )
 from gitops_ctl.app.bootstrap.install import TENANT_MANAGER
@@ -30,7 +31,6 @@ from gitops_ctl.cli.commands.secret import store_value
 from gitops_ctl.cli.connection import run_async, run_with_client
 from gitops_ctl.cli.device.change import DeclaredDevice, DeviceChange, device_command
 from gitops_ctl.cli.device.live import LiveDevice, fetch_live_devices, list_unused_logins, tie_logins
-from gitops_ctl.cli.kinds import CLI_MANAGER
 from gitops_ctl.cli.nac.history_source import location_option, open_history
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.onboard.access import prepare_access

@@ -12,7 +12,8 @@ from urllib.parse import urlsplit
 import click
 
 from gitops_ctl.api.names import CISCO_API_VERSION
-from gitops_ctl.cli.connection import ClusterTarget, connect, suggest_offline_option, validate_name
+from gitops_ctl.api.object_names import validate_name
+from gitops_ctl.cli.connection import ClusterTarget, connect, suggest_offline_option
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused, TerminalError
 from gitops_ctl.core.host_key import find_pinned_keys

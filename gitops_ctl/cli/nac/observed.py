@@ -7,8 +7,9 @@ from pathlib import Path
 from typing import Final, TypeVar
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
-from gitops_ctl.cli.connection import ClusterTarget, connect, run_async, validate_namespace
-from gitops_ctl.cli.iosxe.locations import locate_value
+from gitops_ctl.api.object_names import validate_namespace
+from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
+from gitops_ctl.cli.nac.locations import locate_value
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound

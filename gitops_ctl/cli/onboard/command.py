@@ -8,9 +8,9 @@ from typing import Any, Final, TypeVar
 import click
 
 from gitops_ctl.api import patterns
+from gitops_ctl.api.object_names import validate_namespace
 from gitops_ctl.cli.checkout_cluster import require_no_rehearsal
 from gitops_ctl.cli.commands.bootstrap import parse_image
-from gitops_ctl.cli.connection import validate_namespace
 from gitops_ctl.cli.onboard.login_options import login_options, read_access_options
 from gitops_ctl.cli.onboard.onboarding import Onboarding, OnboardRequest
 from gitops_ctl.cli.onboard.report import is_compared, write_report

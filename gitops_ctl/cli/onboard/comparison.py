@@ -7,7 +7,7 @@ from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, DRIVER_BY_CONFIG_KIND
 from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant
-from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, make_request_token
+from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.core.conditions import get_ready_condition, is_true
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.progress import Progress
@@ -15,6 +15,7 @@ from gitops_ctl.devices.config.explain.observation import list_plan_notes
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
 from gitops_ctl.devices.onboarding.model import Comparison, OnboardedDevice
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.reconcile_requests import make_request_token
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 
 _POLL_S: Final = 0.25

@@ -11,16 +11,10 @@ from typing import Final
 
 import click
 
+from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.cli.checkout_files import require_checkout
 from gitops_ctl.cli.commands.consent import compute_blob_id, write_consent
-from gitops_ctl.cli.connection import (
-    ClusterTarget,
-    cluster_options,
-    connect,
-    run_async,
-    validate_name,
-    validate_namespace,
-)
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import (
     EXIT_UNCHANGED,

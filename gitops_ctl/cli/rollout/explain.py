@@ -5,14 +5,8 @@ from typing import Final
 
 import click
 
-from gitops_ctl.cli.connection import (
-    ClusterTarget,
-    cluster_options,
-    connect,
-    run_async,
-    validate_name,
-    validate_namespace,
-)
+from gitops_ctl.api.object_names import validate_name, validate_namespace
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str

@@ -7,12 +7,12 @@ import pytest
 
 from gitops_ctl.api import names
 from gitops_ctl.api.write_holds import Pause, encode_pauses, parse_pauses
+from gitops_ctl.app.pause import preview
 from gitops_ctl.cli import connection
+from gitops_ctl.cli.commands import doctor
 from gitops_ctl.cli.device import live, replace
 from gitops_ctl.cli.device.login import rotation
-from gitops_ctl.cli.doctor import command as doctor
 from gitops_ctl.cli.onboard.credential_secrets import decode_secret
-from gitops_ctl.cli.pause import preview
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound

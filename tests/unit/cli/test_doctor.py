@@ -7,8 +7,8 @@ from unittest.mock import Mock
 import aiohttp
 import pytest
 
-from gitops_ctl.cli.doctor import command
-from gitops_ctl.cli.doctor.product import diagnose_pod
+from gitops_ctl.app.doctor.product import diagnose_pod
+from gitops_ctl.cli.commands import doctor as command
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError

@@ -6,8 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from gitops_ctl.cli.doctor import bundle as bundle_module
-from gitops_ctl.cli.doctor.bundle import MAX_LOG_LINES, MAX_OBJECTS_PER_KIND, SupportBundle
+from gitops_ctl.app.doctor.bundle import MAX_LOG_LINES, MAX_OBJECTS_PER_KIND, SupportBundle
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.devices.access.netconf.exchanges import NetconfExchange
@@ -67,9 +66,9 @@ class ListingClient:
         return SimpleNamespace(items=self._objects.get(path.rpartition("/")[2], []))
 
 
-async def write_bundle(path, **objects):
+async def write_bundle(path, fetch_transcript=None, **objects):
     bundle = SupportBundle()
-    await bundle.read_cluster(ListingClient(**objects), "")
+    await bundle.read_cluster(ListingClient(**objects), "", fetch_transcript)
     bundle.write(path, [{"name": "syncs", "findings": [{"subject": f"Sync/{NAME}/core", "message": SENTENCE}]}])
     return json.loads(path.read_text())
 
@@ -96,7 +95,7 @@ async def test_a_bundle_shows_a_failure_without_any_name_address_or_secret(tmp_p
     assert ["GitSource" in gap for gap in bundle["gaps"]] == [True]
 
 
-async def test_the_transcript_of_a_failed_write_keeps_its_steps_and_loses_its_values(tmp_path, monkeypatch):
+async def test_the_transcript_of_a_failed_write_keeps_its_steps_and_loses_its_values(tmp_path):
     async def fetch_transcript(_client, _namespace, device, *, limit_s):
         if device != "core":
             raise Forbidden("no worker")
@@ -105,12 +104,11 @@ async def test_the_transcript_of_a_failed_write_keeps_its_steps_and_loses_its_va
         transcript.add_exchange(NetconfExchange(3, frozenset(), EDIT, "", SENTENCE, device))
         return transcript.format(MessageMasker(CONFIG_DRIVER, Profile(), SecretMask(b"key"), lambda _: ()))
 
-    monkeypatch.setattr(bundle_module, "fetch_transcript", fetch_transcript)
     configs = [
         FAILED | {"spec": {"deviceRef": {"name": name}}, "status": {"history": [{"result": result}]}}
         for name, result in (("core", "RolledBack"), ("edge", "Applied"), ("spine", "Failed"))
     ]
-    bundle = await write_bundle(tmp_path / "file", iosxeconfigs=configs)
+    bundle = await write_bundle(tmp_path / "file", fetch_transcript, iosxeconfigs=configs)
     (transcript,) = bundle["transcripts"]
     text = "\n".join(transcript["lines"])
 

@@ -14,15 +14,10 @@ from gitops_ctl.api.kinds import ALL_KINDS, OPTIONAL_KINDS, get_crd_name
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.app.crds import require_crd, require_crds
+from gitops_ctl.app.status.configs import explain_config, summarize_config
 from gitops_ctl.cli import connection
 from gitops_ctl.cli.commands import control, explain
-from gitops_ctl.cli.iosxe.status import (
-    explain_config,
-    format_config_details,
-    format_config_explanation,
-    locate_unverified,
-    summarize_config,
-)
+from gitops_ctl.cli.config_status import format_config_details, format_config_explanation, locate_unverified
 from gitops_ctl.cli.kinds import IOSXE_CONFIG, parse_object_ref
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode

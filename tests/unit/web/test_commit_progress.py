@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 
-from gitops_ctl.devices.config.explain.progress import Stage
+from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.web.commit_progress import CommitTracker
 from gitops_ctl.web.commits import CommitRow
 from gitops_ctl.web.snapshot import Snapshot
@@ -23,4 +23,4 @@ def test_a_device_that_has_no_grant_yet_waits_for_the_commit_that_is_being_writt
     }
     tracker = CommitTracker(Snapshot(datetime(2026, 2, 1, tzinfo=UTC), {"IOSXEConfig": configs}))
     tracked = tracker.track(("campus", "main"), CommitRow(NEW, "Accepted", "True"))
-    assert tracked.stages == ((Stage.WAITING, 2),)
+    assert tracked.stages == ((CommitStage.WAITING, 2),)

@@ -15,8 +15,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE
+from gitops_ctl.app.checkout_sources import list_checkout_sources, reads_checkout
+from gitops_ctl.app.pause.scope import list_owners
 from gitops_ctl.app.projects.trees import find_resolved_files, open_work_tree
-from gitops_ctl.cli.checkout_sources import list_checkout_sources, reads_checkout
 from gitops_ctl.cli.commands.secret import store_value
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.commit.opt_in import plan_opt_ins
@@ -25,10 +26,7 @@ from gitops_ctl.cli.device.login.planner import NewLogin, RotationPlan, Rotation
 from gitops_ctl.cli.device.login.probe import confirm_access, try_logins
 from gitops_ctl.cli.device.login.progress import LiveConfig, LoginResult, LoginState, judge_write
 from gitops_ctl.cli.device.login.stored import LoginStore, StoredLogin
-from gitops_ctl.cli.iosxe.requests import request_comparisons
-from gitops_ctl.cli.kinds import make_request_token
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.pause.scope import list_owners
 from gitops_ctl.cli.prepare_change import DocumentLocation, build_annotation_edits, list_documents
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -39,6 +37,7 @@ from gitops_ctl.devices.access.credentials import LoginRejected
 from gitops_ctl.devices.access.passwords import is_form_of
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.documents.edit.editor import splice
+from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS
 from gitops_ctl.kube.write_holds import fetch_holds
 from gitops_ctl.trust.checkout import Checkout

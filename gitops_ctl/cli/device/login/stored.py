@@ -5,8 +5,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
+from gitops_ctl.api.names import CLI_MANAGER
 from gitops_ctl.cli.device.login.users import LocalUser
-from gitops_ctl.cli.kinds import CLI_MANAGER
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str

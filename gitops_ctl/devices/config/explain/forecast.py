@@ -19,7 +19,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 
 @dataclass(frozen=True, slots=True)
-class Obstacle:
+class WriteObstacle:
     """What a write will wait for: the reason of a blocker, or the type of a consent."""
 
     reason: str
@@ -37,7 +37,7 @@ class PlannedWrite:
     device: JsonObject
 
 
-def forecast_obstacles(write: PlannedWrite) -> Iterator[Obstacle]:
+def forecast_obstacles(write: PlannedWrite) -> Iterator[WriteObstacle]:
     """Yield the obstacles of the change itself. Those of earlier differences are in the notes of the diff."""
     old, new, changes = write.old, write.new, write.diff.changes
     blocks = [text for name, text in new.cli.items() if old is None or old.cli.get(name) != text]
@@ -51,19 +51,19 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[Obstacle]:
     )
     listed = get_objects(write.config, "status", "plan", "blockers") if write.diff.pending else ()
     if lacks_rollback and blocker and all(get_str(item, "reason") != blocker.reason for item in listed):
-        yield Obstacle(blocker.reason, f"nothing will be written ({blocker.reason}): {blocker.message}")
+        yield WriteObstacle(blocker.reason, f"nothing will be written ({blocker.reason}): {blocker.message}")
     if old is None:
         return
     consent = "so it will probably wait for a signed consent; `gitops-ctl follow` then gives the command"
     if any(change.operation != "create" and load_driver(new.driver).is_login_change(change) for change in changes):
-        yield Obstacle("ManagementChange", f"this replaces or removes a login, {consent}")
+        yield WriteObstacle("ManagementChange", f"this replaces or removes a login, {consent}")
     elif lacks_rollback and _risks_access(write, changes, blocks):
-        yield Obstacle("ManagementChange", f"this changes management access without a rollback, {consent}")
+        yield WriteObstacle("ManagementChange", f"this changes management access without a rollback, {consent}")
     removals = sum(change.operation == "remove" for change in changes)
     if old.settings["driftPolicy"] == "revert" and removals > MASS_REMOVAL_ENTRIES:
         before, after = _list_entries(_render(old)), _list_entries(_render(new))
         if (removed := len(before - after)) > max(MASS_REMOVAL_ENTRIES, len(before) * MASS_REMOVAL_SHARE):
-            yield Obstacle("MassRemoval", f"this removes {removed} of {len(before)} entries, {consent}")
+            yield WriteObstacle("MassRemoval", f"this removes {removed} of {len(before)} entries, {consent}")
 
 
 def _risks_access(write: PlannedWrite, changes: tuple[Change, ...], blocks: list[str]) -> bool:

@@ -1,21 +1,24 @@
 """Forecast the waves in which the devices of a Sync will be written, for `commit`, `follow` and the web view."""
 
 import math
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.api.write_holds import get_owning_sync
+from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_fields import get_str_map
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_str
 from gitops_ctl.devices.config.model import DeviceState, Pace
 from gitops_ctl.devices.config.plan.cabling import Cabling, build_cabling
-from gitops_ctl.devices.config.plan.pace import compute_limit, forecast_waves
+from gitops_ctl.devices.config.plan.pace import compute_limit, forecast_waves, read_devices_at_once
 from gitops_ctl.devices.model.names import DEFAULT_POLICY_NAME, POLICY_KEY
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy, parse_policy
 from gitops_ctl.devices.model.policy.local_default import is_default_policy
-from gitops_ctl.kube.resources import CONFIG_MAP
+from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, DEVICE_CONFIGS, SYNC
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -25,7 +28,7 @@ _MINUTES_SHOWN: Final = 120
 
 
 @dataclass(frozen=True, slots=True)
-class DeviceChange:
+class PendingChange:
     """A change that is still to be written. `group` has the members of its `checks.group`."""
 
     device: NamespacedName
@@ -58,10 +61,10 @@ class PacedFleet:
         limit = compute_limit(self.setting, self.size)
         return min(limit, self.policy_limit or limit)
 
-    def build_cabling(self, changes: Collection[DeviceChange]) -> Cabling:
+    def build_cabling(self, changes: Collection[PendingChange]) -> Cabling:
         return build_cabling(self.devices, {change.device: change.hostname for change in changes if change.hostname})
 
-    def forecast(self, changes: Collection[DeviceChange], *, successes: int = 0) -> list[list[NamespacedName]]:
+    def forecast(self, changes: Collection[PendingChange], *, successes: int = 0) -> list[list[NamespacedName]]:
         """Return the devices of each wave. The limits of zones and risk groups are left out."""
         units: dict[object, dict[NamespacedName, bool]] = {}
         for change in changes:
@@ -73,20 +76,61 @@ class PacedFleet:
         )
 
 
-def read_device_change(key: NamespacedName, config: JsonObject) -> DeviceChange:
+def read_device_change(key: NamespacedName, config: JsonObject) -> PendingChange:
     """Return the change that a live configuration waits for. It counts as disruptive until its plan says otherwise."""
     plan, spec = get_object(config, "status", "plan"), get_object(config, "spec")
     is_harmless = get_bool(plan, "harmless") and get_int(plan, "generation") == get_int(
         config, "metadata", "generation"
     )
     device = NamespacedName(key.namespace, get_str(spec, "deviceRef", "name", default=key.name))
-    return DeviceChange(device, is_harmless, group=tuple(map(str, get_list(spec, "checks", "group", "members"))))
+    return PendingChange(device, is_harmless, group=tuple(map(str, get_list(spec, "checks", "group", "members"))))
 
 
 def read_device_place(device: JsonObject) -> tuple[NamespacedName, DeviceState]:
     """Return the labels and the neighbors of a live CiscoDevice, which decide about its wave."""
     state = DeviceState(labels=get_str_map(device, "metadata", "labels")).with_neighbors(device)
     return NamespacedName.from_object(device), state
+
+
+async def fetch_paced_fleet(
+    client: "KubeClient",
+    configs: Sequence[JsonObject],
+    *,
+    warn: Callable[[str], None],
+    on_device: Callable[[JsonObject], None] = lambda _device: None,
+) -> PacedFleet | None:
+    """Return the fleet of these live configurations; None if they have several Syncs.
+
+    A forecast is no reason to fail. What cannot be read is passed to `warn`, and the result is then None too.
+    `on_device` gets each CiscoDevice that is listed, so that the caller need not read it again.
+    """
+
+    def keep(device: JsonObject) -> tuple[NamespacedName, DeviceState]:
+        on_device(device)
+        return read_device_place(device)
+
+    syncs = {sync for config in configs if (sync := get_owning_sync(config))}
+    if len(syncs) != 1:
+        return None
+    (sync,), size = syncs, 0
+    devices: dict[NamespacedName, DeviceState] = {}
+    try:
+        for namespace in sorted({get_str(config, "metadata", "namespace") for config in configs}):
+            devices |= dict((await client.collect(DEVICE.path(namespace), keep=keep)).items)
+            for kind in DEVICE_CONFIGS.values():
+                with suppress(NotFound):  # the kind is not installed
+                    owners = await client.collect(kind.path(namespace), keep=get_owning_sync, metadata_only=True)
+                    size += owners.items.count(sync)
+        setting = read_devices_at_once(await client.find(SYNC.path(*sync)) or EMPTY)
+        try:
+            policy_limit = await fetch_policy_limit(client, devices.values())
+        except (Forbidden, Refused) as error:
+            warn(f"The forecast leaves out the fleet policy, which may allow fewer devices: {error.message}")
+            policy_limit = 0
+    except (Forbidden, TransientError) as error:
+        warn(f"The waves cannot be forecast: {error.message}")
+        return None
+    return PacedFleet(sync, setting, size, policy_limit, devices)
 
 
 async def fetch_policy_limit(client: "KubeClient", devices: Collection[DeviceState]) -> int:

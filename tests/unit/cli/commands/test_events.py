@@ -1,6 +1,6 @@
 """The selection of Events in `gitops-ctl events`."""
 
-from gitops_ctl.cli.commands.events import list_newest_events
+from gitops_ctl.app.status.events import list_newest_events
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.runtime.events import EventRecorder

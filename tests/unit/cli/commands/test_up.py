@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.cli.checkout_cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.cli.commands.status import build_worker_hint
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.main import run
-from gitops_ctl.cli.manager_hint import build_worker_hint
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.server.state import SystemDirectory, SystemState
 

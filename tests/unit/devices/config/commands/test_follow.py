@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_FOR_SECRET
-from gitops_ctl.cli.follow import command
+from gitops_ctl.cli.commands import follow as command
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC
 from gitops_ctl.core.errors import Forbidden
 from tests.support.devices.config.nac_checkout import GROUP

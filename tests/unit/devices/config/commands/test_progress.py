@@ -4,7 +4,7 @@ import pytest
 import yaml
 
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs
-from gitops_ctl.devices.config.explain.progress import Stage, assess_progress, list_commits
+from gitops_ctl.devices.config.explain.progress import CommitStage, assess_progress, list_commits
 from gitops_ctl.trust.checkout import open_checkout
 from tests.support.api.documents import a_condition
 from tests.support.core.repository.repositories import RepoBuilder
@@ -34,55 +34,71 @@ def write(result, **members):
 LOST = write("RolledBack", reason="ManagementPathLost")
 REPORT = {"grant": "ReadOnly ReportOnly", "policy": "report"}
 CASES = {
-    "not applied by the Sync": (build(origin=EARLIER, outcome=an_outcome("Applied")), Stage.WAITING, ""),
+    "not applied by the Sync": (build(origin=EARLIER, outcome=an_outcome("Applied")), CommitStage.WAITING, ""),
     "outcome of an older spec": (
         build("Waiting CanaryPending", outcome=an_outcome("Applied", 0)),
-        Stage.WAITING,
+        CommitStage.WAITING,
         "CanaryPending",
     ),
-    "writing": (build("Granted Canary", phase="Applying", ready="Committing"), Stage.WRITING, "Committing"),
+    "writing": (build("Granted Canary", phase="Applying", ready="Committing"), CommitStage.WRITING, "Committing"),
     "not read back": (
         build(outcome=write("Applied"), phase="Verifying", ready="Verifying"),
-        Stage.WRITING,
+        CommitStage.WRITING,
         "Verifying",
     ),
-    "applied": (build(outcome=write("Applied")), Stage.APPLIED, ""),
-    "already there": (build(outcome=write("Unchanged")), Stage.UNCHANGED, ""),
-    "not saved": (build(outcome=write("Applied"), unsaved=True, ready="SaveFailed"), Stage.BLOCKED, "SaveFailed"),
-    "unverified": (build(outcome=write("Applied"), ready="ValueUnverified"), Stage.UNVERIFIED, "ValueUnverified"),
-    "rolled back": (build(outcome=LOST), Stage.ROLLED_BACK, "ManagementPathLost"),
-    "halted": (build("Halted CommitFailed"), Stage.HALTED, "CommitFailed"),
-    "about to go back": (build("Halted UndoPending", outcome=write("Applied")), Stage.WAITING, "UndoPending"),
-    "cannot go back": (build("Halted UndoNotStarted", outcome=write("Applied")), Stage.HALTED, "UndoNotStarted"),
-    "gone back": (build("Halted CommitFailed", undo=an_outcome("Undone")), Stage.ROLLED_BACK, "Undone"),
-    "consent": (build("Waiting ConsentRequired"), Stage.BLOCKED, "ConsentRequired"),
-    "unreachable": (build(outcome=write("Blocked", reason="DeviceUnreachable")), Stage.BLOCKED, "DeviceUnreachable"),
-    "locked": (build("Waiting DeviceBlocked", outcome=write("Blocked", reason="LockHeld")), Stage.WAITING, "LockHeld"),
+    "applied": (build(outcome=write("Applied")), CommitStage.APPLIED, ""),
+    "already there": (build(outcome=write("Unchanged")), CommitStage.UNCHANGED, ""),
+    "not saved": (build(outcome=write("Applied"), unsaved=True, ready="SaveFailed"), CommitStage.BLOCKED, "SaveFailed"),
+    "unverified": (build(outcome=write("Applied"), ready="ValueUnverified"), CommitStage.UNVERIFIED, "ValueUnverified"),
+    "rolled back": (build(outcome=LOST), CommitStage.ROLLED_BACK, "ManagementPathLost"),
+    "halted": (build("Halted CommitFailed"), CommitStage.HALTED, "CommitFailed"),
+    "about to go back": (build("Halted UndoPending", outcome=write("Applied")), CommitStage.WAITING, "UndoPending"),
+    "cannot go back": (build("Halted UndoNotStarted", outcome=write("Applied")), CommitStage.HALTED, "UndoNotStarted"),
+    "gone back": (build("Halted CommitFailed", undo=an_outcome("Undone")), CommitStage.ROLLED_BACK, "Undone"),
+    "consent": (build("Waiting ConsentRequired"), CommitStage.BLOCKED, "ConsentRequired"),
+    "unreachable": (
+        build(outcome=write("Blocked", reason="DeviceUnreachable")),
+        CommitStage.BLOCKED,
+        "DeviceUnreachable",
+    ),
+    "locked": (
+        build("Waiting DeviceBlocked", outcome=write("Blocked", reason="LockHeld")),
+        CommitStage.WAITING,
+        "LockHeld",
+    ),
     "blocked by its plan": (
         build("Waiting DeviceBlocked", plan={"blockers": [{"reason": "OptInMissing"}]}),
-        Stage.BLOCKED,
+        CommitStage.BLOCKED,
         "DeviceBlocked",
     ),
-    "unblocked since its grant": (build("Waiting DeviceBlocked"), Stage.WAITING, ""),
+    "unblocked since its grant": (build("Waiting DeviceBlocked"), CommitStage.WAITING, ""),
     "deleted for a new chassis": (
         build("Denied NotDeclared", origin=None) | a_config(metadata={"generation": 1, "deletionTimestamp": MOMENT}),
-        Stage.WAITING,
+        CommitStage.WAITING,
         "",
     ),
-    "edited in the cluster": (build("Denied NotDeclared", origin=None), Stage.BLOCKED, "NotDeclared"),
-    "paused": (build("ReadOnly Paused", policy="pause"), Stage.PAUSED, "Paused"),
-    "compared": (build(**REPORT, phase="Drifted", ready="DriftDetected"), Stage.COMPARED, "DriftDetected"),
-    "not compared yet": (build(**REPORT, observedGeneration=0), Stage.WAITING, ""),
-    "not comparable": (build(**REPORT, phase="Pending", ready="DeviceUnreachable"), Stage.BLOCKED, "DeviceUnreachable"),
-    "reverted after its rollback": (build(origin=LATER, history=[LOST]), Stage.ROLLED_BACK, "ManagementPathLost"),
-    "retried": (build(origin=LATER, history=[write("Applied"), LOST]), Stage.APPLIED, ""),
+    "edited in the cluster": (build("Denied NotDeclared", origin=None), CommitStage.BLOCKED, "NotDeclared"),
+    "paused": (build("ReadOnly Paused", policy="pause"), CommitStage.PAUSED, "Paused"),
+    "compared": (build(**REPORT, phase="Drifted", ready="DriftDetected"), CommitStage.COMPARED, "DriftDetected"),
+    "not compared yet": (build(**REPORT, observedGeneration=0), CommitStage.WAITING, ""),
+    "not comparable": (
+        build(**REPORT, phase="Pending", ready="DeviceUnreachable"),
+        CommitStage.BLOCKED,
+        "DeviceUnreachable",
+    ),
+    "reverted after its rollback": (build(origin=LATER, history=[LOST]), CommitStage.ROLLED_BACK, "ManagementPathLost"),
+    "retried": (build(origin=LATER, history=[write("Applied"), LOST]), CommitStage.APPLIED, ""),
     "failed repair": (
         build(origin=LATER, history=[write("Failed", trigger="Drift"), write("Applied")]),
-        Stage.APPLIED,
+        CommitStage.APPLIED,
         "",
     ),
-    "reverted while halted": (build(origin=LATER, halt={"commit": COMMIT, "at": MOMENT}), Stage.HALTED, "CommitFailed"),
-    "replaced": (build(origin=LATER, outcome=an_outcome("Applied")), Stage.SUPERSEDED, ""),
+    "reverted while halted": (
+        build(origin=LATER, halt={"commit": COMMIT, "at": MOMENT}),
+        CommitStage.HALTED,
+        "CommitFailed",
+    ),
+    "replaced": (build(origin=LATER, outcome=an_outcome("Applied")), CommitStage.SUPERSEDED, ""),
 }
 
 
@@ -94,7 +110,7 @@ def test_the_status_tells_how_far_a_commit_got(config, stage, reason):
 
 def test_a_consent_follows_the_spec_of_the_earlier_commit():
     config = build(origin=EARLIER, outcome=an_outcome("Applied"))
-    assert assess_progress(config, commits={COMMIT}, keeps_spec=True).stage is Stage.APPLIED
+    assert assess_progress(config, commits={COMMIT}, keeps_spec=True).stage is CommitStage.APPLIED
 
 
 def test_the_commits_of_a_status_are_listed():

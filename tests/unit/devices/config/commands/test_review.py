@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.cli.follow import command as follow_command
+from gitops_ctl.cli.commands import follow as follow_command
 from gitops_ctl.cli.policy_template import DEVICE_RULES, NamedKey, render_initial_policy
 from gitops_ctl.cli.review import approving
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, NacCheckout

@@ -10,9 +10,9 @@ import click
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.app.status.configs import is_config_pending, summarize_config
 from gitops_ctl.cli import connection
 from gitops_ctl.cli.commands import explain, status
-from gitops_ctl.cli.iosxe.status import is_config_pending, summarize_config
 from gitops_ctl.cli.main import cli, run
 from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.next_step import FILE

@@ -9,17 +9,17 @@ from types import SimpleNamespace
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
-from gitops_ctl.cli.follow.estimate import ProgressEstimator
-from gitops_ctl.cli.follow.steps import Step
-from gitops_ctl.cli.iosxe.waves import fetch_paced_fleet
+from gitops_ctl.app.follow.follower import ProgressEstimator
+from gitops_ctl.app.follow.steps import FollowStep
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import Forbidden, Unavailable
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.devices.config.explain.progress import Stage
+from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.devices.config.explain.waves import (
-    DeviceChange,
     PacedFleet,
+    PendingChange,
     compute_policy_limit,
+    fetch_paced_fleet,
     format_estimate,
 )
 from gitops_ctl.devices.config.model import DeviceState
@@ -71,7 +71,7 @@ def test_only_the_unchanged_policy_of_the_chart_is_the_default():
     ],
 )
 def test_the_forecast_obeys_the_setting_the_policy_and_the_cabling(fields, sizes):
-    waves = replace(FLEET, **fields).forecast([DeviceChange(key, is_harmless=False) for key in KEYS])
+    waves = replace(FLEET, **fields).forecast([PendingChange(key, is_harmless=False) for key in KEYS])
     assert [len(wave) for wave in waves] == sizes
 
 
@@ -85,20 +85,25 @@ def test_the_limit_of_a_policy_includes_those_of_its_zones(zones, limit):
     ("path", "error", "has_fleet"),
     [("ciscodevices", Forbidden, False), ("syncs", Unavailable, False), ("configmaps", Forbidden, True)],
 )
-def test_what_the_forecast_cannot_read_is_named(capsys, path, error, has_fleet):
+def test_what_the_forecast_cannot_read_is_named(path, error, has_fleet):
     async def read(asked, **options):
         if path in asked:
             raise error("the cause")
         return SimpleNamespace(items=[]) if options else None
 
     config = {"metadata": {"namespace": "net", "annotations": {ANNOTATION_OWNER_ID: "x/net/x/main:y"}}}
-    fleet = asyncio.run(fetch_paced_fleet(SimpleNamespace(find=read, collect=read), [config]))
-    assert (fleet is not None, capsys.readouterr().err.count("the cause")) == (has_fleet, 1)
+    warnings = []
+    fleet = asyncio.run(fetch_paced_fleet(SimpleNamespace(find=read, collect=read), [config], warn=warnings.append))
+    assert (fleet is not None, "".join(warnings).count("the cause")) == (has_fleet, 1)
 
 
 def build_steps(applied, writing):
-    stages = [Stage.APPLIED] * applied + [Stage.WRITING] * writing + [Stage.WAITING] * (16 - applied - writing)
-    return [Step("IOSXEConfig", *key, stage) for key, stage in zip(KEYS, stages, strict=True)]
+    stages = (
+        [CommitStage.APPLIED] * applied
+        + [CommitStage.WRITING] * writing
+        + [CommitStage.WAITING] * (16 - applied - writing)
+    )
+    return [FollowStep("IOSXEConfig", *key, stage) for key, stage in zip(KEYS, stages, strict=True)]
 
 
 def test_the_time_left_is_a_typical_write_times_the_remaining_waves():
@@ -106,12 +111,12 @@ def test_the_time_left_is_a_typical_write_times_the_remaining_waves():
     seen = [(0, build_steps(0, 0)), (1, build_steps(0, 1)), (60, build_steps(1, 2)), (61, build_steps(1, 2))]
     assert [estimator.observe(steps, now_s) for now_s, steps in seen] == [False, False, True, False]
     assert format_estimate(5 * 60) in estimator.describe(build_steps(1, 2), {}, FLEET)
-    failed = [*build_steps(1, 2)[:-1], Step("IOSXEConfig", *KEYS[-1], Stage.FAILED)]
+    failed = [*build_steps(1, 2)[:-1], FollowStep("IOSXEConfig", *KEYS[-1], CommitStage.FAILED)]
     assert "left" not in estimator.describe(failed, {}, FLEET)
 
 
-@pytest.mark.parametrize("stage", [Stage.BLOCKED, Stage.FAILED, Stage.HALTED])
+@pytest.mark.parametrize("stage", [CommitStage.BLOCKED, CommitStage.FAILED, CommitStage.HALTED])
 def test_a_device_that_has_stopped_does_not_count_as_done(stage):
-    steps = [*build_steps(3, 2)[:-1], Step("IOSXEConfig", *KEYS[-1], stage)]
+    steps = [*build_steps(3, 2)[:-1], FollowStep("IOSXEConfig", *KEYS[-1], stage)]
 
     assert re.findall(r"\d+", ProgressEstimator(0).describe(steps, {}, FLEET)) == ["3", "16", "2", "1"]

@@ -11,13 +11,13 @@ import pyrage
 import pytest
 
 from gitops_ctl.app.backup.archive import decrypt_backup, encrypt_backup
-from gitops_ctl.cli.backup import history as backups
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.devices.config.history.model import HistoryPack
 from gitops_ctl.devices.config.history.queries import list_changes, search_configurations
 from gitops_ctl.devices.config.history.repository import FILE_NAME, HistoryRepository
 from gitops_ctl.devices.config.history.states import diff_states
+from gitops_ctl.server import history_backup as backups
 from gitops_ctl.server.state import SystemDirectory
 from tests.support.cluster.backups import a_backup
 from tests.support.devices.config.history import START, record_state

@@ -1,10 +1,10 @@
 """The value that `gitops-ctl secret` stores is sent at once, and no status passes before the device has it."""
 
 from gitops_ctl.api.names import REQUEST_FOR_SECRET
-from gitops_ctl.cli.iosxe.requests import request_comparisons
-from gitops_ctl.cli.iosxe.status import summarize_config
-from gitops_ctl.devices.config.explain.progress import Stage, assess_secret_progress
+from gitops_ctl.app.status.configs import summarize_config
+from gitops_ctl.devices.config.explain.progress import CommitStage, assess_secret_progress
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.kube.reconcile_requests import request_comparisons
 from gitops_ctl.lab.simulators.iosxe.switch import Fault
 from tests.support.devices.config.worker import DEVICE, build_vlans, run_with_worker
 
@@ -34,17 +34,17 @@ def test_it_is_pending_while_the_worker_is_down_the_device_is_away_or_it_waits_f
         await rig.grant(reason="Completed", needsSlot=True)
         await rig.stop()
         await rotate(rig)
-        assert await observe(rig) == ("False", Stage.WAITING)
+        assert await observe(rig) == ("False", CommitStage.WAITING)
         rig.is_away = True
         rig.start()
         await rig.clock.sleep(30)
-        assert await observe(rig) == ("False", Stage.BLOCKED)
+        assert await observe(rig) == ("False", CommitStage.BLOCKED)
         rig.is_away = False
         await rig.wait_for_reason("SlotPending", within_s=400)
-        assert (await observe(rig), "tulip-one" in rig.read_xml()) == (("False", Stage.WAITING), True)
+        assert (await observe(rig), "tulip-one" in rig.read_xml()) == (("False", CommitStage.WAITING), True)
         await rig.grant(reason="Repair", needsSlot=False)
         await rig.wait_for_reason("InSync")
-        assert (await observe(rig), "tulip-two" in rig.read_xml("startup")) == (("True", Stage.APPLIED), True)
+        assert (await observe(rig), "tulip-two" in rig.read_xml("startup")) == (("True", CommitStage.APPLIED), True)
 
     run_with_worker(tmp_path, scenario)
 
@@ -59,7 +59,7 @@ def test_a_value_that_is_stored_during_the_write_of_another_is_sent_next(tmp_pat
         for _ in range(100):
             assert (await observe(rig))[0] == "False" or "tulip-six" in rig.read_xml()
             await rig.clock.sleep(0.2)
-        assert (await observe(rig), "tulip-six" in rig.read_xml()) == (("True", Stage.APPLIED), True)
+        assert (await observe(rig), "tulip-six" in rig.read_xml()) == (("True", CommitStage.APPLIED), True)
 
     run_with_worker(tmp_path, scenario)
 

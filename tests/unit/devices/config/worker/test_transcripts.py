@@ -5,8 +5,8 @@ import re
 import pytest
 from lxml import etree
 
+from gitops_ctl.app.status.configs import explain_config
 from gitops_ctl.cli.commands.transcript import fetch_transcript
-from gitops_ctl.cli.iosxe.status import explain_config
 from gitops_ctl.devices.config.worker.transcript import MAX_TRANSCRIPT_BYTES, bound_transcript
 from gitops_ctl.devices.yang.encoding.tree import build_xml
 from gitops_ctl.documents.nac.model import SECRET_PLACEHOLDER

@@ -1,38 +1,23 @@
-"""Device configurations in the output of `status`, `explain` and `report`.
-
-Only selected status fields are shown, because `attempt` holds the token that confirms a pending commit.
-"""
+"""Format device configurations for `status` and `explain`, with the file and line of values in the local checkout."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
-from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.write_holds import WRITES_PAUSED
+from gitops_ctl.app.status.configs import summarize_config
 from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.cli.kinds import DEVICE_CONFIGS
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.core.next_step import Step, build_cluster_step
-from gitops_ctl.devices.config.explain.next_steps import has_transcript
-from gitops_ctl.devices.config.explain.summary import summarize_config_state
-from gitops_ctl.devices.config.explain.verdict import STALE, DeviceVerdict, judge_device
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.next_step import Step
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
 _STATUS_DRIFT_ENTRIES: Final = 5
 _STATUS_STEPS: Final = 10
-_EXPLAINED_VERDICT: Final = ("device", "state", "enforced", "driftPolicy", "ready", "reason", "message", "nextSteps")
-_EXPLAINED_FIELDS: Final = (
-    *("phase", "lastAppliedCommit", "lastDeviceCheck", "deviceRelease", "devicePlatform", "transactionMode", "unsaved"),
-    *("grant", "plan", "outcome", "families", "drift", "retained", "rewritten", "cli", "history", "conditions"),
-    "undo",
-)
 
 
 async def list_config_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
@@ -50,7 +35,7 @@ def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
         pointer = get_str(entry, "pointer")
         if not pointer or not (get_bool(entry, "unverified") or pointer == failed):
             return entry
-        from gitops_ctl.cli.iosxe.locations import locate_value  # noqa: PLC0415  it loads the resolver
+        from gitops_ctl.cli.nac.locations import locate_value  # noqa: PLC0415  it loads the resolver
 
         location = locate_value(obj, pointer, directory)
         return {**entry, "location": location} if location else entry
@@ -62,37 +47,6 @@ def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
         **obj,
         "status": {**status, "drift": {**get_object(status, "drift"), "entries": list(map(locate, entries))}},
     }
-
-
-def summarize_config(obj: JsonObject, *, now: datetime | None = None) -> JsonObject:
-    """Return the stable form of one object in `status`. With `now`, a check that is too old does not count."""
-    verdict = judge_device(obj, now=now)
-    if any(step.needs_file for step in verdict.steps[:1]):  # only `explain` looks the file up
-        namespace, name = NamespacedName.from_object(obj)
-        step = build_cluster_step("To see the plan and its consent:", "explain", f"device/{name}", namespace=namespace)
-        verdict = replace(verdict, steps=(step, *verdict.steps))
-    return {**summarize_config_state(obj, verdict), **_describe_write(obj)}
-
-
-def _describe_write(obj: JsonObject) -> JsonObject:
-    status = get_object(obj, "status")
-    plan = get_object(status, "plan")
-    if not any(
-        (get_objects(status, "drift", "entries"), status.get("cli"), plan.get("blockers"), status.get("unsaved"))
-    ):
-        return {"differences": [], "changes": [], "notes": []}
-    from gitops_ctl.cli.iosxe.differences import describe_write  # noqa: PLC0415  it loads the mapping tables
-
-    try:
-        return describe_write(obj)
-    except Refused as error:  # a driver that is not installed here must not hide the other objects
-        return {"differences": [], "changes": [], "notes": [f"the differences are not shown: {error.message}"]}
-
-
-def is_config_pending(summary: JsonObject) -> bool:
-    """Return True for an IOSXEConfig that is paused, or whose change is progressing unattended."""
-    is_unknown = get_str(summary, "kind") in DRIVER_BY_CONFIG_KIND and get_str(summary, "ready") == "Unknown"
-    return is_unknown and get_str(summary, "reason") != STALE
 
 
 def format_enforcing(summary: JsonObject) -> str:
@@ -134,34 +88,6 @@ def format_config_details(summary: JsonObject) -> Iterator[str]:
     yield from (f"  {line}" for line in shown)
     if len(lines) > len(shown):
         yield f"  and {len(lines) - len(shown)} more; see `gitops-ctl explain device/{name} -n {namespace}`"
-
-
-def explain_config(obj: JsonObject, verdict: DeviceVerdict | None = None) -> JsonObject:
-    """Return what `explain` adds for an IOSXEConfig."""
-    summary = summarize_config_state(obj, verdict or judge_device(obj, now=None))
-    status, written = get_object(obj, "status"), _describe_write(obj)
-    return {
-        **{name: summary[name] for name in _EXPLAINED_VERDICT},
-        **{name: written[name] for name in ("changes", "notes")},
-        **{name: status[name] for name in _EXPLAINED_FIELDS if name in status},
-        **_name_kept_values(obj),
-        **_name_transcript_command(obj),
-    }
-
-
-def _name_transcript_command(obj: JsonObject) -> JsonObject:
-    if not has_transcript(obj):
-        return EMPTY
-    device, namespace = get_str(obj, "spec", "deviceRef", "name"), get_str(obj, "metadata", "namespace")
-    return {"transcriptCommand": f"gitops-ctl transcript {device} -n {namespace}"}
-
-
-def _name_kept_values(obj: JsonObject) -> JsonObject:
-    if not any(get_list(obj, "status", name) for name in ("rewritten", "retained")):
-        return EMPTY
-    from gitops_ctl.cli.iosxe.differences import name_kept_values  # noqa: PLC0415  it loads the mapping tables
-
-    return name_kept_values(obj)
 
 
 def format_config_verdict(explanation: JsonObject) -> Iterator[str]:

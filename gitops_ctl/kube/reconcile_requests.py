@@ -1,14 +1,15 @@
-"""Ask the network worker to compare devices now."""
+"""Ask the manager or a worker to reconcile objects now, by setting the `requested-at` annotation."""
 
 import asyncio
 from collections.abc import Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
-from gitops_ctl.cli.kinds import CLI_MANAGER
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, CLI_MANAGER
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.timestamps import to_rfc3339
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -16,8 +17,13 @@ if TYPE_CHECKING:
 _CONCURRENT_REQUESTS: Final = 8
 
 
+def make_request_token(clock: Clock) -> str:
+    """Return a new value for a request annotation. The controller repeats it in the status when it is done."""
+    return f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
+
+
 async def request_comparisons(client: "KubeClient", paths: Iterable[str], token: str) -> None:
-    """Set the request on each configuration. The worker repeats `token` in the status when it has handled it."""
+    """Ask for a reconcile of the object at each path. Its status repeats `token` once the request is handled."""
     body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
     pending = iter(paths)
 

@@ -10,7 +10,6 @@ import msgspec
 import pygit2
 from pygit2.enums import ConfigLevel
 
-from gitops_ctl.api.names import HISTORY_OFF_OPTION
 from gitops_ctl.app.backup.archive import MAX_BYTES
 from gitops_ctl.app.backup.model import Backup
 from gitops_ctl.core.errors import GitopsError
@@ -19,7 +18,6 @@ from gitops_ctl.server.state import SystemDirectory
 
 _MAX_PACK_BYTES: Final = MAX_BYTES // 2
 """As base64, this leaves a third of a backup for its objects."""
-_ELSEWHERE: Final = "on a server, run the command there with sudo, outside a checkout"
 
 
 def add_history(backup: Backup, system: SystemDirectory | None) -> Backup:
@@ -38,26 +36,6 @@ def add_history(backup: Backup, system: SystemDirectory | None) -> Backup:
         packs = []
         gaps.append(f"the history, which is larger than {_MAX_PACK_BYTES // 2**20} MiB; copy its directory instead")
     return msgspec.structs.replace(backup, history=packs, gaps=[*backup.gaps, *gaps])
-
-
-def describe_saved_history(backup: Backup, system: SystemDirectory | None) -> Iterator[str]:
-    """Yield what a backup has of the history."""
-    if count := count_devices(backup):
-        yield f"  the history of {count} devices"
-    elif system is None and backup.list_kind("CiscoDevice"):
-        yield f"A history of configurations is on the worker's volume, and not in this file; {_ELSEWHERE}."
-
-
-def describe_restored_history(backup: Backup, system: SystemDirectory | None) -> Iterator[str]:
-    """Yield what a restore does with the history."""
-    if not (count := count_devices(backup)):
-        return
-    if system is None:
-        yield f"The history of {count} devices is not restored, because the worker's volume is not here; {_ELSEWHERE}."
-        return
-    yield f"The history of {count} devices is restored."
-    if (state := system.state()) and state.history in ("", HISTORY_OFF_OPTION):
-        yield "This system adds nothing to it until you start it with `--history local`."
 
 
 def restore_history(backup: Backup, system: SystemDirectory) -> None:

@@ -1,22 +1,21 @@
 """Read the objects that a commit passes through, until it has landed or stopped."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from functools import cache
+from statistics import median
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_WITHOUT_RETRY
-from gitops_ctl.app.status.objects import list_visible_objects
-from gitops_ctl.cli.checkout_sources import list_checkout_sources
-from gitops_ctl.cli.connection import validate_name, validate_namespace
-from gitops_ctl.cli.follow.estimate import ProgressEstimator
-from gitops_ctl.cli.follow.steps import (
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, CLI_MANAGER, REQUEST_WITHOUT_RETRY
+from gitops_ctl.api.object_names import validate_name, validate_namespace
+from gitops_ctl.app.checkout_sources import list_checkout_sources
+from gitops_ctl.app.follow.steps import (
     NOT_PUSHED,
     FollowedCommit,
-    Step,
+    FollowStep,
     assess_source,
     assess_sync,
     describe_device,
@@ -24,23 +23,23 @@ from gitops_ctl.cli.follow.steps import (
     mark_window_waits,
     reads_file,
 )
-from gitops_ctl.cli.iosxe.waves import fetch_paced_fleet
-from gitops_ctl.cli.kinds import CLI_MANAGER, GIT_SOURCE, SYNC, CliKind, make_request_token
+from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between, list_reachable
 from gitops_ctl.core.repository.tree import PathChange
 from gitops_ctl.devices.config.explain.commit_specs import load_changed_specs, load_devices
-from gitops_ctl.devices.config.explain.progress import Stage, assess_progress, assess_secret_progress
+from gitops_ctl.devices.config.explain.progress import CommitStage, assess_progress, assess_secret_progress
 from gitops_ctl.devices.config.explain.secret_progress import has_secret_request, has_unsent_secret
-from gitops_ctl.devices.config.explain.waves import PacedFleet
+from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet, format_estimate, read_device_change
 from gitops_ctl.devices.config.model import GrantReason
 from gitops_ctl.devices.config.reasons import HARM_REASONS
 from gitops_ctl.documents.rules.windows import evaluate_windows
-from gitops_ctl.kube.resources import DEVICE_CONFIGS
+from gitops_ctl.kube.reconcile_requests import make_request_token
+from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, SYNC, Resource
 from gitops_ctl.trust.checkout import Checkout
 
 if TYPE_CHECKING:
@@ -52,6 +51,7 @@ _SETTLE_S: Final = 5.0
 _MISSING_DEVICE_SETTLE_S: Final = 30.0
 """The CiscoDevice of a replaced chassis is made anew, and the worker may take 15 seconds to look for it again."""
 _QUIET_WAIT_S: Final = 15.0
+_PROGRESS_INTERVAL_S: Final = 10.0
 _MAX_SINGLE_READS: Final = 20
 _LONGEST_WAIT_S: Final = 1e9
 """Stands in for a timeout that no date can express."""
@@ -82,23 +82,25 @@ class _Scope:
     files: frozenset[str]
     syncs: tuple[NamespacedName, ...]
     configs: dict[ObjectId, bool]
-    unread: tuple[Step, ...]
+    unread: tuple[FollowStep, ...]
 
 
 class CommitFollower:
     """Follows one commit.
 
     `report` is called for each new stage of an object, and for a wait that lasts. `report_progress` gets a line for
-    the whole commit now and then.
+    the whole commit now and then. `warn` is told what the estimate of the time left cannot read.
     """
 
     def __init__(
         self,
         client: "KubeClient",
         request: FollowRequest,
-        report: Callable[[Step], None],
+        report: Callable[[FollowStep], None],
         report_progress: Callable[[str], None],
+        warn: Callable[[str], None],
     ) -> None:
+        self._warn = warn
         self._report_progress, self._estimator = report_progress, ProgressEstimator(client.clock.boot_s())
         self._configs: dict[NamespacedName, JsonObject] = {}
         self._fleet: PacedFleet | None = None
@@ -110,12 +112,12 @@ class CommitFollower:
         self._list_later = cache(lambda tip: frozenset(list_commits_between(self._store, request.commit, tip)))
         self._token = REQUEST_WITHOUT_RETRY + make_request_token(client.clock)
         self._deadline_s = client.clock.boot_s() + request.timeout_s
-        self._shown: dict[tuple[str, str, str], tuple[Stage, str]] = {}
-        self._seen: dict[tuple[str, str, str], tuple[tuple[Stage, str], float]] = {}
+        self._shown: dict[tuple[str, str, str], tuple[CommitStage, str]] = {}
+        self._seen: dict[tuple[str, str, str], tuple[tuple[CommitStage, str], float]] = {}
         self._fetched: set[str] = set()
         self._tokens: dict[str, str] = {}
 
-    async def follow(self) -> list[Step]:
+    async def follow(self) -> list[FollowStep]:
         """Return the last step of every object, when all are final or the time is up.
 
         Raises:
@@ -129,7 +131,7 @@ class CommitFollower:
         for key in keys:
             await self._request_reconcile(GIT_SOURCE, key)
         sources = await self._poll(lambda: self._read_sources(keys), lambda _steps: False)
-        if any(step.stage is not Stage.APPLIED for step in sources):
+        if any(step.stage is not CommitStage.APPLIED for step in sources):
             return sources
         scopes = [await self._find_scope(NamespacedName(step.namespace, step.name)) for step in sources]
         for key in (key for scope in scopes for key in scope.syncs):
@@ -137,16 +139,16 @@ class CommitFollower:
         keeps_spec = any(any(scope.configs.values()) for scope in scopes)
         rotated = await self._find_unsent_secrets(scopes)
 
-        def is_doubtful(step: Step) -> bool:
+        def is_doubtful(step: FollowStep) -> bool:
             """Return True for a stage that may be from before the manager or the worker saw this commit."""
-            return step.is_device and (step.stage is Stage.BLOCKED or (keeps_spec and step.stage.is_failure))
+            return step.is_device and (step.stage is CommitStage.BLOCKED or (keeps_spec and step.stage.is_failure))
 
-        def may_clear(steps: Sequence[Step]) -> bool:
-            is_applied = any(step.is_device and step.stage is Stage.APPLIED for step in steps)
+        def may_clear(steps: Sequence[FollowStep]) -> bool:
+            is_applied = any(step.is_device and step.stage is CommitStage.APPLIED for step in steps)
             may_undo = is_applied and any(step.reason in HARM_REASONS for step in steps)
             return may_undo or any(is_doubtful(step) or not step.stage.is_final for step in steps)
 
-        async def read() -> list[Step]:
+        async def read() -> list[FollowStep]:
             steps = [step for scope in scopes for step in await self._read_scope(scope)]
             configs = await self._read_configs(rotated)
             found = (configs[key] for key in rotated if key in configs)
@@ -158,10 +160,10 @@ class CommitFollower:
 
     async def _poll(
         self,
-        read: Callable[[], Awaitable[list[Step]]],
-        may_clear: Callable[[Sequence[Step]], bool],
-        is_doubtful: Callable[[Step], bool] = lambda _step: False,
-    ) -> list[Step]:
+        read: Callable[[], Awaitable[list[FollowStep]]],
+        may_clear: Callable[[Sequence[FollowStep]], bool],
+        is_doubtful: Callable[[FollowStep], bool] = lambda _step: False,
+    ) -> list[FollowStep]:
         clock, steps = self._client.clock, await read()
         changed_s = clock.boot_s()
         while True:
@@ -175,17 +177,23 @@ class CommitFollower:
             with suppress(TransientError):  # the devices go on without us, so one failed read is no result
                 steps = await read()
 
-    def _show(self, steps: Sequence[Step], is_doubtful: Callable[[Step], bool], *, is_last: bool = False) -> bool:
+    def _show(
+        self, steps: Sequence[FollowStep], is_doubtful: Callable[[FollowStep], bool], *, is_last: bool = False
+    ) -> bool:
         """Report new stages. A wait or a doubtful stage is reported only if it lasts. Return True if any object has moved."""
         now_s, has_moved = self._client.clock.boot_s(), False
         for step in steps:
             # A write passes through many reasons in a few seconds.
             key, state = (step.kind, step.namespace, step.name), (step.stage, step.reason)
-            state = (step.stage, "") if step.stage is Stage.WRITING else state
+            state = (step.stage, "") if step.stage is CommitStage.WRITING else state
             if key not in self._seen or self._seen[key][0] != state:
                 self._seen[key], has_moved = (state, now_s), True
             quiet_s = (
-                _QUIET_WAIT_S if step.stage is Stage.WAITING else _get_settle_s(step) if is_doubtful(step) else 0.0
+                _QUIET_WAIT_S
+                if step.stage is CommitStage.WAITING
+                else _get_settle_s(step)
+                if is_doubtful(step)
+                else 0.0
             )
             is_due = is_last or now_s - self._seen[key][1] >= quiet_s
             if is_due and self._shown.get(key) != state:
@@ -193,21 +201,21 @@ class CommitFollower:
                 self._report(step)
         return has_moved
 
-    async def _show_progress(self, steps: Sequence[Step]) -> None:
+    async def _show_progress(self, steps: Sequence[FollowStep]) -> None:
         if self._estimator.observe(steps, self._client.clock.boot_s()):
             if not self._is_fleet_read:
-                self._fleet = await fetch_paced_fleet(self._client, [*self._configs.values()])
+                self._fleet = await fetch_paced_fleet(self._client, [*self._configs.values()], warn=self._warn)
                 self._is_fleet_read = True
             self._report_progress(self._estimator.describe(steps, self._configs, self._fleet))
 
-    async def _request_reconcile(self, kind: CliKind, key: NamespacedName) -> None:
+    async def _request_reconcile(self, kind: Resource, key: NamespacedName) -> None:
         """Skip the wait for the next poll. No IOSXEConfig is asked, because that would repeat a failed write."""
         body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: self._token}}}
         with suppress(Forbidden):  # someone who may only read waits for the poll
             obj = await self._client.patch_merge(kind.path(*key), body, manager=CLI_MANAGER)
             self._tokens[kind.path(*key)] = get_str(obj, "status", "lastHandledReconcileAt")
 
-    def _is_fresh(self, kind: CliKind, obj: JsonObject) -> bool:
+    def _is_fresh(self, kind: Resource, obj: JsonObject) -> bool:
         """Return True once our request, or one that replaced it, was handled."""
         before = self._tokens.get(kind.path(*NamespacedName.from_object(obj)))
         handled = get_str(obj, "status", "lastHandledReconcileAt")
@@ -227,7 +235,7 @@ class CommitFollower:
                 await asyncio.to_thread(run_git, "fetch", "--quiet", directory=self._request.checkout.path)
         return source
 
-    async def _read_sources(self, keys: Sequence[NamespacedName]) -> list[Step]:
+    async def _read_sources(self, keys: Sequence[NamespacedName]) -> list[FollowStep]:
         steps = []
         for key in keys:
             source = await self._read_source(key)
@@ -260,7 +268,9 @@ class CommitFollower:
                 namespace = validate_namespace(spec.namespace or _get_target_namespace(sync))
                 configs[spec.id._replace(namespace=namespace, name=validate_name(spec.name))] = spec.id in changed.kept
         unread = (
-            Step(spec.id.kind, spec.namespace, spec.name, Stage.BLOCKED, "NotSynced", f"no Sync reads {spec.file}")
+            FollowStep(
+                spec.id.kind, spec.namespace, spec.name, CommitStage.BLOCKED, "NotSynced", f"no Sync reads {spec.file}"
+            )
             for spec in (() if configs else changed.after)
         )
         commits = list_commits_between(self._store, base, commit) if base else list_reachable(self._store, [commit])
@@ -288,21 +298,23 @@ class CommitFollower:
             and get_str(config, "spec", "driftPolicy") == "revert"
         }
 
-    async def _read_scope(self, scope: _Scope) -> list[Step]:
+    async def _read_scope(self, scope: _Scope) -> list[FollowStep]:
         # Syncs come first: what one has applied is then in the objects that are read after it.
         syncs = [await self._client.get(SYNC.path(*key)) for key in scope.syncs]
         configs = await self._read_configs(list(scope.configs))
         tip = get_str(await self._read_source(scope.source), "status", "accepted", "revision")
         later = self._list_later(tip) if self._commit.is_in(tip) else frozenset()
         steps = [assess_sync(sync, self._commit, scope.files, is_fresh=self._is_fresh(SYNC, sync)) for sync in syncs]
-        is_applied = all(step.stage is Stage.APPLIED for step in steps)
+        is_applied = all(step.stage is CommitStage.APPLIED for step in steps)
         for key, keeps_spec in sorted(scope.configs.items(), key=lambda item: item[0][2:]):
             if key not in configs and is_applied:
                 message = "the system does not have this configuration; a later commit may have removed it"
-                steps.append(Step(*key[1:], Stage.BLOCKED, "NotFound", message))
+                steps.append(FollowStep(*key[1:], CommitStage.BLOCKED, "NotFound", message))
             elif key not in configs or (keeps_spec and not is_applied):
                 steps.append(
-                    Step(*key[1:], Stage.WAITING, message="the commit has not reached it yet", is_reached=False)
+                    FollowStep(
+                        *key[1:], CommitStage.WAITING, message="the commit has not reached it yet", is_reached=False
+                    )
                 )
             else:
                 progress = assess_progress(configs[key], commits=scope.commits, later=later, keeps_spec=keeps_spec)
@@ -343,7 +355,52 @@ class CommitFollower:
         return configs
 
 
-def _get_settle_s(*steps: Step) -> float:
+class ProgressEstimator:
+    """The time left is that of a typical write so far, times the waves that remain."""
+
+    def __init__(self, started_s: float) -> None:
+        self._writing_since_s: dict[NamespacedName, float] = {}
+        self._durations_s: list[float] = []
+        self._observed_s = self._shown_s = started_s
+        self._done: set[NamespacedName] | None = None
+        self._shown_done = 0
+
+    def observe(self, steps: Sequence[FollowStep], now_s: float) -> bool:
+        """Time the writes that have ended. Return True if a new line is due."""
+        stages = {NamespacedName(step.namespace, step.name): step.stage for step in steps if step.is_device}
+        done = {key for key, stage in stages.items() if stage.is_final}
+        for key in done - (done if self._done is None else self._done):
+            if stages[key] is CommitStage.APPLIED:
+                # A quick write can begin and end between two reads.
+                self._durations_s.append(now_s - self._writing_since_s.get(key, self._observed_s))
+        for key in (key for key, stage in stages.items() if stage is CommitStage.WRITING):
+            self._writing_since_s.setdefault(key, self._observed_s)
+        self._done, self._observed_s = done, now_s
+        if len(done) in (self._shown_done, len(stages)) or now_s - self._shown_s < _PROGRESS_INTERVAL_S:
+            return False
+        self._shown_done, self._shown_s = len(done), now_s
+        return True
+
+    def describe(
+        self, steps: Sequence[FollowStep], configs: Mapping[NamespacedName, JsonObject], fleet: PacedFleet | None
+    ) -> str:
+        """Return the line. It has no estimate before the first write has ended, or after a failure."""
+        devices = [step for step in steps if step.is_device]
+        left = [NamespacedName(step.namespace, step.name) for step in devices if not step.stage.is_final]
+        writing = sum(step.stage is CommitStage.WRITING for step in devices)
+        stopped = sum(step.stage.is_failure for step in devices)
+        done = len(devices) - len(left) - stopped
+        line = f"Progress: {done} of {len(devices)} devices done, {writing} being written"
+        if stopped:
+            return f"{line}, {stopped} stopped."
+        if fleet is None or not self._durations_s or not writing:
+            return f"{line}."
+        changes = [read_device_change(key, configs.get(key, EMPTY)) for key in left]
+        waves = fleet.forecast(changes, successes=sum(step.stage is CommitStage.APPLIED for step in devices))
+        return f"{line}; about {format_estimate(len(waves) * median(self._durations_s))} left."
+
+
+def _get_settle_s(*steps: FollowStep) -> float:
     """Return how long doubtful steps must last before they count."""
     is_missing = any(step.reason == GrantReason.DEVICE_NOT_FOUND for step in steps)
     return _MISSING_DEVICE_SETTLE_S if is_missing else _SETTLE_S

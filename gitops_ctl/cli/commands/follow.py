@@ -9,19 +9,19 @@ from typing import Final
 
 import click
 
+from gitops_ctl.app.follow.follower import CommitFollower, FollowRequest
+from gitops_ctl.app.follow.steps import FollowResult, FollowStep, decide_result, is_finished
 from gitops_ctl.app.projects.stale import find_stale_in_commit
 from gitops_ctl.app.status.manager import fetch_manager_hint
 from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.commit.branches import ProposedChange, is_own_proposal, list_waiting_proposals
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
-from gitops_ctl.cli.follow.follower import CommitFollower, FollowRequest
-from gitops_ctl.cli.follow.steps import FollowResult, Step, decide_result, is_finished
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.history import is_ancestor
-from gitops_ctl.devices.config.explain.progress import Stage
+from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 
 _VERDICTS: Final = {
@@ -32,12 +32,12 @@ _VERDICTS: Final = {
     FollowResult.TIMED_OUT: "is still on its way; follow it again, or with a longer --timeout",
 }
 _COUNTED_AS: Final = {
-    Stage.APPLIED: "written",
-    Stage.UNCHANGED: "had it already",
-    Stage.COMPARED: "only compared, not written",
-    Stage.PAUSED: "paused, not written",
-    Stage.ROLLED_BACK: "rolled back",
-    Stage.WRITING: "being written",
+    CommitStage.APPLIED: "written",
+    CommitStage.UNCHANGED: "had it already",
+    CommitStage.COMPARED: "only compared, not written",
+    CommitStage.PAUSED: "paused, not written",
+    CommitStage.ROLLED_BACK: "rolled back",
+    CommitStage.WRITING: "being written",
 }
 
 
@@ -93,18 +93,18 @@ def _parse_range(checkout: Checkout, text: str) -> tuple[str, str]:
     return base, commit
 
 
-async def _follow(target: ClusterTarget, request: FollowRequest, *, err: bool) -> list[Step]:
+async def _follow(target: ClusterTarget, request: FollowRequest, *, err: bool) -> list[FollowStep]:
     report = partial(_print_step, err=err, is_onboarded=read_checkout_cluster(request.checkout.path) is not None)
     async with connect(target) as client:
         if hint := await fetch_manager_hint(client, ()):
             echo(hint, err=True)
-        return await CommitFollower(client, request, report, partial(echo, err=err)).follow()
+        return await CommitFollower(client, request, report, partial(echo, err=err), partial(echo, err=True)).follow()
 
 
-def _print_step(step: Step, *, err: bool, is_onboarded: bool) -> None:
+def _print_step(step: FollowStep, *, err: bool, is_onboarded: bool) -> None:
     """Print a stage. For a checkout that `onboard` set up, the source and its Sync are both "repository", as in `status`."""
     name = step.name if step.is_device else f"{'repository' if is_onboarded else step.kind} {step.name}"
-    if step.stage is Stage.WRITING:
+    if step.stage is CommitStage.WRITING:
         step = replace(step, reason="", message="")
     reason = f" ({step.reason})" if step.reason not in ("", step.stage_name) else ""
     echo(f"{name}: {step.stage_name}{reason}{step.message and f': {step.message}'}", err=err)
@@ -119,9 +119,9 @@ def _describe_proposals(proposals: Sequence[ProposedChange]) -> Iterator[str]:
         yield "  or:   if they have done so in their own clone, run `git pull`"
 
 
-def _summarize(commit: str, result: FollowResult, steps: Sequence[Step]) -> str:
+def _summarize(commit: str, result: FollowResult, steps: Sequence[FollowStep]) -> str:
     counts = Counter(step.stage for step in steps if step.is_device)
-    parts = [f"{counts[stage]} {_COUNTED_AS.get(stage, stage.lower())}" for stage in Stage if counts[stage]]
+    parts = [f"{counts[stage]} {_COUNTED_AS.get(stage, stage.lower())}" for stage in CommitStage if counts[stage]]
     devices = f" Devices: {'; '.join(parts)}." if parts else ""
     if result is FollowResult.LANDED and not parts:
         devices = " It changes the configuration of no device."

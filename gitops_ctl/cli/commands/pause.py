@@ -2,7 +2,7 @@
 
 import asyncio
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from gitops_ctl.api.write_holds import Pause, SyncHolds
+from gitops_ctl.app.pause.preview import ResumePreview, preview_resume
+from gitops_ctl.app.pause.records import edit_pauses, end_pauses
+from gitops_ctl.app.pause.scope import read_scope
 from gitops_ctl.app.status.objects import describe_targets
 from gitops_ctl.cli.commands.control import set_suspend_and_report
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async, run_with_client
 from gitops_ctl.cli.kinds import SYNC, ObjectRef, parse_object_ref, suggest_existing_names
 from gitops_ctl.cli.output import confirm, echo
-from gitops_ctl.cli.pause.preview import ResumePreview, build_preview
-from gitops_ctl.cli.pause.records import edit_pauses, end_pauses
-from gitops_ctl.cli.pause.scope import PauseScope, read_scope
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import NotFound
@@ -34,8 +34,6 @@ _MAX_REASON_LENGTH: Final = 200
 _MAX_DURATION: Final = timedelta(days=366)
 _PERSON_PREFIX: Final = "system:serviceaccount:gitops-ctl-people:"
 """That of the accounts of `server grant`, which are named ROLE.PERSON."""
-
-_Holds = dict[NamespacedName, SyncHolds]
 
 
 def _parse_duration(_context: click.Context, _option: click.Parameter, text: str | None) -> timedelta | None:
@@ -132,7 +130,7 @@ async def _preview_sync(client: "KubeClient", *, ref: ObjectRef) -> ResumePrevie
     before = {NamespacedName(ref.namespace, ref.name): SyncHolds.from_sync(sync)}
     namespace = get_str(sync, "spec", "targetNamespace") or ref.namespace
     scope = await read_scope(client, namespace)
-    return await _preview(client, namespace, scope, before, lambda holds: replace(holds, suspended=None))
+    return await preview_resume(client, namespace, scope, before, lambda holds: replace(holds, suspended=None))
 
 
 async def _resume_devices(client: "KubeClient", *, namespace: str, names: Sequence[str], yes: bool) -> None:
@@ -148,7 +146,7 @@ async def _resume_devices(client: "KubeClient", *, namespace: str, names: Sequen
     )
     paused = [key for key, pauses in active.items() if list(edit(pauses)) != pauses]
     if paused:
-        preview = await _preview(
+        preview = await preview_resume(
             client, namespace, scope, before, lambda holds: replace(holds, pauses=tuple(edit(holds.pauses)))
         )
         _confirm_writes(preview, yes=yes)
@@ -158,21 +156,6 @@ async def _resume_devices(client: "KubeClient", *, namespace: str, names: Sequen
     for key in sorted(key for key, holds in before.items() if holds.suspended and key in scope.syncs):
         command = f"gitops-ctl resume gsync/{key.name} -n {key.namespace}"
         echo(f"note: the Sync {key.name} is suspended, which holds the writes too; run `{command}`", err=True)
-
-
-async def _preview(
-    client: "KubeClient", namespace: str, scope: PauseScope, before: _Holds, change: Callable[[SyncHolds], SyncHolds]
-) -> ResumePreview:
-    device_syncs = scope.targets
-    after, now = {key: change(holds) for key, holds in before.items()}, client.clock.wall()
-
-    def is_released(sync: NamespacedName | None, target: NamespacedName) -> bool:
-        owners = [key for key in (sync, device_syncs.get(target)) if key in before]
-        was_held = any(before[key].find(target, now) for key in owners)
-        return was_held and not any(after[key].find(target, now) for key in owners)
-
-    changed = [key for key in before if before[key] != after[key]]
-    return await build_preview(client, namespace, changed, is_released) if changed and device_syncs else ResumePreview()
 
 
 def _confirm_writes(preview: ResumePreview, *, yes: bool, is_suspended: bool = False) -> None:

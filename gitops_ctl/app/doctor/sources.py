@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator
 
 from gitops_ctl.api.names import ADMISSION, MANAGER_ACCOUNT
 from gitops_ctl.app.backup.installation import get_sync_accounts
-from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation, format_subject
+from gitops_ctl.app.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, format_subject
 from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.core.reasons import find_action
@@ -12,18 +12,18 @@ from gitops_ctl.kube import resources
 from gitops_ctl.kube.reviews import is_allowed
 
 
-async def check_sources(installation: Installation) -> AsyncIterator[Finding]:
+async def check_sources(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
     """Check that each repository is fetched and accepted."""
     sources = await installation.list_objects(resources.GIT_SOURCE)
     if not sources:
         fix = "run `gitops-ctl onboard` for switches, or `gitops-ctl bootstrap` for a repository"
-        yield Finding("", "no repository is followed yet", fix, CheckOutcome.WARNING)
+        yield DoctorFinding("", "no repository is followed yet", fix, CheckOutcome.WARNING)
     for source in sources:
         if finding := _explain_readiness(source):
             yield finding
 
 
-async def check_syncs(installation: Installation) -> AsyncIterator[Finding]:
+async def check_syncs(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
     """Check the ServiceAccount of each Sync, and then its result."""
     client = installation.client
     admission = await client.find(resources.CONFIG_MAP.path(installation.system_namespace, ADMISSION)) or EMPTY
@@ -39,21 +39,21 @@ async def check_syncs(installation: Installation) -> AsyncIterator[Finding]:
         )
         is_local = not get_str(sync, "spec", "kubeConfigSecretRef", "name")
         if is_local and not await is_allowed(client, user=manager, action=action):
-            yield Finding(subject, f"the manager may not act as its ServiceAccount {account}", fix)
+            yield DoctorFinding(subject, f"the manager may not act as its ServiceAccount {account}", fix)
         elif is_local and admission and f"system:serviceaccount:{namespace}:{account}" not in listed:
-            yield Finding(subject, f"the admission policies do not know its ServiceAccount {account}", fix)
+            yield DoctorFinding(subject, f"the admission policies do not know its ServiceAccount {account}", fix)
         elif finding := _explain_readiness(sync):
             yield finding
 
 
-def _explain_readiness(obj: JsonObject) -> Finding | None:
+def _explain_readiness(obj: JsonObject) -> DoctorFinding | None:
     ready = get_ready_condition(obj)
     if get_str(ready, "status") == "True":
         return None
     reason = get_str(ready, "reason")
     if get_str(ready, "status") != "False":
         message = f"it has no result yet ({reason or 'no status'})"
-        return Finding(format_subject(obj), message, "wait, and check again", CheckOutcome.UNCHECKED)
+        return DoctorFinding(format_subject(obj), message, "wait, and check again", CheckOutcome.UNCHECKED)
     fix = find_action(reason, kind=get_str(obj, "kind")) or "read `gitops-ctl status`"
     outcome = CheckOutcome.WARNING if reason == "Suspended" else CheckOutcome.PROBLEM
-    return Finding(format_subject(obj), f"{reason}: {get_str(ready, 'message')}", fix, outcome)
+    return DoctorFinding(format_subject(obj), f"{reason}: {get_str(ready, 'message')}", fix, outcome)

@@ -2,43 +2,30 @@
 
 import os
 import shutil
-from collections.abc import AsyncIterator, Callable, Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import asdict
 from pathlib import Path
 from typing import Final
 
 import click
 
-from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.cli.connection import ClusterTarget, connect, run_async, validate_namespace
-from gitops_ctl.cli.doctor import devices, product, sources
-from gitops_ctl.cli.doctor.bundle import SupportBundle
-from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation, find_manager
+from gitops_ctl.api.object_names import validate_namespace
+from gitops_ctl.app.doctor.bundle import SupportBundle
+from gitops_ctl.app.doctor.check import CheckOutcome, DoctorFinding
+from gitops_ctl.app.doctor.cluster import Findings, check_cluster
+from gitops_ctl.cli.commands.transcript import fetch_transcript
+from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
 from gitops_ctl.cli.installation import choose_system, installation_options, load_installation
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.errors import Forbidden, GitopsError, Unavailable
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.system.ports import LOOPBACK, format_url
 from gitops_ctl.devices.recording.file import require_writable
-from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.server import health
 from gitops_ctl.server.options import SystemOptions
 from gitops_ctl.server.state import SystemDirectory, find_system
 
-Findings = Mapping[str, Sequence[Finding]]
-"""By the name of the check."""
-
-CLUSTER_CHECKS: Final[Mapping[str, Callable[[Installation], AsyncIterator[Finding]]]] = {
-    "kubernetes": product.check_kubernetes,
-    "crds": product.check_crds,
-    "admission": product.check_admission,
-    "manager": product.check_manager,
-    "sources": sources.check_sources,
-    "syncs": sources.check_syncs,
-    "workers": devices.check_workers,
-    "secrets": devices.check_secrets,
-}
 _PROGRAMS: Final = {"git": "install Git", "ssh-keygen": "install the OpenSSH client, unless you sign with OpenPGP"}
 _SHOWN_PER_FIX: Final = 5
 
@@ -83,27 +70,27 @@ def doctor(
 
 
 async def _run_checks(path: Path | None, target: ClusterTarget, bundle: SupportBundle | None) -> Findings:
-    findings: dict[str, Sequence[Finding]] = {
+    findings: dict[str, Sequence[DoctorFinding]] = {
         "programs": [
-            Finding(name, "it is not on the PATH, so you cannot sign commits here", fix, CheckOutcome.WARNING)
+            DoctorFinding(name, "it is not on the PATH, so you cannot sign commits here", fix, CheckOutcome.WARNING)
             for name, fix in _PROGRAMS.items()
             if shutil.which(name) is None
         ]
     }
-    system, cluster = choose_system(path, target), dict[str, Sequence[Finding]]()
+    system, cluster = choose_system(path, target), dict[str, Sequence[DoctorFinding]]()
     try:
         config = await load_installation(path, target.kubeconfig, target.context)
         system = system or _find_system_at(config.host)
         async with connect(config) as client:
             cluster |= await check_cluster(client, namespace=target.namespace, is_local=system is not None)
             if bundle is not None:
-                await bundle.read_cluster(client, target.namespace)
+                await bundle.read_cluster(client, target.namespace, fetch_transcript)
     except GitopsError as error:
-        cluster["kubernetes"] = [Finding.from_error(error)]
+        cluster["kubernetes"] = [DoctorFinding.from_error(error)]
         if bundle is not None:
             bundle.gaps.append(f"all that the cluster has: {error.message}")
     if bundle is not None and system is not None:
-        bundle.read_local_logs(system)
+        bundle.read_local_logs(system.logs)
     return {**findings, **(await _check_system(system) if system else {}), **cluster}
 
 
@@ -123,51 +110,16 @@ async def _check_system(system: SystemDirectory) -> Findings:
     """A check that could not run is left out; another one then says why."""
     is_readable = os.access(system.path, os.R_OK)
     is_made = {"service": system.is_server, "store": is_readable and system.state() is not None}
-    findings: dict[str, list[Finding]] = {name: [] for name in health.CHECKS if is_readable and is_made.get(name, True)}
+    findings: dict[str, list[DoctorFinding]] = {
+        name: [] for name in health.CHECKS if is_readable and is_made.get(name, True)
+    }
     for problem in await health.find_problems(system, clock=SystemClock()):
         outcome = CheckOutcome.PROBLEM if problem.is_error else CheckOutcome.WARNING
-        findings.setdefault(problem.check, []).append(Finding("", problem.message, problem.fix, outcome))
+        findings.setdefault(problem.check, []).append(DoctorFinding("", problem.message, problem.fix, outcome))
     return findings
 
 
-async def check_cluster(client: KubeClient, *, namespace: str, is_local: bool = True) -> Findings:
-    """Run every check. One that the user may not run stays unchecked. `is_local`: the server's own checks run too.
-
-    Raises:
-        GitopsError: the API server is unreachable, or rejects the credentials.
-    """
-    findings: dict[str, list[Finding]] = {name: [] for name in CLUSTER_CHECKS}
-    try:
-        deployment = await find_manager(client)
-    except Forbidden as error:
-        deployment = None
-        for name in ("manager", "workers"):
-            findings[name].append(_describe_forbidden(error))
-    else:
-        if deployment is None and not is_local:
-            message = "it has no Deployment here; if it runs on a server, that machine was not checked"
-            fix = "run `sudo gitops-ctl doctor` on the server, or pass the --directory of `up`"
-            findings["manager"].append(Finding("", message, fix, CheckOutcome.WARNING))
-    system_namespace = get_str(deployment or {}, "metadata", "namespace") or SYSTEM_NAMESPACE
-    installation = Installation(client, namespace, system_namespace, deployment)
-    for name, check in CLUSTER_CHECKS.items():
-        try:
-            async for finding in check(installation):
-                findings[name].append(finding)
-        except Forbidden as error:
-            findings[name].append(_describe_forbidden(error))
-        except Unavailable:
-            raise
-        except GitopsError as error:
-            findings[name].append(Finding.from_error(error))
-    return findings
-
-
-def _describe_forbidden(error: Forbidden) -> Finding:
-    return Finding("", f"you may not {error.subject}", "run this as an administrator", CheckOutcome.UNCHECKED)
-
-
-def _get_outcome(findings: Sequence[Finding]) -> CheckOutcome:
+def _get_outcome(findings: Sequence[DoctorFinding]) -> CheckOutcome:
     return max((finding.outcome for finding in findings), key=list(CheckOutcome).index, default=CheckOutcome.OK)
 
 
@@ -197,5 +149,5 @@ def _write_findings(findings: Findings, *, form: OutputFormat) -> None:
             echo(f"  fix: {fix}")
 
 
-def _to_json(finding: Finding) -> JsonObject:
+def _to_json(finding: DoctorFinding) -> JsonObject:
     return {**asdict(finding), "outcome": finding.outcome.value}

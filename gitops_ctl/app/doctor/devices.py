@@ -4,8 +4,8 @@ from collections.abc import AsyncIterator, Mapping
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
-from gitops_ctl.cli.doctor.check import Finding, Installation, format_subject
-from gitops_ctl.cli.doctor.product import check_deployment
+from gitops_ctl.app.doctor.check import CheckedInstallation, DoctorFinding, format_subject
+from gitops_ctl.app.doctor.product import check_deployment
 from gitops_ctl.controllers.names import WORKER_SELECTOR, build_worker_name
 from gitops_ctl.core.errors import Refused, TerminalError
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
@@ -21,7 +21,7 @@ from gitops_ctl.kube import resources
 DEVICE_WORKERS: Final = ",".join(f"{key}={value}" for key, value in OWNED.items())
 
 
-async def check_workers(installation: Installation) -> AsyncIterator[Finding]:
+async def check_workers(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
     """Check that the workers exist and run, with their fleet policy and their volumes."""
     device_workers = await installation.list_objects(resources.DEPLOYMENT, labels=DEVICE_WORKERS)
     controller_workers = await installation.list_objects(resources.DEPLOYMENT, labels=WORKER_SELECTOR)
@@ -38,7 +38,9 @@ async def check_workers(installation: Installation) -> AsyncIterator[Finding]:
             cluster=f"set `managedTopology.enabled`, and list {namespace} in `managedTopology.namespaces`",
             embedded=f"start the system with `--devices {namespace}`",
         )
-        yield Finding(f"Namespace/{namespace}", "it has devices but no worker, so none is compared or written", fix)
+        yield DoctorFinding(
+            f"Namespace/{namespace}", "it has devices but no worker, so none is compared or written", fix
+        )
     running = {(_get_namespace(worker), get_str(worker, "metadata", "name")) for worker in controller_workers}
     for controller in await installation.list_objects(resources.NETWORK_CONTROLLER):
         namespace = _get_namespace(controller)
@@ -47,22 +49,29 @@ async def check_workers(installation: Installation) -> AsyncIterator[Finding]:
                 cluster=f"list {namespace} in `networkControllers.namespaces`",
                 embedded=f"start the system with `--controllers {namespace}`",
             )
-            yield Finding(format_subject(controller), "it has no worker", f"{fix}; if it is, read `gitops-ctl status`")
+            yield DoctorFinding(
+                format_subject(controller), "it has no worker", f"{fix}; if it is, read `gitops-ctl status`"
+            )
     # The Pods of the embedded system only stand for processes, which another check covers.
     if installation.deployment:
-        for claim in await installation.list_objects(resources.PERSISTENT_VOLUME_CLAIM, labels=DEVICE_WORKERS):
-            if get_str(claim, "status", "phase") != "Bound":
-                fix = (
-                    "make a StorageClass the default; or name one in `managedTopology.options.worker-storage-class`, "
-                    "and delete the claim if it was never bound"
-                )
-                yield Finding(format_subject(claim), "the worker's journal has no volume", fix)
+        async for finding in _check_volumes(installation):
+            yield finding
         for worker in (*device_workers, *controller_workers):
             async for finding in check_deployment(installation, worker):
                 yield finding
 
 
-async def _check_fleet_policy(installation: Installation) -> Finding | None:
+async def _check_volumes(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
+    for claim in await installation.list_objects(resources.PERSISTENT_VOLUME_CLAIM, labels=DEVICE_WORKERS):
+        if get_str(claim, "status", "phase") != "Bound":
+            fix = (
+                "make a StorageClass the default; or name one in `managedTopology.options.worker-storage-class`, "
+                "and delete the claim if it was never bound"
+            )
+            yield DoctorFinding(format_subject(claim), "the worker's journal has no volume", fix)
+
+
+async def _check_fleet_policy(installation: CheckedInstallation) -> DoctorFinding | None:
     containers = get_objects(installation.deployment or EMPTY, "spec", "template", "spec", "containers")
     options = dict(str(word).partition("=")[::2] for container in containers for word in get_list(container, "args"))
     namespace, name = installation.system_namespace, options.get("--fleet-policy", ManagedTopologyOptions().policy)
@@ -72,15 +81,15 @@ async def _check_fleet_policy(installation: Installation) -> Finding | None:
         fix = installation.choose_fix(
             cluster="set `managedTopology.createFleetPolicy`", embedded="start the system with `--devices NAMESPACE`"
         )
-        return Finding(subject, "there is no fleet policy, so nothing is written", f"{fix}, or commit your own")
+        return DoctorFinding(subject, "there is no fleet policy, so nothing is written", f"{fix}, or commit your own")
     try:
         parse_policy_record(policy)
     except Refused as error:
-        return Finding(subject, f"{error.subject}: {error.message}", error.hint)
+        return DoctorFinding(subject, f"{error.subject}: {error.message}", error.hint)
     return None
 
 
-async def check_secrets(installation: Installation) -> AsyncIterator[Finding]:
+async def check_secrets(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
     """Parse the Secrets as the worker does. No message has a value."""
     known: dict[tuple[str, str], ObservedSecret | None] = {}
 
@@ -97,25 +106,25 @@ async def check_secrets(installation: Installation) -> AsyncIterator[Finding]:
     for controller in await installation.list_objects(resources.NETWORK_CONTROLLER):
         if await read(controller, name := get_str(controller, "spec", "credentialSecretRef", "name")) is None:
             fix = "create it as in docs/howto/network-controllers.md"
-            yield Finding(format_subject(controller), f"Secret {name} does not exist", fix)
+            yield DoctorFinding(format_subject(controller), f"Secret {name} does not exist", fix)
     for config in [obj for kind in resources.DEVICE_CONFIGS.values() for obj in await installation.list_objects(kind)]:
         for ref in map(ConfigSecretRef.model_validate, get_objects(config, "spec", "secretRefs")):
             if not isinstance(blocker := extract_value(await read(config, ref.name), ref), str):
-                yield Finding(format_subject(config), blocker.message, f"run `gitops-ctl secret {ref.key}`")
+                yield DoctorFinding(format_subject(config), blocker.message, f"run `gitops-ctl secret {ref.key}`")
 
 
-def _check_login(device: JsonObject, secrets: Mapping[str, ObservedSecret | None]) -> Finding | None:
+def _check_login(device: JsonObject, secrets: Mapping[str, ObservedSecret | None]) -> DoctorFinding | None:
     spec = get_object(device, "spec")
     data = {name: secret.data for name, secret in secrets.items() if secret}
     if missing := sorted(secrets.keys() - data.keys()):
         fix = "run `gitops-ctl onboard` for it again, restore a backup, or see docs/howto/device-access.md"
-        return Finding(format_subject(device), f"Secret {', '.join(missing)} does not exist", fix)
+        return DoctorFinding(format_subject(device), f"Secret {', '.join(missing)} does not exist", fix)
     if (login := get_str(spec, "credentialSecretRef", "name")) in data:
         try:
             name = get_str(device, "metadata", "name")
             parse_device_endpoint(spec, data[login], data.get(get_jump_secret(spec), {}), name=name)
         except TerminalError as error:
-            return Finding.from_error(error, format_subject(device))
+            return DoctorFinding.from_error(error, format_subject(device))
     return None
 
 

@@ -1,22 +1,22 @@
 """Show what is written once a pause or a suspended Sync no longer holds it."""
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import REQUEST_FOR_SECRET, REQUEST_WITHOUT_RETRY
-from gitops_ctl.api.write_holds import HOLD_REASONS, get_owning_sync
+from gitops_ctl.api.write_holds import HOLD_REASONS, SyncHolds, get_owning_sync
+from gitops_ctl.app.pause.scope import PauseScope
+from gitops_ctl.app.status.configs import summarize_config
 from gitops_ctl.app.status.objects import list_visible_objects
-from gitops_ctl.cli.iosxe.requests import request_comparisons
-from gitops_ctl.cli.iosxe.status import summarize_config
-from gitops_ctl.cli.kinds import make_request_token
 from gitops_ctl.core.conditions import get_ready_condition
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.devices.config.explain.secret_progress import lacks_secret
 from gitops_ctl.devices.config.objects import list_configs
+from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE_CONFIGS, GIT_SOURCE, NETWORK_CONTROLLER_CONFIG, ROLLOUT, SYNC
 
 if TYPE_CHECKING:
@@ -40,7 +40,29 @@ class ResumePreview:
     reverted: list[str] = field(default_factory=list)
 
 
-async def build_preview(
+async def preview_resume(
+    client: "KubeClient",
+    namespace: str,
+    scope: PauseScope,
+    before: Mapping[NamespacedName, SyncHolds],
+    change: Callable[[SyncHolds], SyncHolds],
+) -> ResumePreview:
+    """Return what would be written if `change` were applied to the holds that the Syncs have now, `before`."""
+    device_syncs = scope.targets
+    after, now = {key: change(holds) for key, holds in before.items()}, client.clock.wall()
+
+    def is_released(sync: NamespacedName | None, target: NamespacedName) -> bool:
+        owners = [key for key in (sync, device_syncs.get(target)) if key in before]
+        was_held = any(before[key].find(target, now) for key in owners)
+        return was_held and not any(after[key].find(target, now) for key in owners)
+
+    changed = [key for key in before if before[key] != after[key]]
+    return (
+        await _build_preview(client, namespace, changed, is_released) if changed and device_syncs else ResumePreview()
+    )
+
+
+async def _build_preview(
     client: "KubeClient", namespace: str, syncs: Iterable[NamespacedName], is_released: IsReleased
 ) -> ResumePreview:
     """Have the newest commit applied and the enforced devices compared again. Either may be newer than their status."""

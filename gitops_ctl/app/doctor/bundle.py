@@ -9,15 +9,14 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import cache, partial
 from pathlib import Path
-from typing import Final
+from typing import Final, Protocol
 
 from gitops_ctl import __version__
 from gitops_ctl.api.kinds import OUR_GROUPS
 from gitops_ctl.app.bootstrap.manifests import load_product_objects
-from gitops_ctl.cli.commands.events import list_newest_events
-from gitops_ctl.cli.commands.transcript import fetch_transcript
-from gitops_ctl.cli.doctor.check import Installation, find_manager
-from gitops_ctl.cli.doctor.devices import DEVICE_WORKERS
+from gitops_ctl.app.doctor.check import CheckedInstallation, find_manager
+from gitops_ctl.app.doctor.devices import DEVICE_WORKERS
+from gitops_ctl.app.status.events import list_newest_events
 from gitops_ctl.controllers.names import WORKER_SELECTOR
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import GitopsError, describe_os_error
@@ -27,7 +26,6 @@ from gitops_ctl.devices.recording.file import describe_report, write_report
 from gitops_ctl.devices.recording.text import TextKind
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.server.state import SystemDirectory
 
 MAX_OBJECTS_PER_KIND: Final = 200
 MAX_EVENTS: Final = 500
@@ -39,6 +37,12 @@ _TRANSCRIPT_PART: Final = re.compile(r"(?P<xml>(?:^  .*\n?)+)|^.+", re.MULTILINE
 _MAX_LOG_BYTES: Final = 512 * 1024
 _PACKED_FIELDS: Final = ("ownership", "attempt", "journal", "checkpoint")
 _NAMING_KEY: Final = re.compile(r"(?i)(?:name|description|remark|address|host|url|location|contact|banner)$")
+
+
+class TranscriptFetcher(Protocol):
+    """Asks the network worker for the transcript of a device's last failed write. It returns "" if there is none."""
+
+    async def __call__(self, client: KubeClient, namespace: str, device: str, *, limit_s: float) -> str: ...
 
 
 @dataclass(slots=True)
@@ -65,9 +69,9 @@ class SupportBundle:
         except OSError as error:
             self.gaps.append(f"{what}: {describe_os_error(error)}")
 
-    async def read_cluster(self, client: KubeClient, namespace: str) -> None:
+    async def read_cluster(self, client: KubeClient, namespace: str, fetch_transcript: TranscriptFetcher) -> None:
         """Read the statuses, the Events, the transcripts and the logs of Pods. No Secret is read."""
-        installation = Installation(client, namespace, "", None)
+        installation = CheckedInstallation(client, namespace, "", None)
         with self._note_failure("the version of Kubernetes"):
             self.versions["kubernetes"] = get_str(await client.get("/version"), "gitVersion")
         for kind in _list_our_kinds():
@@ -78,14 +82,14 @@ class SupportBundle:
                     self.gaps.append(f"the status of {left} more of the kind {kind.gvk.kind}")
         with self._note_failure("the Events"):
             self.events = await list_newest_events(client, namespace=namespace, limit=MAX_EVENTS)
-        await self._read_transcripts(client)
+        await self._read_transcripts(client, fetch_transcript)
         with self._note_failure("the logs of Pods"):
             if manager := await find_manager(client):  # the Pods of a local system only stand for its processes
                 for container in get_objects(manager, "spec", "template", "spec", "containers")[:1]:
                     self.versions["manager"] = get_str(container, "image").partition("@")[0].rpartition(":")[2]
                 await self._read_pod_logs(installation, manager)
 
-    async def _read_transcripts(self, client: KubeClient) -> None:
+    async def _read_transcripts(self, client: KubeClient, fetch_transcript: TranscriptFetcher) -> None:
         """Ask the workers about each device with a recent write that failed."""
 
         async def read(namespace: str, device: str) -> None:
@@ -103,7 +107,7 @@ class SupportBundle:
             self.gaps.append(f"the transcripts of {len(failed) - MAX_TRANSCRIPTS} more devices")
         await asyncio.gather(*(read(*device) for device in failed[:MAX_TRANSCRIPTS]))
 
-    async def _read_pod_logs(self, installation: Installation, manager: JsonObject) -> None:
+    async def _read_pod_logs(self, installation: CheckedInstallation, manager: JsonObject) -> None:
         client, pods = installation.client, list[JsonObject]()
         workers = [
             await installation.list_objects(resources.DEPLOYMENT, labels=item)
@@ -124,10 +128,10 @@ class SupportBundle:
                 text = await client.get_text(f"{resources.POD.path(namespace, name)}/log", query=query)
                 self.logs[f"{namespace}/{name}"] = text.splitlines()
 
-    def read_local_logs(self, system: SystemDirectory) -> None:
+    def read_local_logs(self, directory: Path) -> None:
         """Read the end of each log of a local system. The audit log is no part of it."""
         with self._note_failure("the logs of the system"):
-            for path in sorted(system.logs.iterdir()):
+            for path in sorted(directory.iterdir()):
                 if path.suffix == ".log" and path.name != "audit.log":
                     with path.open("rb") as stream:
                         start = stream.seek(max(0, stream.seek(0, os.SEEK_END) - _MAX_LOG_BYTES))

@@ -4,8 +4,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import unquote
 
-from gitops_ctl.cli.kinds import GIT_SOURCE
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.trust.checkout import Checkout
 
 if TYPE_CHECKING:

@@ -8,8 +8,8 @@ from gitops_ctl.api.names import ADMISSION, MANAGER_LEASE
 from gitops_ctl.api.schemas.compat import require_fields
 from gitops_ctl.app.bootstrap.manifests import load_product_objects
 from gitops_ctl.app.crds import REQUIRED_CRDS
+from gitops_ctl.app.doctor.check import CheckedInstallation, CheckOutcome, DoctorFinding, format_subject
 from gitops_ctl.app.status.manager import describe_manager_absence
-from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation, format_subject
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
@@ -30,15 +30,15 @@ _WAITING_FIXES: Final = dict.fromkeys(
 )
 
 
-async def check_kubernetes(installation: Installation) -> AsyncIterator[Finding]:
+async def check_kubernetes(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
     """Check the version."""
     version = get_str(await installation.client.get("/version"), "gitVersion")
     if tuple(map(int, re.findall(r"\d+", version)[:2])) < OLDEST_KUBERNETES:
         oldest = ".".join(map(str, OLDEST_KUBERNETES))
-        yield Finding(version, "it has no admission policies", f"upgrade Kubernetes to {oldest} or newer")
+        yield DoctorFinding(version, "it has no admission policies", f"upgrade Kubernetes to {oldest} or newer")
 
 
-async def check_crds(installation: Installation) -> AsyncIterator[Finding]:
+async def check_crds(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
     """Check that each CRD has every field of this release."""
     apply = "run `kubectl apply --server-side --force-conflicts -f schemas/crds/`"
     fix = _SAME_RELEASE + installation.choose_fix(cluster=apply, embedded=_RESTART)
@@ -46,17 +46,17 @@ async def check_crds(installation: Installation) -> AsyncIterator[Finding]:
         served = await installation.client.find(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
         plural, _, group = name.partition(".")
         if served is None and plural in REQUIRED_CRDS.get(group, ()):
-            yield Finding(name, "it is not installed, so the manager does not start", fix)
+            yield DoctorFinding(name, "it is not installed, so the manager does not start", fix)
         elif served is None:
-            yield Finding(name, "it is not installed, so its feature is off", fix, CheckOutcome.WARNING)
+            yield DoctorFinding(name, "it is not installed, so its feature is off", fix, CheckOutcome.WARNING)
         else:
             try:
                 require_fields(served, needed=shipped)
             except Refused as error:
-                yield Finding(name, error.message, fix)
+                yield DoctorFinding(name, error.message, fix)
 
 
-async def check_admission(installation: Installation) -> AsyncIterator[Finding]:
+async def check_admission(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
     """Check that the policies are those of this release, and are enforced."""
     client = installation.client
     upgrade = "run `helm upgrade` with `admission.enabled: true`, or `gitops-ctl bootstrap` if that installed it"
@@ -73,20 +73,20 @@ async def check_admission(installation: Installation) -> AsyncIterator[Finding]:
     for name, shipped in {**load_shipped_policies(), **always}.items():
         if name == _SELF_MANAGED_POLICY and name not in live:
             message = "it is not installed, so the author of a Sync can remove every control"
-            yield Finding(
+            yield DoctorFinding(
                 name, message, "set `admission.selfManaged: false`, unless you mean that", CheckOutcome.WARNING
             )
         elif name in always and name not in live:
-            yield Finding(name, "it is not installed, so kubectl can write what only signed Git may", fix)
+            yield DoctorFinding(name, "it is not installed, so kubectl can write what only signed Git may", fix)
         elif name in live and not covers(get_object(live[name], "spec"), get_object(shipped, "spec")):
-            yield Finding(name, "it differs from the one of this release", fix)
+            yield DoctorFinding(name, "it differs from the one of this release", fix)
         elif name in live and name not in denying:
-            yield Finding(name, "no binding enforces it", fix)
+            yield DoctorFinding(name, "no binding enforces it", fix)
     if await client.find(resources.CONFIG_MAP.path(installation.system_namespace, ADMISSION)) is None:
-        yield Finding(f"ConfigMap/{installation.system_namespace}/{ADMISSION}", "the policies need it", fix)
+        yield DoctorFinding(f"ConfigMap/{installation.system_namespace}/{ADMISSION}", "the policies need it", fix)
 
 
-async def check_manager(installation: Installation) -> AsyncIterator[Finding]:
+async def check_manager(installation: CheckedInstallation) -> AsyncIterator[DoctorFinding]:
     """Check that a manager holds the Lease, and that its Pods run."""
     client, namespace = installation.client, installation.system_namespace
     lease = await client.find(resources.LEASE.path(namespace, MANAGER_LEASE)) or EMPTY
@@ -96,18 +96,18 @@ async def check_manager(installation: Installation) -> AsyncIterator[Finding]:
             "if the server has not just started, read manager.log in its `logs` directory, "
             "or run `sudo systemctl restart gitops-ctl`"
         )
-        yield Finding("", absence, installation.choose_fix(cluster=logs, embedded=start))
+        yield DoctorFinding("", absence, installation.choose_fix(cluster=logs, embedded=start))
     elif renewed := get_str(lease, "spec", "renewTime"):
         lead_s = (from_rfc3339(renewed) - client.clock.wall()).total_seconds()
         if lead_s > _MAX_CLOCK_LEAD_S:
             message = f"its clock is {lead_s:.0f} s ahead of this machine's; signatures and windows depend on the time"
-            yield Finding("", message, "synchronize both clocks with NTP", CheckOutcome.WARNING)
+            yield DoctorFinding("", message, "synchronize both clocks with NTP", CheckOutcome.WARNING)
     if installation.deployment:
         async for finding in check_deployment(installation, installation.deployment):
             yield finding
 
 
-async def check_deployment(installation: Installation, deployment: JsonObject) -> AsyncIterator[Finding]:
+async def check_deployment(installation: CheckedInstallation, deployment: JsonObject) -> AsyncIterator[DoctorFinding]:
     """Find out why a Deployment lacks Pods, or loses them."""
     subject, namespace = format_subject(deployment), get_str(deployment, "metadata", "namespace")
     selector = ",".join(
@@ -117,32 +117,32 @@ async def check_deployment(installation: Installation, deployment: JsonObject) -
     findings = [finding for pod in pods for finding in diagnose_pod(pod)]
     if failure := get_condition(get_object(deployment, "status"), "ReplicaFailure"):
         fix = "correct the quota, the Pod Security level or the policy that the message names"
-        findings.append(Finding(subject, get_str(failure, "message"), fix))
+        findings.append(DoctorFinding(subject, get_str(failure, "message"), fix))
     ready, wanted = get_int(deployment, "status", "readyReplicas"), get_int(deployment, "spec", "replicas")
     if ready < wanted and all(finding.outcome is CheckOutcome.WARNING for finding in findings):
         fix = f"if it has not just started, read `kubectl -n {namespace} describe pods -l {selector}`"
-        findings.append(Finding(subject, f"{ready} of {wanted} Pods are ready", fix))
+        findings.append(DoctorFinding(subject, f"{ready} of {wanted} Pods are ready", fix))
     for finding in findings:
         yield finding
 
 
-def diagnose_pod(pod: JsonObject) -> Iterator[Finding]:
+def diagnose_pod(pod: JsonObject) -> Iterator[DoctorFinding]:
     """Yield what keeps a Pod from running."""
     subject, status = format_subject(pod), get_object(pod, "status")
     namespace, name = get_str(pod, "metadata", "namespace"), get_str(pod, "metadata", "name")
     scheduled = get_condition(status, "PodScheduled") or EMPTY
     if get_str(scheduled, "status") == "False":
         fix = "add capacity, or give it the volume, labels or tolerations that the message names"
-        yield Finding(subject, f"it cannot be scheduled: {get_str(scheduled, 'message')}", fix)
+        yield DoctorFinding(subject, f"it cannot be scheduled: {get_str(scheduled, 'message')}", fix)
     for container in get_objects(status, "containerStatuses"):
         reason = get_str(container, "state", "waiting", "reason")
         if get_str(container, "lastState", "terminated", "reason") == "OOMKilled":
             fix = "raise its memory limit in the chart's values"
             outcome = CheckOutcome.PROBLEM if reason else CheckOutcome.WARNING
-            yield Finding(subject, "it was killed for lack of memory", fix, outcome)
+            yield DoctorFinding(subject, "it was killed for lack of memory", fix, outcome)
         elif reason not in ("", "ContainerCreating"):
             fix = _WAITING_FIXES.get(reason, f"read `kubectl -n {namespace} logs --previous {name}`")
-            yield Finding(subject, f"{reason}: {get_str(container, 'state', 'waiting', 'message')}", fix)
+            yield DoctorFinding(subject, f"{reason}: {get_str(container, 'state', 'waiting', 'message')}", fix)
 
 
 def _find_shipped(kind: str) -> dict[str, JsonObject]:

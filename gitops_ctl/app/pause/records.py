@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Final
 
 import msgspec
 
-from gitops_ctl.api.names import ANNOTATION_PAUSES
+from gitops_ctl.api.names import ANNOTATION_PAUSES, CLI_MANAGER
 from gitops_ctl.api.write_holds import Pause, encode_pauses, parse_pauses
-from gitops_ctl.cli.kinds import CLI_MANAGER, SYNC
 from gitops_ctl.core.errors import Conflict, TransientError
 from gitops_ctl.core.ids import NamespacedName, get_resource_version
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.kube.resources import SYNC
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient

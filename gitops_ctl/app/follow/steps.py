@@ -7,12 +7,12 @@ from typing import Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.patterns import normalize_directory
-from gitops_ctl.cli.checkout_sources import describe_ref
+from gitops_ctl.app.checkout_sources import describe_ref
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition, is_true
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.devices.config.explain.next_steps import build_enforce_step
-from gitops_ctl.devices.config.explain.progress import DeviceProgress, Stage
+from gitops_ctl.devices.config.explain.progress import CommitStage, ConfigProgress
 from gitops_ctl.devices.config.explain.verdict import judge_device
 
 NOT_PUSHED: Final = "NotPushed"
@@ -34,7 +34,7 @@ class FollowResult(enum.StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class FollowStep:
     """The stage of a commit in one object. For a GitSource, `APPLIED` means accepted.
 
     Attributes:
@@ -46,7 +46,7 @@ class Step:
     kind: str
     namespace: str
     name: str
-    stage: Stage
+    stage: CommitStage
     reason: str = ""
     message: str = ""
     next_step: str = ""
@@ -60,7 +60,7 @@ class Step:
 
     @property
     def stage_name(self) -> str:
-        return "Accepted" if (self.kind, self.stage) == ("GitSource", Stage.APPLIED) else self.stage.value
+        return "Accepted" if (self.kind, self.stage) == ("GitSource", CommitStage.APPLIED) else self.stage.value
 
     def to_json(self) -> JsonObject:
         texts = {
@@ -82,47 +82,51 @@ class FollowedCommit:
         return self.is_ancestor(self.id, revision)
 
 
-def _build_step(kind: str, obj: JsonObject) -> Step:
+def _build_step(kind: str, obj: JsonObject) -> FollowStep:
     """Return a waiting step with the words of the object's Ready condition, if that is not true."""
     ready = get_ready_condition(obj)
     words = () if get_str(ready, "status") == "True" else (get_str(ready, "reason"), get_str(ready, "message"))
-    return Step(kind, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"), Stage.WAITING, *words)
+    return FollowStep(
+        kind, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"), CommitStage.WAITING, *words
+    )
 
 
-def _block_suspended(step: Step, short_name: str) -> Step:
+def _block_suspended(step: FollowStep, short_name: str) -> FollowStep:
     command = f"gitops-ctl resume {short_name}/{step.name} -n {step.namespace}"
-    return replace(step, stage=Stage.BLOCKED, reason="Suspended", message="", next_step=f"run `{command}`")
+    return replace(step, stage=CommitStage.BLOCKED, reason="Suspended", message="", next_step=f"run `{command}`")
 
 
-def assess_source(source: JsonObject, commit: FollowedCommit, *, is_fresh: bool) -> Step:
+def assess_source(source: JsonObject, commit: FollowedCommit, *, is_fresh: bool) -> FollowStep:
     """Return whether a source has accepted the commit. `is_fresh` means that it has fetched since we asked it to."""
     status, step = get_object(source, "status"), _build_step("GitSource", source)
     rejected = get_str(status, "rejected", "commit")
     is_observed = commit.is_in(get_str(status, "observed", "revision"))
     is_accepted = commit.is_in(get_str(status, "accepted", "revision"))
     if is_accepted and not commit.is_ancestor(rejected, commit.id):
-        return _find_recovery(status, commit, step) or replace(step, stage=Stage.APPLIED, reason="", message="")
+        return _find_recovery(status, commit, step) or replace(step, stage=CommitStage.APPLIED, reason="", message="")
     if get_bool(source, "spec", "suspend"):
         return _block_suspended(step, "gsrc")
     if rejected and is_observed and (is_fresh or commit.is_ancestor(rejected, commit.id)):
         command = get_str(status, "rejected", "recoverCommand")
-        return replace(step, stage=Stage.BLOCKED, next_step="" if command in step.message else f"run `{command}`")
+        return replace(step, stage=CommitStage.BLOCKED, next_step="" if command in step.message else f"run `{command}`")
     has_fetched = get_str(get_ready_condition(source), "status") == "True" or bool(rejected)
     if is_fresh and has_fetched and not is_observed:
         message = f"the commit is not on {describe_ref(source)} of {get_str(source, 'spec', 'url')}"
-        return Step(step.kind, step.namespace, step.name, Stage.BLOCKED, NOT_PUSHED, message, "push or merge it there")
+        return FollowStep(
+            step.kind, step.namespace, step.name, CommitStage.BLOCKED, NOT_PUSHED, message, "push or merge it there"
+        )
     if is_fresh and is_true(status, "Stalled"):
-        return replace(step, stage=Stage.BLOCKED, next_step=f"see `gitops-ctl explain {step.reason}`")
+        return replace(step, stage=CommitStage.BLOCKED, next_step=f"see `gitops-ctl explain {step.reason}`")
     return step if is_fresh else replace(step, reason="", message="waiting for the manager to fetch")
 
 
-def _find_recovery(status: JsonObject, commit: FollowedCommit, step: Step) -> Step | None:
+def _find_recovery(status: JsonObject, commit: FollowedCommit, step: FollowStep) -> FollowStep | None:
     """A rejected commit stays in the history below the recovery that took its place."""
     for record in get_objects(status, "accepted", "recoveries"):
         recovery = get_str(record, "commit")
         if recovery != commit.id and commit.is_in(recovery) and not commit.is_in(get_str(record, "base")):
             message = f"the commit was never accepted; the recovery {recovery[:12]} took its place"
-            step = replace(step, stage=Stage.BLOCKED, reason=get_str(record, "reason"), message=message)
+            step = replace(step, stage=CommitStage.BLOCKED, reason=get_str(record, "reason"), message=message)
             return replace(step, next_step=f"run `gitops-ctl follow {recovery[:12]}`")
     return None
 
@@ -133,10 +137,10 @@ def reads_file(sync: JsonObject, file: str) -> bool:
     return not path or f"{file}/".startswith(f"{path}/")
 
 
-def assess_sync(sync: JsonObject, commit: FollowedCommit, files: Collection[str], *, is_fresh: bool) -> Step:
+def assess_sync(sync: JsonObject, commit: FollowedCommit, files: Collection[str], *, is_fresh: bool) -> FollowStep:
     """Return whether a Sync has applied the commit, which changed `files`. Other held objects do not count."""
     status, step = get_object(sync, "status"), _build_step("Sync", sync)
-    applied = replace(step, stage=Stage.APPLIED, reason="", message="")
+    applied = replace(step, stage=CommitStage.APPLIED, reason="", message="")
     if commit.is_in(get_str(status, "lastAppliedRevision")):
         return applied
     if get_bool(sync, "spec", "suspend"):
@@ -153,33 +157,35 @@ def assess_sync(sync: JsonObject, commit: FollowedCommit, files: Collection[str]
         step = replace(step, reason=get_str(causes[0], "reason"), message=message)
     elif not (is_fresh and is_true(status, "Stalled")):
         return step
-    return replace(step, stage=Stage.BLOCKED, next_step="see `gitops-ctl status`")
+    return replace(step, stage=CommitStage.BLOCKED, next_step="see `gitops-ctl status`")
 
 
-def describe_device(progress: DeviceProgress, config: JsonObject) -> Step:
+def describe_device(progress: ConfigProgress, config: JsonObject) -> FollowStep:
     """Return a device's step. After a failure, the next commands are those of the device's verdict."""
     message, advice = progress.message, []
-    if progress.stage is Stage.SUPERSEDED or (progress.is_replaced and progress.stage.is_failure):
+    if progress.stage is CommitStage.SUPERSEDED or (progress.is_replaced and progress.stage.is_failure):
         advice = ["follow the later commit"]
     elif progress.stage.is_failure:
         verdict = judge_device(config, now=None)
-        message = verdict.message if progress.stage is Stage.HALTED else message
+        message = verdict.message if progress.stage is CommitStage.HALTED else message
         # A step that needs a file is a consent, whose command is in the message or in `explain`.
         advice = [step.describe() for step in verdict.steps if not step.needs_file]
-    elif progress.stage is Stage.PAUSED or (progress.stage is Stage.COMPARED and progress.reason != "InSync"):
+    elif progress.stage is CommitStage.PAUSED or (
+        progress.stage is CommitStage.COMPARED and progress.reason != "InSync"
+    ):
         advice = [build_enforce_step(progress.name).describe()]
     names = (progress.kind, progress.namespace, progress.name)
-    step = Step(*names, progress.stage, progress.reason, message, is_reached=progress.is_reached)
+    step = FollowStep(*names, progress.stage, progress.reason, message, is_reached=progress.is_reached)
     return replace(step, next_step=advice[0], other_steps=tuple(advice[1:])) if advice else step
 
 
-def mark_window_waits(steps: Iterable[Step]) -> list[Step]:
+def mark_window_waits(steps: Iterable[FollowStep]) -> list[FollowStep]:
     """Mark the steps that wait for a window. Call it if none opens in time."""
     reason = ErrorCode.WINDOW_CLOSED.reason
-    return [replace(step, awaits_window=(step.stage, step.reason) == (Stage.WAITING, reason)) for step in steps]
+    return [replace(step, awaits_window=(step.stage, step.reason) == (CommitStage.WAITING, reason)) for step in steps]
 
 
-def is_finished(steps: Collection[Step]) -> bool:
+def is_finished(steps: Collection[FollowStep]) -> bool:
     """Return True if nothing more happens without a person, or before the time is up.
 
     What is behind a Sync that has stopped would wait forever. The devices that it did apply are still written.
@@ -191,7 +197,7 @@ def is_finished(steps: Collection[Step]) -> bool:
     )
 
 
-def decide_result(steps: Iterable[Step], *, is_stale: bool, has_proposal: bool = False) -> FollowResult:
+def decide_result(steps: Iterable[FollowStep], *, is_stale: bool, has_proposal: bool = False) -> FollowResult:
     """Return the result for the last steps that were seen. `has_proposal`: the user's change waits for approval."""
     stages = {step.stage for step in steps}
     if any(stage.is_failure for stage in stages):
@@ -202,4 +208,4 @@ def decide_result(steps: Iterable[Step], *, is_stale: bool, has_proposal: bool =
         return FollowResult.NOT_APPROVED
     if not all(stage.is_final for stage in stages):
         return FollowResult.TIMED_OUT
-    return FollowResult.LANDED if stages <= {Stage.APPLIED, Stage.UNCHANGED} else FollowResult.NOT_WRITTEN
+    return FollowResult.LANDED if stages <= {CommitStage.APPLIED, CommitStage.UNCHANGED} else FollowResult.NOT_WRITTEN

@@ -22,7 +22,7 @@ class CheckOutcome(enum.StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Finding:
+class DoctorFinding:
     """One thing that is wrong with `subject`, and what to do about it."""
 
     subject: str
@@ -36,7 +36,7 @@ class Finding:
 
 
 @dataclass(frozen=True, slots=True)
-class Installation:
+class CheckedInstallation:
     """The installation that is checked.
 
     Attributes:

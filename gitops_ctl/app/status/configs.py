@@ -1,0 +1,83 @@
+"""Summarize device configurations as JSON, for `status`, `explain`, `report` and `resume`.
+
+Only selected status fields are included, because `attempt` holds the token that confirms a pending commit.
+"""
+
+from dataclasses import replace
+from datetime import datetime
+from typing import Final
+
+from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.next_step import build_cluster_step
+from gitops_ctl.devices.config.explain.next_steps import has_transcript
+from gitops_ctl.devices.config.explain.summary import summarize_config_state
+from gitops_ctl.devices.config.explain.verdict import STALE, DeviceVerdict, judge_device
+
+_EXPLAINED_VERDICT: Final = ("device", "state", "enforced", "driftPolicy", "ready", "reason", "message", "nextSteps")
+_EXPLAINED_FIELDS: Final = (
+    *("phase", "lastAppliedCommit", "lastDeviceCheck", "deviceRelease", "devicePlatform", "transactionMode", "unsaved"),
+    *("grant", "plan", "outcome", "families", "drift", "retained", "rewritten", "cli", "history", "conditions"),
+    "undo",
+)
+
+
+def summarize_config(obj: JsonObject, *, now: datetime | None = None) -> JsonObject:
+    """Return the stable form of one object in `status`. With `now`, a check that is too old does not count."""
+    verdict = judge_device(obj, now=now)
+    if any(step.needs_file for step in verdict.steps[:1]):  # only `explain` looks the file up
+        namespace, name = NamespacedName.from_object(obj)
+        step = build_cluster_step("To see the plan and its consent:", "explain", f"device/{name}", namespace=namespace)
+        verdict = replace(verdict, steps=(step, *verdict.steps))
+    return {**summarize_config_state(obj, verdict), **_describe_write(obj)}
+
+
+def _describe_write(obj: JsonObject) -> JsonObject:
+    status = get_object(obj, "status")
+    plan = get_object(status, "plan")
+    if not any(
+        (get_objects(status, "drift", "entries"), status.get("cli"), plan.get("blockers"), status.get("unsaved"))
+    ):
+        return {"differences": [], "changes": [], "notes": []}
+    from gitops_ctl.devices.config.explain.status_differences import describe_write  # noqa: PLC0415  it loads the mapping tables
+
+    try:
+        return describe_write(obj)
+    except Refused as error:  # a driver that is not installed here must not hide the other objects
+        return {"differences": [], "changes": [], "notes": [f"the differences are not shown: {error.message}"]}
+
+
+def is_config_pending(summary: JsonObject) -> bool:
+    """Return True for an IOSXEConfig that is paused, or whose change is progressing unattended."""
+    is_unknown = get_str(summary, "kind") in DRIVER_BY_CONFIG_KIND and get_str(summary, "ready") == "Unknown"
+    return is_unknown and get_str(summary, "reason") != STALE
+
+
+def explain_config(obj: JsonObject, verdict: DeviceVerdict | None = None) -> JsonObject:
+    """Return what `explain` adds for an IOSXEConfig."""
+    summary = summarize_config_state(obj, verdict or judge_device(obj, now=None))
+    status, written = get_object(obj, "status"), _describe_write(obj)
+    return {
+        **{name: summary[name] for name in _EXPLAINED_VERDICT},
+        **{name: written[name] for name in ("changes", "notes")},
+        **{name: status[name] for name in _EXPLAINED_FIELDS if name in status},
+        **_name_kept_values(obj),
+        **_name_transcript_command(obj),
+    }
+
+
+def _name_transcript_command(obj: JsonObject) -> JsonObject:
+    if not has_transcript(obj):
+        return EMPTY
+    device, namespace = get_str(obj, "spec", "deviceRef", "name"), get_str(obj, "metadata", "namespace")
+    return {"transcriptCommand": f"gitops-ctl transcript {device} -n {namespace}"}
+
+
+def _name_kept_values(obj: JsonObject) -> JsonObject:
+    if not any(get_list(obj, "status", name) for name in ("rewritten", "retained")):
+        return EMPTY
+    from gitops_ctl.devices.config.explain.status_differences import name_kept_values  # noqa: PLC0415  it loads the mapping tables
+
+    return name_kept_values(obj)

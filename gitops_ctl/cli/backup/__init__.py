@@ -1,1 +1,0 @@
-"""`gitops-ctl backup` and `gitops-ctl restore`."""

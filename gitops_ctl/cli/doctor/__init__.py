@@ -1,1 +1,0 @@
-"""`gitops-ctl doctor`: check an installation, and name each fix."""

@@ -1,1 +1,0 @@
-"""Command output for IOSXEConfigs."""
