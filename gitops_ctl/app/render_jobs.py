@@ -27,7 +27,7 @@ from gitops_ctl.sync.desired.rendered import RenderedSet, RenderPending, build_g
 from gitops_ctl.sync.render.accepted import AcceptedRenderer, AuditedRender
 from gitops_ctl.sync.render.programs import Programs, find_installed
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.renderer import SyncRenderer
 from gitops_ctl.sync.render.repositories import RepositoryLogin
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.trust.provenance import AcceptedRevision
@@ -82,7 +82,7 @@ class RenderJobs:
         self.located: dict[str, str] = {}
         """The programs that have been used, by name."""
         programs = Programs(self._locate, options.limits, budget)
-        self.renderer = Renderer(programs, documents=deps.documents, clock=deps.client.clock, admit=self._admit)
+        self.renderer = SyncRenderer(programs, documents=deps.documents, clock=deps.client.clock, admit=self._admit)
         self._accepted = AcceptedRenderer(self.renderer, documents=deps.documents, open_store=deps.reader.open_store)
 
     def __call__(self, revision: AcceptedRevision, sync: Sync) -> RenderedSet:

@@ -11,7 +11,7 @@ from gitops_ctl.app.status.objects import list_visible_objects
 from gitops_ctl.cli.kinds import DEVICE_CONFIGS
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.core.next_step import Step
+from gitops_ctl.core.next_step import NextStep
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
@@ -66,7 +66,7 @@ def format_next_steps(summaries: Sequence[JsonObject]) -> Iterator[str]:
     if devices:
         yield from ("", "next:")
     for (text, command), names in list(devices.items())[:_STATUS_STEPS]:
-        yield f"  {format_list(names, limit=3)}: {Step(text).describe()} `{command}`"
+        yield f"  {format_list(names, limit=3)}: {NextStep(text).describe()} `{command}`"
     if len(devices) > _STATUS_STEPS:
         yield f"  and {len(devices) - _STATUS_STEPS} more; `gitops-ctl explain NAME` has the steps for one device"
 
@@ -98,7 +98,7 @@ def format_config_verdict(explanation: JsonObject) -> Iterator[str]:
     steps = get_objects(explanation, "nextSteps")
     for number, step in enumerate(steps):
         label = "or:   " if number else "next: "
-        yield f"  {label} {Step(get_str(step, 'text')).describe()} `{get_str(step, 'command')}`"
+        yield f"  {label} {NextStep(get_str(step, 'text')).describe()} `{get_str(step, 'command')}`"
     if not steps:
         yield "  next:  nothing to do" if get_str(explanation, "ready") == "True" else "  next:  wait, or see the cause"
 

@@ -28,7 +28,7 @@ class HttpResponse:
 
 
 @dataclass(frozen=True, slots=True)
-class RequestLimits:
+class HttpRequestLimits:
     """Limits and TLS settings for one request.
 
     Attributes:
@@ -44,7 +44,7 @@ class RequestLimits:
     deadline_s: float = REQUEST_DEADLINE_S
 
 
-DEFAULT_REQUEST_LIMITS: Final = RequestLimits()
+DEFAULT_REQUEST_LIMITS: Final = HttpRequestLimits()
 
 
 class HttpClient(Protocol):
@@ -58,7 +58,7 @@ class HttpClient(Protocol):
         headers: Mapping[str, str] = _NO_HEADERS,
         body: bytes = b"",
         idempotent: bool | None = None,
-        limits: RequestLimits = DEFAULT_REQUEST_LIMITS,
+        limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS,
     ) -> HttpResponse:
         """Send a request and return the response.
 

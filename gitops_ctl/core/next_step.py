@@ -14,7 +14,7 @@ FILE: Final = "FILE"
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class NextStep:
     """One thing that a person can do.
 
     Attributes:
@@ -53,11 +53,11 @@ class Step:
         return replace(self, words=tuple(path if word == FILE else word for word in self.words))
 
 
-def build_checkout_step(text: str, *words: str) -> Step:
+def build_checkout_step(text: str, *words: str) -> NextStep:
     """Return a step whose `gitops-ctl` command needs only a checkout."""
-    return Step(text, ("gitops-ctl", *words))
+    return NextStep(text, ("gitops-ctl", *words))
 
 
-def build_cluster_step(text: str, *words: str, namespace: str) -> Step:
+def build_cluster_step(text: str, *words: str, namespace: str) -> NextStep:
     """Return a step whose `gitops-ctl` command reads or writes the cluster."""
-    return Step(text, ("gitops-ctl", *words, *(("-n", namespace) if namespace else ())), uses_cluster=True)
+    return NextStep(text, ("gitops-ctl", *words, *(("-n", namespace) if namespace else ())), uses_cluster=True)

@@ -8,7 +8,7 @@ from typing import Protocol, TextIO
 from gitops_ctl.core.clock import Clock, SystemClock
 
 
-class Progress(Protocol):
+class ProgressDisplay(Protocol):
     """Receives the progress of one task."""
 
     def update(self, text: str, *, done: int = 0, total: int = 0) -> None:
@@ -36,14 +36,14 @@ class LineProgress:
 
 
 @contextmanager
-def open_progress(stream: TextIO) -> Iterator[Progress]:
+def open_progress(stream: TextIO) -> Iterator[ProgressDisplay]:
     """Yield a progress display that suits the stream."""
     if not stream.isatty():
         yield LineProgress(stream)
         return
     from rich.console import Console  # noqa: PLC0415 - slow to import, only for terminals
     from rich.progress import BarColumn, TextColumn, TimeElapsedColumn  # noqa: PLC0415
-    from rich.progress import Progress as Bar  # noqa: PLC0415
+    from rich.progress import ProgressDisplay as Bar  # noqa: PLC0415
 
     columns = (TextColumn("{task.description}"), BarColumn(), TextColumn("{task.fields[count]}"), TimeElapsedColumn())
     with Bar(*columns, console=Console(file=stream), transient=True) as bar:
@@ -62,6 +62,6 @@ def _format_count(done: int, total: int) -> str:
     return f"{done} of {total}" if total else str(done) if done else ""
 
 
-def stderr_progress() -> Progress:
+def stderr_progress() -> ProgressDisplay:
     """Return line-based progress on stderr, for background callers."""
     return LineProgress(sys.stderr)

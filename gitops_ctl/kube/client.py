@@ -30,7 +30,7 @@ from gitops_ctl.kube.request import (
     MERGE_PATCH,
     ApiRequest,
     HttpTransport,
-    RequestLimits,
+    KubeClientLimits,
     build_query,
     build_write_query,
     translate_client_error,
@@ -51,7 +51,7 @@ Propagation = Literal["Background", "Foreground", "Orphan"]
 
 
 @dataclass(frozen=True, slots=True)
-class Page:
+class ObjectListPage:
     """One page of a list. All pages of a list share the resource version of its snapshot."""
 
     items: Sequence[JsonObject]
@@ -103,7 +103,7 @@ class KubeClient:
         component: str,
         clock: Clock | None = None,
         concurrency: int = CONCURRENCY,
-        limits: RequestLimits | None = None,
+        limits: KubeClientLimits | None = None,
         random_fn: Callable[[], float] | None = None,
         require_leader: Callable[[], None] = lambda: None,
     ) -> None:
@@ -115,7 +115,7 @@ class KubeClient:
             component=component,
             clock=clock or SystemClock(),
             random_fn=random_fn or random.SystemRandom().random,
-            limits=limits or RequestLimits(concurrency=concurrency),
+            limits=limits or KubeClientLimits(concurrency=concurrency),
             require_leader=require_leader,
         )
 
@@ -139,7 +139,7 @@ class KubeClient:
         """Return a random number in [0, 1), for jitter."""
         return self._transport.random()
 
-    def create_dedicated(self, *, component: str, limits: RequestLimits) -> "KubeClient":
+    def create_dedicated(self, *, component: str, limits: KubeClientLimits) -> "KubeClient":
         """Return a client for the same cluster with separate connections. The caller must enter it."""
         return KubeClient(
             self._config, component=component, clock=self.clock, limits=limits, random_fn=self._transport.random
@@ -185,7 +185,7 @@ class KubeClient:
         field_selector: str | None = None,
         account: str | None = None,
         accept: str = JSON,
-    ) -> AsyncIterator[Page]:
+    ) -> AsyncIterator[ObjectListPage]:
         """Yield the pages of one list; `limit=0` disables paging. Items have `apiVersion` and `kind` set.
 
         Raises:
@@ -215,7 +215,7 @@ class KubeClient:
                 if token:  # a malformed continue token returns 400, not 410
                     raise Gone(error.message, subject=error.subject) from error
                 raise
-            yield Page(_get_typed_items(obj), get_str(obj, "metadata", "resourceVersion"))
+            yield ObjectListPage(_get_typed_items(obj), get_str(obj, "metadata", "resourceVersion"))
             token = get_str(obj, "metadata", "continue")
             if not token:
                 return
@@ -251,10 +251,12 @@ class KubeClient:
                     raise
         raise AssertionError("the last attempt returns or raises")
 
-    async def list_all(self, path: str, *, label_selector: str | None = None, account: str | None = None) -> Page:
+    async def list_all(
+        self, path: str, *, label_selector: str | None = None, account: str | None = None
+    ) -> ObjectListPage:
         """List all objects."""
         listed = await self.collect(path, keep=lambda obj: obj, label_selector=label_selector, account=account)
-        return Page(listed.items, listed.resource_version)
+        return ObjectListPage(listed.items, listed.resource_version)
 
     async def watch(  # noqa: PLR0913  each is a parameter of the request
         self,

@@ -263,13 +263,13 @@ async def _build(context_config: KubeContext, *, environment: Mapping[str, str])
                 if data := section.pop(f"{name}-data", None):
                     section[name] = files.enter_context(memory_file(base64.b64decode(data, validate=False)))
         if user.keys() & {"auth-provider", "username"}:
-            authorization = await _ask_library(cluster, user)
+            authorization = await _load_library_authorization(cluster, user)
         else:
             authorization = f"Bearer {user['token']}".strip() if "token" in user else ""
         return replace(_build_tls_config(cluster, user), credentials=ClusterCredentials(authorization), proxy=proxy)
 
 
-async def _ask_library(cluster: Section, user: Section) -> str:
+async def _load_library_authorization(cluster: Section, user: Section) -> str:
     """Return the `Authorization` header of a user with an auth provider or a password."""
     library = await _import_in_thread(_KUBECONFIG)
     sections = {"cluster": cluster, "user": user, "context": {"cluster": "chosen", "user": "chosen"}}

@@ -34,7 +34,14 @@ _CLOSING: Final = (yaml.BlockEndToken, yaml.FlowMappingEndToken, yaml.FlowSequen
 
 _FILE_FIELDS: Final = (*DATA_FIELDS, "tokenFile")
 _STRING_FIELDS: Final = (
-    *("cluster", "user", "server", "tls-server-name", "proxy-url", "token", "username", "password"),
+    "cluster",
+    "user",
+    "server",
+    "tls-server-name",
+    "proxy-url",
+    "token",
+    "username",
+    "password",
     *_FILE_FIELDS,
     *(f"{name}-data" for name in DATA_FIELDS),
 )

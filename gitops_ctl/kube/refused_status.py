@@ -71,7 +71,7 @@ class StatusWriteGuard:
             return await transport.perform(request)
         except (ServerRefused, FieldConflict, Forbidden, InternalError) as error:
             log.warning("status refused", request=request.subject, error=error.message)
-            if self._take_turn(request.path, now_s=transport.clock.boot_s()):
+            if self._claim_report(request.path, now_s=transport.clock.boot_s()):
                 with suppress(GitopsError):
                     await _report(transport, request, error, manager=manager)
             if isinstance(error, ServerRefused):
@@ -80,7 +80,7 @@ class StatusWriteGuard:
                 ) from error
             raise
 
-    def _take_turn(self, path: str, *, now_s: float) -> bool:
+    def _claim_report(self, path: str, *, now_s: float) -> bool:
         self._reported_s = {key: at_s for key, at_s in self._reported_s.items() if now_s - at_s < REPORT_GAP_S}
         is_due = path not in self._reported_s
         self._reported_s.setdefault(path, now_s)

@@ -71,7 +71,7 @@ class ApiRequest:
 
 
 @dataclass(frozen=True, slots=True)
-class RequestLimits:
+class KubeClientLimits:
     """Limits of one client: attempts per request, timeouts per attempt, and concurrent requests."""
 
     attempts: int = ATTEMPTS
@@ -139,7 +139,7 @@ class HttpTransport:
         component: str,
         clock: Clock,
         random_fn: Callable[[], float],
-        limits: RequestLimits,
+        limits: KubeClientLimits,
         require_leader: Callable[[], None] = lambda: None,
     ) -> None:
         """`require_leader` is called before each attempt of a write and raises if writing is not allowed."""

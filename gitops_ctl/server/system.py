@@ -16,7 +16,7 @@ from pathlib import Path
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, TerminalError
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.server.cluster.kind import (
@@ -94,7 +94,7 @@ def require_no_server(directory: SystemDirectory) -> None:
         raise Refused("systemd runs this system", code=ErrorCode.USAGE, subject=str(directory.path), hint=hint)
 
 
-async def bring_up(request: UpRequest, *, progress: Progress, clock: Clock) -> SystemState:
+async def bring_up(request: UpRequest, *, progress: ProgressDisplay, clock: Clock) -> SystemState:
     """Start the system in the background, or reuse a running one, and return its state.
 
     Raises:
@@ -138,7 +138,9 @@ def _find_running(request: UpRequest, directory: SystemDirectory, state: SystemS
 
 
 @asynccontextmanager
-async def _hold_start_lock(directory: SystemDirectory, *, progress: Progress, clock: Clock) -> AsyncIterator[None]:
+async def _hold_start_lock(
+    directory: SystemDirectory, *, progress: ProgressDisplay, clock: Clock
+) -> AsyncIterator[None]:
     """Serialize concurrent `up` commands; the directory's own lock is not held until the supervisor runs."""
     while True:
         with lock_path(directory.path, blocking=False) as is_acquired:
@@ -149,7 +151,7 @@ async def _hold_start_lock(directory: SystemDirectory, *, progress: Progress, cl
         await clock.sleep(_POLL_S)
 
 
-async def _start_with_kind(request: UpRequest, kind: Path, *, progress: Progress, clock: Clock) -> SystemState:
+async def _start_with_kind(request: UpRequest, kind: Path, *, progress: ProgressDisplay, clock: Clock) -> SystemState:
     directory = SystemDirectory(request.directory.absolute())
     progress.update("starting the kind cluster; the first run downloads its image")
     with directory.lock():
@@ -165,7 +167,7 @@ async def _start_with_kind(request: UpRequest, kind: Path, *, progress: Progress
         raise TerminalError(error.message, code=error.code, subject=error.subject, hint=hint) from error
 
 
-async def run_in_foreground(request: UpRequest, *, progress: Progress, clock: Clock) -> None:
+async def run_in_foreground(request: UpRequest, *, progress: ProgressDisplay, clock: Clock) -> None:
     """Run the processes provider in the foreground until it is asked to stop.
 
     Raises:
@@ -175,7 +177,7 @@ async def run_in_foreground(request: UpRequest, *, progress: Progress, clock: Cl
     await supervise(await build_job(request, progress=progress), clock=clock)
 
 
-async def build_job(request: UpRequest, *, progress: Progress) -> SupervisorJob:
+async def build_job(request: UpRequest, *, progress: ProgressDisplay) -> SupervisorJob:
     """Build the supervisor's job, downloading or building its programs as needed."""
     binaries = await find_binaries(progress=progress, directory=SystemDirectory(request.directory))
     kwok = await find_kwok(progress=progress) if request.options.nodes > MAX_NODES_WITHOUT_KWOK else None
@@ -234,7 +236,9 @@ async def take_down(directory: SystemDirectory, *, purge: bool) -> bool:
     return was_up or state is not None
 
 
-async def _wait_until_settled(directory: SystemDirectory, *, progress: Progress, clock: Clock) -> SystemState | None:
+async def _wait_until_settled(
+    directory: SystemDirectory, *, progress: ProgressDisplay, clock: Clock
+) -> SystemState | None:
     """Wait until no other process is starting or stopping the system, and return its state."""
     while not ((state := directory.state()) and state.supervisor) and directory.is_locked():
         progress.update(_WAITING)

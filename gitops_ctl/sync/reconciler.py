@@ -28,7 +28,7 @@ from gitops_ctl.sync.depends_on import find_cycle, list_unready
 from gitops_ctl.sync.desired.rendered import RENDER_ERRORS, RenderPending
 from gitops_ctl.sync.desired.self_managed import find_outdated_field
 from gitops_ctl.sync.finalize import finalize
-from gitops_ctl.sync.inventory.store import InventoryOwner, InventoryStore
+from gitops_ctl.sync.inventory.store import InventoryStore, OwningSync
 from gitops_ctl.sync.live.cluster import WRITE_OVERLAY_S
 from gitops_ctl.sync.observe import carry_outcome, is_up_to_date, record_outcome
 from gitops_ctl.sync.pipeline import run_pipeline
@@ -133,7 +133,7 @@ class SyncReconciler:
         sync_state = self._deps.states.get(key)
         if sync_state is None or sync_state.uid != sync.metadata.uid:
             owner = self._deps.index.get_owner(sync)
-            inventory_owner = InventoryOwner(key.namespace, key.name, sync.metadata.uid, owner)
+            inventory_owner = OwningSync(key.namespace, key.name, sync.metadata.uid, owner)
             sync_state = SyncState(key, sync.metadata.uid, InventoryStore(self._deps.client, inventory_owner))
             sync_state.handled_request = sync.status.last_handled_reconcile_at or ""
             self._deps.states[key] = sync_state

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
-from gitops_ctl.core.next_step import FILE, Step, build_checkout_step, build_cluster_step
+from gitops_ctl.core.next_step import FILE, NextStep, build_checkout_step, build_cluster_step
 from gitops_ctl.devices.model.device import decode_device
 from gitops_ctl.devices.model.names import CAMPAIGN_UID
 from gitops_ctl.devices.model.upgrade import decode_upgrade
@@ -64,7 +64,7 @@ def _find_first_unmet(obj: JsonObject, item: JsonObject, snapshot: Snapshot) -> 
     return explain_rollout(inputs).first
 
 
-def _list_decision_steps(first: UnmetCondition, obj: JsonObject, item: JsonObject) -> Iterator[Step]:
+def _list_decision_steps(first: UnmetCondition, obj: JsonObject, item: JsonObject) -> Iterator[NextStep]:
     namespace, name = get_key(item)
     if first.reason == "ApprovalRequired":
         words = ("approve", FILE, f"planHash={get_str(item, 'planHash')}", "--name", name)

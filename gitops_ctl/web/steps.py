@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 from typing import Self
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.core.next_step import Step
+from gitops_ctl.core.next_step import NextStep
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,7 +21,7 @@ class Wait:
     item: JsonObject
     reason: str
     message: str
-    steps: tuple[Step, ...] = ()
+    steps: tuple[NextStep, ...] = ()
     is_failure: bool = False
     since: str = ""
     commit: str = ""

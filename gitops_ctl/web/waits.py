@@ -9,7 +9,7 @@ from gitops_ctl.app.status.objects import list_resume_words
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
-from gitops_ctl.core.next_step import FILE, Step, build_checkout_step, build_cluster_step
+from gitops_ctl.core.next_step import FILE, NextStep, build_checkout_step, build_cluster_step
 from gitops_ctl.devices.config.explain.verdict import DRIFTED, PARTIAL, find_stale_files, judge_device
 from gitops_ctl.kube import resources
 from gitops_ctl.web.rollout_waits import list_rollout_waits
@@ -34,7 +34,7 @@ def list_waits(snapshot: Snapshot) -> list[Wait]:
     return sorted(waits, key=lambda wait: (not wait.steps, not wait.is_failure))
 
 
-def _build_wait(item: JsonObject, *steps: Step, cause: JsonObject = EMPTY, is_failure: bool = False) -> Wait:
+def _build_wait(item: JsonObject, *steps: NextStep, cause: JsonObject = EMPTY, is_failure: bool = False) -> Wait:
     """Return a wait with the words of `cause`, a condition, or else with those of the object's readiness."""
     words, since = cause or item, get_str(cause, "lastTransitionTime") or get_str(item, "since")
     reason = get_str(words, "reason") or "NoStatus"
@@ -47,7 +47,7 @@ def _describe_fix(reason: str) -> str:
     return f"{fix[0].upper()}{fix[1:]}."
 
 
-def _build_retry_step(item: JsonObject, alias: str, text: str = "") -> Step:
+def _build_retry_step(item: JsonObject, alias: str, text: str = "") -> NextStep:
     namespace, name = get_key(item)
     text = text or f"{_describe_fix(get_str(item, 'reason'))} To try again now:"
     return build_cluster_step(text, "reconcile", f"{alias}/{name}", namespace=namespace)
@@ -59,7 +59,7 @@ def _build_suspended_wait(item: JsonObject, alias: str) -> Wait:
     return Wait(item, ErrorCode.SUSPENDED.reason, "it is suspended", (step,))
 
 
-def _build_consent_step(item: JsonObject, command: str, digest: str) -> Step:
+def _build_consent_step(item: JsonObject, command: str, digest: str) -> NextStep:
     words = ("consent", command, digest, FILE, "--name", get_str(item, "name"))
     return build_checkout_step(f"To allow exactly this, write the consent, {_SIGN}:", *words)
 
@@ -131,7 +131,7 @@ def _list_hold_waits(item: JsonObject) -> Iterator[Wait]:
         yield Wait(item, get_str(entry, "reason"), message, (step,), True, get_str(entry, "since"))
 
 
-def _build_hold_step(item: JsonObject, entry: JsonObject) -> Step:
+def _build_hold_step(item: JsonObject, entry: JsonObject) -> NextStep:
     (namespace, name), reason = get_key(item), get_str(entry, "reason")
     if uid := get_str(entry, "recreateUid"):
         words = ("consent", "recreate", uid, FILE, "--name", get_str(entry, "object").rpartition("/")[2])
@@ -186,10 +186,10 @@ def _list_proposal_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait
         step = build_cluster_step(text, "propose", "reopen", name, namespace=namespace)
         yield _build_wait(item, step, is_failure=True)
     elif phase == "Open" and get_str(item, "url"):
-        yield _build_wait(item, Step("Review and merge the pull request:", url=get_str(item, "url")))
+        yield _build_wait(item, NextStep("Review and merge the pull request:", url=get_str(item, "url")))
     elif phase == "Open":
-        fetch = Step("Fetch the branch and review it:", ("git", "fetch", "origin", get_str(item, "branch")))
-        merge = Step("Merge it, then push:", ("git", "merge", "--no-ff", "-S", get_str(item, "revision")))
+        fetch = NextStep("Fetch the branch and review it:", ("git", "fetch", "origin", get_str(item, "branch")))
+        merge = NextStep("Merge it, then push:", ("git", "merge", "--no-ff", "-S", get_str(item, "revision")))
         yield _build_wait(item, fetch, merge)
     elif phase in ("", "Pending"):
         yield _build_wait(item)

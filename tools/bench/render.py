@@ -12,7 +12,7 @@ from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.server.programs.renderers import locate_renderer
 from gitops_ctl.sync.render.programs import HELM, KUSTOMIZE, Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.renderer import SyncRenderer
 from gitops_ctl.sync.render.trees import GitTree
 from tests.support.core.repository.repositories import RepoBuilder
 from tests.support.sync.render.inputs import chart, kustomization, make_sync, manifest
@@ -46,7 +46,7 @@ def _time(action: Callable[[], object]) -> float:
     return time.monotonic() - began
 
 
-def _render_all(renderer: Renderer, repo: RepoBuilder, tree: str, syncs: Sequence[Sync]) -> None:
+def _render_all(renderer: SyncRenderer, repo: RepoBuilder, tree: str, syncs: Sequence[Sync]) -> None:
     remotes = RemoteStore(repo.path / "unused", is_offline=True)
     for sync in syncs:
         with ObjectStore.open(repo.git_dir) as store:
@@ -81,7 +81,7 @@ def measure_render(directory: Path, report: Report, *, count: int, rounds: int) 
 
 
 def _measure_commit(report: Report, repo: RepoBuilder, syncs: Sequence[Sync], *, rounds: int) -> None:
-    renderer = Renderer(Programs(locate_renderer))
+    renderer = SyncRenderer(Programs(locate_renderer))
     cold = _time(partial(_render_all, renderer, repo, repo.tree(), syncs))
     counts, times = [], []
     for number in range(rounds):
@@ -104,7 +104,9 @@ def _compare(name: str, repo: RepoBuilder, sync: Sync, command: Sequence[str], *
     for _ in range(runs):
         ours.append(
             1000
-            * _time(partial(_render_all, Renderer(Programs(locate_renderer), documents=documents), repo, tree, [sync]))
+            * _time(
+                partial(_render_all, SyncRenderer(Programs(locate_renderer), documents=documents), repo, tree, [sync])
+            )
         )
         bare.append(1000 * _time(partial(subprocess.run, argv, cwd=repo.path, check=True, capture_output=True)))
     return Figure(name, "ms", tuple(ours), tuple(bare), " ".join(command[:2]), target=Target(1.3, of_ratio=True))

@@ -12,7 +12,7 @@ import time
 
 from gitops_ctl.cli.output import report_error
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.progress import Progress, open_progress
+from gitops_ctl.core.progress import ProgressDisplay, open_progress
 from gitops_ctl.lab.programs.kueue import KUEUE, KUEUE_CRDS
 from gitops_ctl.lab.programs.nfd import NFD, NFD_CRDS
 from gitops_ctl.server.cluster.kwok import STAGES
@@ -34,7 +34,7 @@ from tools.peers.sops import SOPS
 _COMPILED = (KWOK, NFD, KUEUE, KUEUE_MANAGER)
 
 
-async def fetch_quick(progress: Progress) -> int:
+async def fetch_quick(progress: ProgressDisplay) -> int:
     """Download the programs of the quick tests, and return their number."""
     # First, because no test starts without them.
     if is_supported_platform():
@@ -46,7 +46,7 @@ async def fetch_quick(progress: Progress) -> int:
     return len(PROGRAMS) + len(packages)
 
 
-async def build_all(progress: Progress) -> int:
+async def build_all(progress: ProgressDisplay) -> int:
     """Have every component; returns how many programs and published files there are."""
     programs = await fetch_quick(progress) + 1
     await find_gitea(progress=progress)

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 import yaml
 
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.lab.programs.kueue import KUEUE, KUEUE_CRDS
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.programs.builder import ProgramBuilder
@@ -35,7 +35,7 @@ _CONVERTED: Final = ("clusterqueues", "cohorts", "localqueues", "multikueueclust
 _TARGET: Final = {"namespace": NAMESPACE, "name": SERVICE, "port": PORT}
 
 
-async def find_kueue_manager(*, progress: Progress) -> Path:
+async def find_kueue_manager(*, progress: ProgressDisplay) -> Path:
     """The program from the cache, built first when it is missing.
 
     Raises:

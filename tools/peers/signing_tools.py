@@ -9,7 +9,7 @@ import re
 import shutil
 from pathlib import Path
 
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.conda import CondaPackage, install_package
@@ -100,7 +100,7 @@ _PLACEHOLDER = re.compile(rb"(?=/home/conda/[^\0]*_env_placehold)[^\0]{255}")
 _STRING_WITH_PLACEHOLDER = re.compile(_PLACEHOLDER.pattern + rb"[^\0]*")
 
 
-async def install_signing_tools(*, progress: Progress) -> Path:
+async def install_signing_tools(*, progress: ProgressDisplay) -> Path:
     """Return the directory with the programs, downloading them unless they are cached.
 
     Raises:

@@ -22,9 +22,9 @@ from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS
 from gitops_ctl.documents.rules.tree_rules import register_tree_rule
 from gitops_ctl.git.source.checks.previews import (
-    DeviceComparison,
     LiveConfigs,
     PlanPreview,
+    PullDeviceComparison,
     register_comparison,
     register_device_comparison,
     register_plan,
@@ -70,9 +70,9 @@ def _check_raw_data(documents: DocumentSet, paths: Collection[str], read: Callab
     return [problem for report in reports for problem in report.problems]
 
 
-def _compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, now: datetime) -> DeviceComparison:
+def _compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, now: datetime) -> PullDeviceComparison:
     if not _has_configs(base) and not _has_configs(head):
-        return DeviceComparison()
+        return PullDeviceComparison()
     from gitops_ctl.devices.config.explain.device_diff import compare_fleets  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.device_spec import read_device_specs  # noqa: PLC0415
     from gitops_ctl.devices.config.explain.observation import add_comparison  # noqa: PLC0415
@@ -84,7 +84,7 @@ def _compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, no
         add_comparison(diff, live[diff.namespace, diff.name], now=now) if (diff.namespace, diff.name) in live else diff
         for diff in compare_fleets(before, read_device_specs(head))
     ]
-    return DeviceComparison(fold_diffs(diffs), [(diff.namespace, diff.name) for diff in diffs if diff.enforced])
+    return PullDeviceComparison(fold_diffs(diffs), [(diff.namespace, diff.name) for diff in diffs if diff.enforced])
 
 
 def register_previews() -> None:

@@ -21,7 +21,7 @@ from gitops_ctl.core.errors import Forbidden, GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.request import RequestLimits
+from gitops_ctl.kube.request import KubeClientLimits
 from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeadershipLost, LeaseTiming
 
 WRITE_FENCE: Final[ContextVar[Callable[[], None]]] = ContextVar("write_fence", default=lambda: None)
@@ -58,7 +58,7 @@ class ShardCoordinator:
         self.held = HeldShards(count)
         self.lost = asyncio.Event()
         self._base, self._namespace = client, namespace
-        limits = RequestLimits(attempts=1, timeout_s=timing.call_s, connect_s=timing.call_s, concurrency=1)
+        limits = KubeClientLimits(attempts=1, timeout_s=timing.call_s, connect_s=timing.call_s, concurrency=1)
         self._client = client.create_dedicated(component="lease", limits=limits)
         self._balancer = ShardBalancer(
             self._client, self.held, namespace=namespace, identity=identity, duration_s=timing.whole_duration_s

@@ -47,7 +47,7 @@ from gitops_ctl.sync.explain.model import (
     merge_comparisons,
     with_declared_spec,
 )
-from gitops_ctl.sync.inventory.store import InventoryOwner, InventoryStore, load_recorded_ids
+from gitops_ctl.sync.inventory.store import InventoryStore, OwningSync, load_recorded_ids
 from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.trust.checkout import open_checkout
@@ -139,9 +139,7 @@ async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Che
         render=build_checkout_render(settings.directory, revision=settings.revision, audit=audit),
     )
     index: DesiredStateIndex = build_index(syncs=SyncLister.from_syncs(syncs))
-    inventory_owner = InventoryOwner(
-        sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, index.get_owner(sync)
-    )
+    inventory_owner = OwningSync(sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, index.get_owner(sync))
     record = await InventoryStore(client, inventory_owner).load()
     async with clusters:
         account = get_service_account_user(sync) if settings.as_sync else None

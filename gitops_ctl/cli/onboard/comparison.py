@@ -10,7 +10,7 @@ from gitops_ctl.app.bootstrap.install import TENANT_MANAGER, Tenant
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.core.conditions import get_ready_condition, is_true
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.devices.config.explain.observation import list_plan_notes
 from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
 from gitops_ctl.devices.onboarding.model import Comparison, OnboardedDevice
@@ -30,7 +30,7 @@ async def wait_for_comparisons(
     *,
     head: str,
     limit_s: float,
-    progress: Progress,
+    progress: ProgressDisplay,
 ) -> None:
     """Set the comparison of each device. After `limit_s` without progress, the rest get the reason why they wait."""
     clock = client.clock

@@ -11,7 +11,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, GitopsError, TerminalError
 from gitops_ctl.core.host_key import KEY_TYPES, HostKey, find_pinned_keys
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.devices.access.credentials import SSH_PORT, SshEndpoint
 from gitops_ctl.devices.access.netconf.session import NetconfLimits, silence_library_logs
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
@@ -58,7 +58,9 @@ class KnownHosts:
         return PinnedKeys(keys, str(self._file), self._is_explicit or is_own)
 
 
-def scan_host_keys(servers: Sequence[SshEndpoint], *, parallel: int, progress: Progress) -> list[HostKey | GitopsError]:
+def scan_host_keys(
+    servers: Sequence[SshEndpoint], *, parallel: int, progress: ProgressDisplay
+) -> list[HostKey | GitopsError]:
     """Return the key that each server presents, or why it presents none. The types of its pinned keys go first."""
     silence_library_logs()
     results: list[HostKey | GitopsError] = []

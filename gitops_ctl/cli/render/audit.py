@@ -18,7 +18,7 @@ from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.sync.render.accepted import AcceptedRenderer
 from gitops_ctl.sync.render.programs import Programs
-from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.renderer import SyncRenderer
 from gitops_ctl.trust.attribution.input_history import InputHistoryCache, InputHistoryReader
 from gitops_ctl.trust.authority.revision import open_audit
 from gitops_ctl.trust.authority.screen import Authority
@@ -46,7 +46,7 @@ class CheckoutAudit:
             NamespacedName("", ""), "", request.url, request.ref, request.tip, tree, Path(), provenance, 0, True, True
         )
         self.auditor = AcceptedRenderer(
-            Renderer(Programs()),
+            SyncRenderer(Programs()),
             documents=self._cache,
             open_store=self._open_store,
             create_history=lambda: self._history,

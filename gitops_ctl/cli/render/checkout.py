@@ -20,7 +20,7 @@ from gitops_ctl.sync.render.checks import SyncOutput, render_declared
 from gitops_ctl.sync.render.declared import DeclaredSync
 from gitops_ctl.sync.render.programs import Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Rendered, Renderer
+from gitops_ctl.sync.render.renderer import Rendered, SyncRenderer
 from gitops_ctl.sync.render.repositories import RepositoryLogin
 from gitops_ctl.sync.render.trees import FileTree, GitTree, WorkTree
 from gitops_ctl.trust.checkout import open_checkout
@@ -49,7 +49,7 @@ class CheckoutRenderer:
     def __init__(self, root: Path, remotes: RemoteStore | None = None) -> None:
         self._root = root
         self._remotes = remotes or open_user_remotes()
-        self._renderer = Renderer(Programs(locate_renderer, budget=MemoryBudget(math.inf)))
+        self._renderer = SyncRenderer(Programs(locate_renderer, budget=MemoryBudget(math.inf)))
         self._work_tree: WorkTree | None = None
 
     def render(self, sync: Sync, *, commit: str = "") -> DocumentSet:

@@ -73,7 +73,7 @@ def is_ancestor(store: ObjectStore, old: str, new: str) -> bool:
         if not store.contains(old):
             raise _unavailable_error(missing)
         # This raises unless every missing commit is also an ancestor of `old`.
-        _Painter(store).paint((new,), (old,))
+        _AncestryWalk(store).mark_ancestors((new,), (old,))
     return False
 
 
@@ -90,7 +90,7 @@ def find_merge_bases(store: ObjectStore, a: str, b: str) -> tuple[str, ...]:
 
 def find_common_ancestors(store: ObjectStore, left: tuple[str, ...], right: tuple[str, ...]) -> tuple[str, ...]:
     """Like `find_merge_bases`, but between two sets of commits."""
-    marks = _Painter(store).paint(left, right)
+    marks = _AncestryWalk(store).mark_ancestors(left, right)
     ancestors = sorted(commit for commit, mark in marks.items() if mark == _BOTH)
     if absent := [commit for commit in ancestors if not store.contains(commit)]:
         raise _unavailable_error(absent[0])
@@ -118,7 +118,7 @@ def list_commits_between(store: ObjectStore, old: str, new: str) -> tuple[str, .
         raise _unavailable_error(old)
     if line := _list_linear_range(store, old, new):
         return line
-    marks = _Painter(store).paint((new,), (old,))
+    marks = _AncestryWalk(store).mark_ancestors((new,), (old,))
     included = {commit for commit, mark in marks.items() if mark == _LEFT}
     return _sort_parents_first(store, new, included) if new in included else ()
 
@@ -159,7 +159,7 @@ def list_reachable(store: ObjectStore, tips: Iterable[str]) -> tuple[str, ...]:
     return tuple(seen)
 
 
-class _Painter:
+class _AncestryWalk:
     """Marks commits by the side that reaches them, newest first, until both sides meet.
 
     The walk ends when no pending commit belongs to only one side. A missing commit is an error unless it is below a
@@ -173,7 +173,7 @@ class _Painter:
         self._pending: set[str] = set()
         self._one_sided = 0
 
-    def paint(self, left: tuple[str, ...], right: tuple[str, ...]) -> dict[str, int]:
+    def mark_ancestors(self, left: tuple[str, ...], right: tuple[str, ...]) -> dict[str, int]:
         for commit in left:
             self._mark(commit, _LEFT)
         for commit in right:
@@ -207,7 +207,7 @@ class _Painter:
 
 def _is_below(store: ObjectStore, old: str, others: Sequence[str]) -> bool:
     """Return True if `old` is reachable from `others`, reading no more history than the walk needs."""
-    return bool(others) and _Painter(store).paint((old,), tuple(others)).get(old, 0) & _BOTH == _BOTH
+    return bool(others) and _AncestryWalk(store).mark_ancestors((old,), tuple(others)).get(old, 0) & _BOTH == _BOTH
 
 
 def _sort_parents_first(store: ObjectStore, tip: str, included: set[str]) -> tuple[str, ...]:

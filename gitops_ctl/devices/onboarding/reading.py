@@ -13,7 +13,7 @@ from lxml import etree
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
 from gitops_ctl.core.json_value import get_str
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.devices.access.netconf.client import UnusableResponse
 from gitops_ctl.devices.config.history.model import clean_text
 from gitops_ctl.devices.drivers.importing import load_importer, read_whole_device
@@ -30,7 +30,7 @@ _DEVICES_PER_PROCESS: Final = 16
 _MAX_PROCESSES: Final = 8
 
 
-async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, progress: Progress) -> None:
+async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, progress: ProgressDisplay) -> None:
     """Set the facts or the error of each device that has an endpoint.
 
     Raises:
@@ -55,7 +55,7 @@ def _open_converter(devices: int) -> Iterator[Executor]:
 
 
 async def _read_all(
-    waiting: Sequence[OnboardedDevice], gate: LoginGate, converter: Executor, progress: Progress
+    waiting: Sequence[OnboardedDevice], gate: LoginGate, converter: Executor, progress: ProgressDisplay
 ) -> None:
     total, done = len(waiting), 0
 

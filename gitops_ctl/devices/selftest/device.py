@@ -11,7 +11,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.core.progress import Progress, stderr_progress
+from gitops_ctl.core.progress import ProgressDisplay, stderr_progress
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfSession, SshEndpoint
 from gitops_ctl.devices.access.netconf.reply import LoginUnanswered, NetconfRefused, SubsystemRejected
 from gitops_ctl.devices.access.suppression import log_and_suppress
@@ -39,7 +39,7 @@ class DeviceUnderTest:
         self.client = client
         self.endpoint = endpoint
         self.clock = clock
-        self.progress: Progress = stderr_progress()
+        self.progress: ProgressDisplay = stderr_progress()
         self.report = SelftestReport(endpoint.name)
         self.mask = SecretMask(secrets.token_bytes(32))
         self.mode = TransactionMode.READ_ONLY

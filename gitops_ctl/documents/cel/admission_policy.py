@@ -15,7 +15,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, g
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.documents.cel.errors import EvaluationError
 from gitops_ctl.documents.cel.expressions import (
-    Expression,
+    CelExpression,
     compile_condition,
     compile_expression,
     find_names,
@@ -41,9 +41,9 @@ class _Binding:
 
 @dataclass(frozen=True, slots=True)
 class _Validation:
-    expression: Expression
+    expression: CelExpression
     message: str
-    message_expression: Expression | None
+    message_expression: CelExpression | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,8 +53,8 @@ class AdmissionPolicy:
     name: str
     match: JsonObject
     bindings: tuple[_Binding, ...]
-    conditions: tuple[Expression, ...]
-    variables: tuple[tuple[str, Expression], ...]
+    conditions: tuple[CelExpression, ...]
+    variables: tuple[tuple[str, CelExpression], ...]
     validations: tuple[_Validation, ...]
     ignores_failures: bool
     params: JsonObject | None = None
@@ -210,9 +210,9 @@ def _compile(obj: JsonObject, *, bindings: tuple[_Binding, ...], params: JsonObj
         raise Refused(f"policy {name}: {error.message}", code=error.code, subject=name, hint=error.hint) from error
 
 
-def _compile_variables(obj: JsonObject) -> tuple[tuple[tuple[str, Expression], ...], dict[str, str]]:
+def _compile_variables(obj: JsonObject) -> tuple[tuple[tuple[str, CelExpression], ...], dict[str, str]]:
     """Return the variables to bind, and the source of those to inline because their type is not JSON."""
-    bound: list[tuple[str, Expression]] = []
+    bound: list[tuple[str, CelExpression]] = []
     inlined: dict[str, str] = {}
     for entry in get_objects(obj, "spec", "variables"):
         name, text = get_str(entry, "name"), inline_variables(get_str(entry, "expression"), definitions=inlined)

@@ -18,7 +18,7 @@ from gitops_ctl.documents.schemas.openapi import LIST_TYPE, RULES, iter_subschem
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 if TYPE_CHECKING:
-    from gitops_ctl.documents.cel.expressions import Expression
+    from gitops_ctl.documents.cel.expressions import CelExpression
 
 DEADLINE_S: Final = 10.0
 
@@ -136,7 +136,7 @@ def _make_evaluator(_nothing: object) -> Callable[[_Request], list[bool | None]]
     from gitops_ctl.documents.cel.expressions import compile_condition  # noqa: PLC0415
 
     @cache
-    def compile_rule(text: str) -> "Expression | None":
+    def compile_rule(text: str) -> "CelExpression | None":
         try:
             return compile_condition(text, variables=["self"])
         except Refused:

@@ -39,7 +39,7 @@ _STATUS: Final = re.compile(r"^[A-Z_]+: (?:ERROR: )?(?:<input>:)?")
 
 
 @dataclass(frozen=True, slots=True)
-class Expression:
+class CelExpression:
     """A compiled expression. `variables` are the names that an evaluation binds."""
 
     text: str
@@ -86,7 +86,7 @@ class Expression:
         return result
 
 
-def compile_expression(text: str, *, variables: Iterable[str]) -> Expression:
+def compile_expression(text: str, *, variables: Iterable[str]) -> CelExpression:
     """Compile `text`. Unknown names and functions are rejected here rather than at evaluation.
 
     Raises:
@@ -101,10 +101,10 @@ def compile_expression(text: str, *, variables: Iterable[str]) -> Expression:
         message = f"not a CEL expression: {_first_line(str(error))[:_MAX_LINE]}"
         hint = "only the standard functions and the strings, optional and math extensions are available"
         raise Refused(message, code=ErrorCode.RULE, hint=hint) from None
-    return Expression(text, names, compiled)
+    return CelExpression(text, names, compiled)
 
 
-def compile_condition(text: str, *, variables: Iterable[str]) -> Expression:
+def compile_condition(text: str, *, variables: Iterable[str]) -> CelExpression:
     """Compile an expression that must return a boolean.
 
     Raises:

@@ -46,9 +46,9 @@ class HealthSandbox:
 
 def _make_evaluator(_nothing: object) -> Callable[[_Request], int | str | None]:
     # Only the child needs the engine.
-    from gitops_ctl.documents.cel.expressions import Expression, compile_condition  # noqa: PLC0415
+    from gitops_ctl.documents.cel.expressions import CelExpression, compile_condition  # noqa: PLC0415
 
-    compiled: dict[tuple[str, tuple[str, ...]], Expression] = {}
+    compiled: dict[tuple[str, tuple[str, ...]], CelExpression] = {}
 
     def answer(request: _Request) -> int | str | None:
         conditions, binding = request

@@ -28,7 +28,7 @@ from gitops_ctl.documents.check.sync_paths import (
     select_per_sync,
 )
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
-from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS, drop_template_problems, is_cabling
+from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS, describes_cabling, drop_template_problems
 from gitops_ctl.documents.files.selection import check_path
 from gitops_ctl.documents.files.worktree import (
     WorkFile,
@@ -211,7 +211,9 @@ def _build_report(
         config_files=tuple(
             report.path for report in _filter_reports(visible, lambda node: node.id.kind in RESOLVED_KINDS)
         ),
-        cabling_files=tuple(report.path for report in _filter_reports(visible, lambda node: is_cabling(node.id))),
+        cabling_files=tuple(
+            report.path for report in _filter_reports(visible, lambda node: describes_cabling(node.id))
+        ),
     )
 
 

@@ -106,7 +106,7 @@ def _remove_indent(content: bytes) -> bytes:
     return b"".join(documents)
 
 
-def is_cabling(document: ObjectId) -> bool:
+def describes_cabling(document: ObjectId) -> bool:
     """Return True for a CiscoDevice or a fleet policy."""
     kind, policy = CABLING_WORDS
     return document.kind == kind or (document.kind == "ConfigMap" and document.name.endswith(policy))

@@ -40,7 +40,7 @@ _MAX_FILE_BYTES: Final = 2**20
 
 
 @dataclass(frozen=True, slots=True)
-class Renderer:
+class RendererFile:
     """A renderer file.
 
     Attributes:
@@ -80,7 +80,7 @@ def list_candidates_above(directory: str) -> list[str]:
     return [posixpath.join(parent, name) for parent in list_parents(directory) for name in RENDERER_FILES]
 
 
-def read_renderer(file: str, content: bytes) -> Renderer | None:
+def read_renderer(file: str, content: bytes) -> RendererFile | None:
     """Parse a renderer file; return None if it claims nothing. An unparsable file claims its directory."""
     directory, name = posixpath.split(file)
     tool, obj = RENDERER_FILES[name], _parse(content)
@@ -96,13 +96,13 @@ def read_renderer(file: str, content: bytes) -> Renderer | None:
         inputs = frozenset(
             posixpath.normpath(posixpath.join(directory, string.rpartition("=")[2])) for string in strings
         ) - {directory}
-        return Renderer(tool, file, inputs, transforms=not obj.keys() <= _LISTING_FIELDS)
+        return RendererFile(tool, file, inputs, transforms=not obj.keys() <= _LISTING_FIELDS)
     names = ("templates", "charts") if tool == HELM else ()
-    return Renderer(tool, file, frozenset([posixpath.join(directory, name) for name in names] or [directory]))
+    return RendererFile(tool, file, frozenset([posixpath.join(directory, name) for name in names] or [directory]))
 
 
 def find_claims(
-    renderers: Collection[Renderer], files: Collection[str], *, ignored: Collection[str]
+    renderers: Collection[RendererFile], files: Collection[str], *, ignored: Collection[str]
 ) -> dict[str, Diagnostic]:
     """Return the error for each of `files` that a renderer claims.
 
@@ -121,7 +121,7 @@ def find_claims(
     ]
     passive = {candidate.file for candidate in active if candidate.file in ignored and not candidate.transforms}
     by_input = {path: candidate for candidate in active if candidate.file not in passive for path in candidate.inputs}
-    by_directory: dict[str, list[Renderer]] = {}
+    by_directory: dict[str, list[RendererFile]] = {}
     for candidate in active:
         by_directory.setdefault(candidate.directory, []).append(candidate)
     claims: dict[str, Diagnostic] = {}
@@ -138,7 +138,7 @@ def find_claims(
     return claims
 
 
-def find_claims_from_above(renderers: Collection[Renderer], files: Collection[str]) -> dict[str, Diagnostic]:
+def find_claims_from_above(renderers: Collection[RendererFile], files: Collection[str]) -> dict[str, Diagnostic]:
     """Return the error for each of `files` that a renderer in an ancestor directory lists and transforms."""
     by_input = {path: renderer for renderer in renderers if renderer.transforms for path in renderer.inputs}
     return {

@@ -14,7 +14,7 @@ from gitops_ctl.core.folded_name import fold_name
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.ignore import IGNORE_FILE, IgnoreRules, parse_ignore
 from gitops_ctl.documents.files.renderers import (
-    Renderer,
+    RendererFile,
     find_claims,
     find_claims_from_above,
     is_renderer_file,
@@ -29,7 +29,7 @@ MAX_PATH_LENGTH: Final = 4096
 """Maximum characters in a path that a status or Inventory can record."""
 
 
-class FileEntry(Protocol):
+class SelectableFile(Protocol):
     """The path and mode of a file."""
 
     @property
@@ -39,7 +39,7 @@ class FileEntry(Protocol):
     def mode(self) -> int: ...
 
 
-EntryT = TypeVar("EntryT", bound=FileEntry)
+EntryT = TypeVar("EntryT", bound=SelectableFile)
 
 
 class TreeFile(NamedTuple):
@@ -85,7 +85,7 @@ def is_document_name(path: str) -> bool:
     return path.endswith(DOCUMENT_SUFFIXES)
 
 
-def _is_ignore_file(entry: FileEntry) -> bool:
+def _is_ignore_file(entry: SelectableFile) -> bool:
     """Return True for a `.gitops-ctlignore` that is a regular file."""
     return has_ignore_name(entry.path) and entry.mode & _FORMAT == _REGULAR
 
@@ -95,7 +95,7 @@ def has_ignore_name(path: str) -> bool:
     return path.endswith(IGNORE_FILE) and path.rpartition("/")[2] == IGNORE_FILE
 
 
-def is_symlink(entry: FileEntry) -> bool:
+def is_symlink(entry: SelectableFile) -> bool:
     """Return True if the entry is a symlink."""
     return entry.mode & _FORMAT == _SYMLINK
 
@@ -145,8 +145,8 @@ def _find_unrendered(
     ignores: dict[str, IgnoreRules],
 ) -> dict[str, Diagnostic]:
     """Return the error for each of `files` that is renderer input."""
-    inside: list[Renderer] = []
-    above: list[Renderer] = []
+    inside: list[RendererFile] = []
+    above: list[RendererFile] = []
     ignored: set[str] = set()
     for entry in ordered:
         if not is_renderer_file(entry.path) or entry.mode & _FORMAT == SUBMODULE:
@@ -223,13 +223,13 @@ def _is_skipped(file: str, *, base: str) -> bool:
     return inside.startswith(".") or "/." in inside
 
 
-def _is_linked_ignore_file(entry: FileEntry, *, base: str) -> bool:
+def _is_linked_ignore_file(entry: SelectableFile, *, base: str) -> bool:
     """Return True for a symlinked ignore file. It has no effect, so it is reported although it is a dotfile."""
     directory = entry.path.removesuffix(IGNORE_FILE)
     return is_symlink(entry) and has_ignore_name(entry.path) and not _is_skipped(directory, base=base)
 
 
-def _is_ignored(entry: FileEntry, by_directory: dict[str, IgnoreRules]) -> bool:
+def _is_ignored(entry: SelectableFile, by_directory: dict[str, IgnoreRules]) -> bool:
     if not by_directory:
         return False
     directory = entry.path

@@ -10,7 +10,7 @@ from gitops_ctl.documents.files.renderers import is_renderer_file, list_candidat
 from gitops_ctl.documents.files.selection import (
     CONTROL_DIRECTORY,
     SUBMODULE,
-    FileEntry,
+    SelectableFile,
     has_ignore_name,
     is_document_name,
     is_symlink,
@@ -59,7 +59,7 @@ def scan_worktree(root: Path, *, path: str = "", excluded: Collection[str] = ())
                     yield _to_work_file(name, entry.stat(follow_symlinks=False))
 
 
-def read_entry(entry: FileEntry, *, root: Path) -> bytes:
+def read_entry(entry: SelectableFile, *, root: Path) -> bytes:
     """Return an entry's content as Git would store it; for a symlink, that is its target.
 
     Raises:

@@ -24,7 +24,7 @@ class Author(Protocol):
     def person(self) -> str: ...
 
 
-class Authors(Protocol):
+class FieldAuthors(Protocol):
     """The provenance of the values in one object."""
 
     def get_introducer(self, pointer: str) -> Author | None:
@@ -48,7 +48,7 @@ class HoldInputs:
 
     new: JsonObject
     old: JsonObject | None
-    authors: Authors | None = None
+    authors: FieldAuthors | None = None
 
 
 HoldCheck: TypeAlias = Callable[[HoldInputs], ObjectDiagnostic | None]

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Final
 from urllib.parse import parse_qs, urlsplit
 
-from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpClient, HttpResponse, RequestLimits
+from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpClient, HttpRequestLimits, HttpResponse
 
 CACHE_BYTES: Final = 16 * 2**20
 """A pull request takes about 20 KiB, and its reviews a few more."""
@@ -37,7 +37,7 @@ class ConditionalHttpClient:
         headers: Mapping[str, str] = {},
         body: bytes = b"",
         idempotent: bool | None = None,
-        limits: RequestLimits = DEFAULT_REQUEST_LIMITS,
+        limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS,
     ) -> HttpResponse:
         """Send a request. See `core.http.HttpClient.request`."""
         if method != "GET":

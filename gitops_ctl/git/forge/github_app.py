@@ -22,7 +22,7 @@ from cryptography.hazmat.primitives.serialization import load_pem_private_key
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
-from gitops_ctl.core.http import HttpClient, RequestLimits
+from gitops_ctl.core.http import HttpClient, HttpRequestLimits
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.git.forge.errors import AnswerRefused, ReplyLost, TokenRejected, Unavailable
 from gitops_ctl.git.forge.providers.github import build_headers
@@ -108,7 +108,7 @@ class GithubAppTokens:
         return _Token(validate_token(get_str(obj, "token")), began_s + max(_MIN_USE_S, lifetime_s - RENEW_BEFORE_S))
 
     async def _request_token(self, login: AppLogin, *, jwt: str) -> JsonObject:
-        limits = RequestLimits(ca=login.ca)
+        limits = HttpRequestLimits(ca=login.ca)
         rest = RestClient(self._http, login.api_url, build_headers(jwt), jwt, limits, limits)
         owner, _, name = login.project.partition("/")
         installation = login.installation_id

@@ -25,7 +25,7 @@ from gitops_ctl.core.backoff import compute_backoff_s
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, RateLimited, Refused, ReplyLost, Unavailable
-from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpResponse, RequestLimits
+from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpRequestLimits, HttpResponse
 from gitops_ctl.core.http_session import (
     ConnectionBroken,
     HttpRequest,
@@ -94,7 +94,7 @@ class ForgeHttpClient:
         headers: Mapping[str, str] = {},
         body: bytes = b"",
         idempotent: bool | None = None,
-        limits: RequestLimits = DEFAULT_REQUEST_LIMITS,
+        limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS,
     ) -> HttpResponse:
         """Send a request. See `core.http.HttpClient.request`."""
         request = HttpRequest(method, _parse_url(url), headers, body)
@@ -113,7 +113,7 @@ class ForgeHttpClient:
             ) from error
 
     async def _send_with_retries(
-        self, request: HttpRequest, *, limits: RequestLimits, repeatable: bool
+        self, request: HttpRequest, *, limits: HttpRequestLimits, repeatable: bool
     ) -> HttpResponse:
         """Send the request, retrying if that is allowed and may help."""
         failures = 0
@@ -145,7 +145,7 @@ class ForgeHttpClient:
             )
 
     async def _send_with_redirects(
-        self, request: HttpRequest, *, limits: RequestLimits, repeatable: bool
+        self, request: HttpRequest, *, limits: HttpRequestLimits, repeatable: bool
     ) -> HttpResponse:
         """Send the request once, following same-origin redirects."""
         for _ in range(_MAX_REDIRECTS + 1):
@@ -155,7 +155,7 @@ class ForgeHttpClient:
             request = _follow_redirect(request, response)
         raise RedirectRefused(f"{_format_call(request)}: more than {_MAX_REDIRECTS} consecutive redirects")
 
-    async def _send(self, request: HttpRequest, *, limits: RequestLimits, repeatable: bool) -> HttpResponse:
+    async def _send(self, request: HttpRequest, *, limits: HttpRequestLimits, repeatable: bool) -> HttpResponse:
         call, proxy = _format_call(request), find_proxy(*get_origin(request.url), environment=os.environ)
         try:
             tls = self._get_tls_context(limits.ca)

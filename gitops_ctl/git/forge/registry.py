@@ -9,7 +9,7 @@ from gitops_ctl.api.gitops.kinds import GitSource
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Refused
-from gitops_ctl.core.http import HttpClient, RequestLimits
+from gitops_ctl.core.http import HttpClient, HttpRequestLimits
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.conditional import ConditionalHttpClient
 from gitops_ctl.git.forge.providers.gitea import GiteaAdapter
@@ -63,9 +63,9 @@ def build_adapter(  # noqa: PLR0913 - each is a fact of its own
         raise InternalError(f"unknown provider {provider}; expected gitea, github, gitlab or plain")
     _require_project(provider, project)
     token, base = validate_token(token), get_api_url(provider, base_url)
-    limits = RequestLimits(ca=ca)
+    limits = HttpRequestLimits(ca=ca)
     if provider == "github":
-        write_limits = RequestLimits(ca=ca, gap_s=WRITE_GAP_S)
+        write_limits = HttpRequestLimits(ca=ca, gap_s=WRITE_GAP_S)
         return GithubAdapter(RestClient(http, base, build_headers(token), token, limits, write_limits), project=project)
     adapter, scheme = (GiteaAdapter, "token") if provider == "gitea" else (GitlabAdapter, "Bearer")
     return adapter(

@@ -14,7 +14,7 @@ from urllib.parse import parse_qsl, quote, urlencode, urlsplit, urlunsplit
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Conflict, GitopsError, Refused
-from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpClient, HttpResponse, RequestLimits
+from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpClient, HttpRequestLimits, HttpResponse
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_objects, get_str
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.timestamps import from_rfc3339
@@ -100,8 +100,8 @@ class RestClient:
     base: str
     headers: Mapping[str, str] = field(repr=False)
     token: str = field(repr=False)
-    limits: RequestLimits = DEFAULT_REQUEST_LIMITS
-    write_limits: RequestLimits = DEFAULT_REQUEST_LIMITS
+    limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS
+    write_limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS
 
     async def get(self, path: str, *, permission: str, query: Mapping[str, str] | None = None) -> RestResponse:
         """Get a resource that must exist. `permission` names what the token needs, for errors."""

@@ -113,7 +113,7 @@ class ProposalReconciler:
         lock = self._get_lock(NamespacedName(key.namespace, proposal.spec.source_ref.name))
         async with lock:
             if self._is_taken_over(proposal, obj, ended):
-                return await self._yield_branch(obj, proposal, state)
+                return await self._finish_superseded(obj, proposal, state)
             return await self._reconcile_locked(obj, proposal=proposal, state=state, ended=ended)
 
     def _get_lock(self, source: NamespacedName) -> asyncio.Lock:
@@ -306,7 +306,7 @@ class ProposalReconciler:
         )
         return own in names
 
-    async def _yield_branch(self, obj: JsonObject, proposal: Proposal, state: ProposalState) -> float | None:
+    async def _finish_superseded(self, obj: JsonObject, proposal: Proposal, state: ProposalState) -> float | None:
         if is_terminating(obj):
             return await self._release(obj, None)
         before = parse_record(proposal.status)

@@ -116,13 +116,13 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
         except CommitRefused as error:
             if not error.details.needs_inspection:
                 raise
-            return VerificationResult(_wait_for_evidence(verdict, error), request.tag, tree, counted=counted)
+            return VerificationResult(_build_pending_verdict(verdict, error), request.tag, tree, counted=counted)
         return VerificationResult(
             verdict, request.tag, tree, provenance, counted, caches.needed, caches.has_resolved_files
         )
 
 
-def _wait_for_evidence(verdict: RangeVerdict, error: CommitRefused) -> RangeVerdict:
+def _build_pending_verdict(verdict: RangeVerdict, error: CommitRefused) -> RangeVerdict:
     """Return a pending verdict without effects: provenance that lacks an introducer would withdraw its approvals."""
     message = f"{error.message}; {error.hint}"
     refused = RefusedCommit(error.commit, error.reason, "", "", "", error.hint, message, merge=error.details.merge)

@@ -79,7 +79,7 @@ async def verify_with_reviews(
             if refused.merge not in known or not _satisfies(known[refused.merge].evidence, refused):
                 return replace(result, verified=_add_forge_error(verified, error), failure=error)
             reading = known[refused.merge]
-        readings[refused.merge] = reading = _relate_failure(reading, before=known.get(refused.merge))
+        readings[refused.merge] = reading = _merge_failed_reading(reading, before=known.get(refused.merge))
         request = replace(request, reviews={**request.reviews, refused.merge: reading.evidence})
 
 
@@ -101,7 +101,7 @@ def select_retained(before: Mapping[str, ReviewEvidence], result: ReviewedResult
     }
 
 
-def _relate_failure(reading: ReviewReading, *, before: ReviewReading | None) -> ReviewReading:
+def _merge_failed_reading(reading: ReviewReading, *, before: ReviewReading | None) -> ReviewReading:
     """Combine a reading whose head cannot be read with that of the last reconcile.
 
     It keeps the earlier inspection, or else the time at which the failures began.

@@ -24,7 +24,7 @@ from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import format_micro_time
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.request import RequestLimits
+from gitops_ctl.kube.request import KubeClientLimits
 
 _SHARED_RETRIES: Final = 5
 
@@ -137,7 +137,9 @@ class LeaderElector:
         self._random = client.draw
         self._client = client.create_dedicated(
             component="lease",
-            limits=RequestLimits(attempts=1, timeout_s=self.timing.call_s, connect_s=self.timing.call_s, concurrency=1),
+            limits=KubeClientLimits(
+                attempts=1, timeout_s=self.timing.call_s, connect_s=self.timing.call_s, concurrency=1
+            ),
         )
         self._collection = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases"
         self._name, self._namespace = name, namespace

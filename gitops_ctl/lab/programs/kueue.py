@@ -7,7 +7,7 @@ established and discoverable before it starts, or it exits immediately.
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.manifests import ModuleFiles
@@ -23,7 +23,7 @@ KUEUE: Final = Recipe(
 KUEUE_CRDS: Final = ModuleFiles(KUEUE.directory, KUEUE.module, KUEUE.version, ("config/components/crd/bases/*.yaml",))
 
 
-async def find_kueue(*, progress: Progress) -> Path:
+async def find_kueue(*, progress: ProgressDisplay) -> Path:
     """Return the Kueue program, building it unless it is cached.
 
     Raises:

@@ -6,7 +6,7 @@ Its CRDs must be served before it starts. Its own Node must exist too, because i
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.server.processes import ProcessSpec
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.manifests import ModuleFiles
@@ -26,7 +26,7 @@ NFD_NAMESPACE: Final = "node-feature-discovery"
 NFD_CRDS: Final = ModuleFiles(NFD.directory, NFD.module, NFD.version, ("deployment/base/nfd-crds/nfd-api-crds.yaml",))
 
 
-async def find_nfd(*, progress: Progress) -> Path:
+async def find_nfd(*, progress: ProgressDisplay) -> Path:
     """Return nfd-master, building it unless it is cached.
 
     Raises:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.manifests import ModuleFiles, fetch_module_files
@@ -39,7 +39,7 @@ class Kwok:
     stages: tuple[Path, ...]
 
 
-async def find_kwok(*, progress: Progress) -> Kwok:
+async def find_kwok(*, progress: ProgressDisplay) -> Kwok:
     """Return kwok, building it unless it is cached.
 
     Raises:

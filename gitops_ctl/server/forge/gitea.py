@@ -29,7 +29,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.core.tasks import cancel_tasks
@@ -96,7 +96,7 @@ class GiteaProgram:
     is_downloaded: bool = False
 
 
-async def find_gitea(*, progress: Progress, directory: "GiteaDirectory | None" = None) -> GiteaProgram:
+async def find_gitea(*, progress: ProgressDisplay, directory: "GiteaDirectory | None" = None) -> GiteaProgram:
     """Return Gitea from conda-forge, or else build it from Go modules.
 
     The built version is newer, so it is always used for a database in `directory` that it has written.
@@ -111,7 +111,7 @@ async def find_gitea(*, progress: Progress, directory: "GiteaDirectory | None" =
     return await build_gitea(progress=progress)
 
 
-async def build_gitea(*, progress: Progress) -> GiteaProgram:
+async def build_gitea(*, progress: ProgressDisplay) -> GiteaProgram:
     """Return the newest supported Gitea, building it from Go modules unless it is cached.
 
     Raises:

@@ -7,7 +7,7 @@ from typing import Self
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, TerminalError
-from gitops_ctl.core.http import RequestLimits
+from gitops_ctl.core.http import HttpRequestLimits
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.git.forge.http import ForgeHttpClient
@@ -26,7 +26,7 @@ class GiteaClient:
     def __init__(self, url: str, *, login: tuple[str, str], ca: bytes, clock: Clock) -> None:
         self._url = f"{url}/api/v1"
         self._login = login
-        self._limits = RequestLimits(ca=ca)
+        self._limits = HttpRequestLimits(ca=ca)
         self._http = ForgeHttpClient(clock=clock)
 
     async def __aenter__(self) -> Self:
@@ -78,7 +78,7 @@ async def wait_until_ready(url: str, *, ca: bytes, clock: Clock, poll_s: float) 
         while True:
             try:
                 response = await http.request(
-                    "GET", f"{url}/api/v1/version", idempotent=False, limits=RequestLimits(ca=ca)
+                    "GET", f"{url}/api/v1/version", idempotent=False, limits=HttpRequestLimits(ca=ca)
                 )
                 if response.status == 200:
                     return

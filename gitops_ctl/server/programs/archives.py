@@ -10,7 +10,7 @@ from typing import Final
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.download import PinnedFile, download_file
@@ -20,7 +20,7 @@ _POLL_S: Final = 0.2
 
 
 async def install_archive(
-    file: PinnedFile, directory: Path, *, name: str, unpack: Callable[[Path, Path], None], progress: Progress
+    file: PinnedFile, directory: Path, *, name: str, unpack: Callable[[Path, Path], None], progress: ProgressDisplay
 ) -> Path:
     """Return `directory`. If it is missing, `unpack(archive, staging)` fills a directory that then takes its place.
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from gitops_ctl.core.errors import Unavailable
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.server.programs.builder import ProgramBuilder
 from gitops_ctl.server.programs.conda import (
     ETCD_PACKAGE,
@@ -57,7 +57,7 @@ def find_asset_binaries(environment: Mapping[str, str] = os.environ) -> Binaries
     return _to_binaries({name: Path(directory).absolute() / name for name in PROGRAMS})
 
 
-async def find_binaries(*, progress: Progress, directory: SystemDirectory | None = None) -> Binaries:
+async def find_binaries(*, progress: ProgressDisplay, directory: SystemDirectory | None = None) -> Binaries:
     """Return the programs from `KUBEBUILDER_ASSETS`, else downloaded ones, else built ones.
 
     Existing data in `directory` decides between the last two, because neither etcd can read the other's data.
@@ -76,7 +76,7 @@ async def find_binaries(*, progress: Progress, directory: SystemDirectory | None
     return await build_binaries(progress=progress)
 
 
-async def build_binaries(*, progress: Progress) -> Binaries:
+async def build_binaries(*, progress: ProgressDisplay) -> Binaries:
     """Return the newest supported Kubernetes, building it from Go modules unless it is cached.
 
     Raises:
@@ -86,7 +86,7 @@ async def build_binaries(*, progress: Progress) -> Binaries:
 
 
 async def download_programs(
-    packages: Sequence[CondaPackage], *, progress: Progress, may_build: bool = True
+    packages: Sequence[CondaPackage], *, progress: ProgressDisplay, may_build: bool = True
 ) -> Mapping[str, Path]:
     """Download packages and return program paths by name.
 

@@ -22,7 +22,7 @@ from typing import IO
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.golang import GoTool, build_program, ensure_go, inspect_go
 from gitops_ctl.server.programs.recipes import Recipe
@@ -34,7 +34,7 @@ _POLL_S = 0.5
 class ProgramBuilder:
     """Provides the programs of recipes, building those that are not cached."""
 
-    def __init__(self, *, progress: Progress, cache: Path | None = None, clock: Clock | None = None) -> None:
+    def __init__(self, *, progress: ProgressDisplay, cache: Path | None = None, clock: Clock | None = None) -> None:
         self._cache = cache or get_programs_cache()
         self._progress = progress
         self._clock = clock or SystemClock()

@@ -25,7 +25,7 @@ import yaml
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.json_value import get_list, get_str
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.server.programs.archives import install_archive
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.download import PinnedFile
@@ -136,7 +136,7 @@ def find_channel_url() -> str:
     return f"{server.rstrip('/')}/{_CHANNEL}"
 
 
-async def install_package(package: CondaPackage, *, progress: Progress) -> Path:
+async def install_package(package: CondaPackage, *, progress: ProgressDisplay) -> Path:
     """Return the directory of a package, downloading it unless it is cached.
 
     Raises:

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.server.programs.archives import install_archive
 from gitops_ctl.server.programs.cache import get_programs_cache
 from gitops_ctl.server.programs.download import PinnedFile
@@ -35,7 +35,7 @@ def find_pinned_toolchain() -> GoToolchain | None:
     return ARM64_TOOLCHAIN if (platform.system(), platform.machine()) == ("Linux", "aarch64") else None
 
 
-async def install_toolchain(toolchain: GoToolchain, *, progress: Progress) -> Path:
+async def install_toolchain(toolchain: GoToolchain, *, progress: ProgressDisplay) -> Path:
     """Return the root directory of a toolchain, downloading it unless it is cached.
 
     Raises:

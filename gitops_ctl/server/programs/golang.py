@@ -14,7 +14,7 @@ from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, TerminalError, Unavailable
-from gitops_ctl.core.progress import Progress
+from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.server.processes import build_child_argv, signal_group
 from gitops_ctl.server.programs.conda import GO_PACKAGE, install_package, is_supported_platform
 from gitops_ctl.server.programs.go_toolchain import find_pinned_toolchain, install_toolchain
@@ -46,7 +46,7 @@ def find_go() -> Path | None:
     return Path(result).absolute() if result else None
 
 
-async def ensure_go(*, progress: Progress) -> Path:
+async def ensure_go(*, progress: ProgressDisplay) -> Path:
     """Return the installed Go if it is recent enough, or else download it.
 
     Raises:

@@ -56,10 +56,10 @@ def has_former_manager(obj: JsonObject, desired: DesiredManifest) -> bool:
 
 
 def _is_former(entry: JsonObject, desired: DesiredManifest) -> bool:
-    return _must_give_up(get_str(entry, "manager"), desired) and not get_str(entry, "subresource")
+    return _must_release_fields(get_str(entry, "manager"), desired) and not get_str(entry, "subresource")
 
 
-def _must_give_up(manager: str, desired: DesiredManifest) -> bool:
+def _must_release_fields(manager: str, desired: DesiredManifest) -> bool:
     return manager in desired.take_over_from or (manager in FORMER_MANAGERS and _is_authorizing(desired))
 
 
@@ -80,7 +80,7 @@ def list_sharing_tools(
         item: tools
         for item, desired in state.objects.items()
         if isinstance(view := observe(item, desired.gvk), LiveView) and view.former_tools and view.digest
-        if (tools := tuple(tool for tool in view.former_tools if not _must_give_up(tool, desired)))
+        if (tools := tuple(tool for tool in view.former_tools if not _must_release_fields(tool, desired)))
     }
 
 

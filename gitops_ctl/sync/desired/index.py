@@ -233,7 +233,7 @@ class DesiredStateIndex:
         upcoming = await self._collect_upcoming(sync, discovery)
         same = [sync, *(other for other in await self._list_same_cluster(sync) if self.get_revision(other) is revision)]
         own, *others = [
-            await self.get_latest_state(other, discovery=discovery) or await self._guess(other, revision)
+            await self.get_latest_state(other, discovery=discovery) or await self._estimate_state(other, revision)
             for other in same
         ]
         # Another Sync's render may have finished since the claims were collected.
@@ -241,7 +241,7 @@ class DesiredStateIndex:
         claimed = {entry.id for entry in entries if any(entry.id in declared for declared in rendered)}
         return find_in_doubt(entries, states=[*upcoming, own, *others]) | claimed
 
-    async def _guess(self, sync: Sync, revision: AcceptedRevision | None) -> DesiredState:
+    async def _estimate_state(self, sync: Sync, revision: AcceptedRevision | None) -> DesiredState:
         """Return what a Sync whose render failed may declare: any document in the repository can be a base of it."""
         if sync.spec.render is not None and revision is not None:
             for path in ("", sync.spec.path):  # the whole tree may exceed a limit
@@ -301,7 +301,7 @@ class DesiredStateIndex:
         try:
             return await asyncio.to_thread(self._build, self._build_scope(sync), sync, revision, discovery, {})
         except GitopsError:
-            return await self._guess(sync, revision)
+            return await self._estimate_state(sync, revision)
 
     def _list_same_source(self, sync: Sync) -> list[Sync]:
         return self._syncs.list_overlapping(_get_source_key(sync), "")

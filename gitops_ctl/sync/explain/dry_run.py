@@ -61,7 +61,7 @@ from gitops_ctl.sync.model import (
     LiveObservation,
     OwnerId,
 )
-from gitops_ctl.sync.prune.blockers import BlockReason
+from gitops_ctl.sync.prune.blockers import PruneBlockReason
 from gitops_ctl.sync.prune.delete import Remover
 from gitops_ctl.sync.prune.plan import explain_stop, find_candidates
 from gitops_ctl.sync.prune.run import RemovalPlan, plan_removal
@@ -341,7 +341,7 @@ def _list_removal_items(plan: RemovalPlan) -> Iterable[DiffItem]:
             yield _removal_item(name, DiffAction.KEPT, "would be pruned, but the set needs consent")
         elif blocker is None:
             yield _removal_item(name, DiffAction.PRUNE)
-        elif blocker.delay is BlockReason.DRAINING:
+        elif blocker.delay is PruneBlockReason.DRAINING:
             yield _removal_item(name, DiffAction.PRUNE, f"once it is unused; currently {blocker.reason}")
         else:
             yield _removal_item(name, DiffAction.KEPT, blocker.reason)

@@ -86,7 +86,7 @@ class HookObjects:
         context = self.context
         for item in observations:
             if item.live is not None:
-                await self._make_room(item.hook, item.live)
+                await self._clear_earlier_object(item.hook, item.live)
         context.entries.update(freeze_prune_base(context.state, context.entries))
         context.entries.update({item.hook.id: _build_entry(item.hook.desired) for item in observations})
         await apply_stages(context, [_build_action(item.hook.desired) for item in observations], is_for_hooks=True)
@@ -100,7 +100,7 @@ class HookObjects:
         if refused:
             raise HookHeld
 
-    async def _make_room(self, hook: Hook, live: JsonObject) -> None:
+    async def _clear_earlier_object(self, hook: Hook, live: JsonObject) -> None:
         """Delete the task of an earlier run, whichever tool made it."""
         desired, view = hook.desired, build_view(live)
         owner = OwnerId.parse_annotation(view.owner, identity=hook.id)

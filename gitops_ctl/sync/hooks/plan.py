@@ -84,7 +84,7 @@ def split_hooks(state: DesiredState) -> DesiredState:
         state,
         objects={item: detach(desired) for item, desired in state.objects.items() if item not in hooks},
         hooks={item: replace(hook, desired=detach(hook.desired)) for item, hook in hooks.items()},
-        content=_compute_content(state, hooks),
+        content=_compute_content_digest(state, hooks),
     )
 
 
@@ -92,7 +92,7 @@ def _build_hook(desired: DesiredManifest, settings: HookSettings) -> Hook:
     return Hook(desired, settings, get_object(desired.manifest, "spec").get(TTL) if is_task(desired.id) else None)
 
 
-def _compute_content(state: DesiredState, hooks: Mapping[ObjectId, Hook]) -> str:
+def _compute_content_digest(state: DesiredState, hooks: Mapping[ObjectId, Hook]) -> str:
     """Leave out what changes without a new version of the application: random values, and the Sync's own settings."""
     return digest(
         [
@@ -118,7 +118,7 @@ def may_delete(desired: DesiredManifest) -> bool:
     return desired.id.group_kind not in _NEVER_DELETED and not desired.prune_disabled
 
 
-def list_evidence(state: DesiredState) -> list[DesiredManifest]:
+def list_install_indicators(state: DesiredState) -> list[DesiredManifest]:
     """Return the objects whose existence shows that the application is installed. Others are often made beforehand."""
 
     def is_evidence(desired: DesiredManifest) -> bool:
@@ -201,7 +201,7 @@ def list_steps(state: DesiredState, run: HookRun, entries: Collection[InventoryE
     steps, events = list[HookStep](), _list_events(run)
     for _, group in groupby(sorted(_list_due(state, run), key=lambda hook: (_rank(hook), hook.id)), key=_rank):
         token = compute_token(run, len(steps))
-        hooks = _keep_names(list(group), [entry.id for entry in entries if entry.declared == token])
+        hooks = _restore_started_names(list(group), [entry.id for entry in entries if entry.declared == token])
         event = min(hooks[0].settings.events.intersection(events))
         steps.append(HookStep(tuple(_mark(hook, token) for hook in hooks), event, token))
     return steps
@@ -219,7 +219,7 @@ def _rank(hook: Hook) -> tuple[int, int, str, str]:
     return hook.settings.weight, 2, hook.id.name, str(hook.id)
 
 
-def _keep_names(hooks: list[Hook], started: Collection[ObjectId]) -> list[Hook]:
+def _restore_started_names(hooks: list[Hook], started: Collection[ObjectId]) -> list[Hook]:
     """Follow a hook whose name is random under the name that it started with. A new process renders another one."""
     unmatched = sorted(set(started).difference(hook.id for hook in hooks))
     result = []

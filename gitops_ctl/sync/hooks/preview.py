@@ -26,7 +26,7 @@ async def preview_hooks(
             plan.INCOMPLETE,
         )
     if run is None:
-        evidence = [InventoryEntry(desired.id, desired.gvk.version) for desired in plan.list_evidence(state)]
+        evidence = [InventoryEntry(desired.id, desired.gvk.version) for desired in plan.list_install_indicators(state)]
         is_applied = any(item.id in entries and entries[item.id].uid for item in evidence)
         views = {} if is_applied else await remover.read(evidence)
         is_installed = is_applied or any(views.values())

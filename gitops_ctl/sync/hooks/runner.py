@@ -84,7 +84,7 @@ class HookRunner:
         runs_hooks = render is not None and render.hooks == "Run"
         has_none = runs_hooks and self._state.complete and not self._state.hooks
         # The prune must not delete a hook that is still running.
-        if not runs_hooks or (has_none and (self._run is None or await self._let_finish(self._run))):
+        if not runs_hooks or (has_none and (self._run is None or await self._finish_previous_tasks(self._run))):
             await apply_stages(context, applies)
             if self._run is not None:
                 await context.save_inventory(hooks={})
@@ -130,7 +130,7 @@ class HookRunner:
             return True
         if inputs.closed_window:
             return self._wait(f"the hooks wait: {inputs.closed_window}", poll_s=None)
-        if run is not None and not await self._let_finish(run):
+        if run is not None and not await self._finish_previous_tasks(run):
             return False
         operation = plan.get_next_operation(self._run) if self._run is not None else await self._find_operation()
         number = run.number + 1 if run is not None else 1
@@ -139,7 +139,7 @@ class HookRunner:
         return True
 
     async def _find_operation(self) -> HookOperation:
-        evidence, entries = plan.list_evidence(self._state), self._context.entries
+        evidence, entries = plan.list_install_indicators(self._state), self._context.entries
         is_applied = any(desired.id in entries and entries[desired.id].uid for desired in evidence)
         if not (is_applied or await self._objects.find_existing(evidence)):
             return "Install"
@@ -148,7 +148,7 @@ class HookRunner:
             self._inputs.emit(SyncReason.HOOKS_SKIPPED, text)
         return "Upgrade"
 
-    async def _let_finish(self, run: HookRun) -> bool:
+    async def _finish_previous_tasks(self, run: HookRun) -> bool:
         """Return False while a task of the previous run is still running. A database migration must not be cut off."""
         token, entries = plan.compute_token(run, run.step), self._context.entries
         tasks = [entry for entry in entries.values() if entry.declared == token and plan.is_task(entry.id)]
@@ -227,7 +227,7 @@ class HookRunner:
         if run.failure is not None and any(item.status is not HealthStatus.CURRENT for item in observed):
             requested = self._inputs.requested
             if requested in ("", run.request) or requested.startswith(REQUEST_WITHOUT_RETRY):
-                return await self._stay_failed(observed)
+                return await self._clean_up_failed_hooks(observed)
             await self._reset(run, observed)
             return True
         has_failure = any(item.status is HealthStatus.FAILED for item in observed)
@@ -256,9 +256,9 @@ class HookRunner:
             cause = f"failed: {failed.result.message}"
         failure = truncate(redact_text(f"the {step.event} hook {failed.hook.id} {cause}"), limit=MAX_MESSAGE)
         await self._save(run, failure=failure, request=self._inputs.requested or None)
-        return await self._stay_failed(observed)
+        return await self._clean_up_failed_hooks(observed)
 
-    async def _stay_failed(self, observed: Sequence[HookObservation]) -> bool:
+    async def _clean_up_failed_hooks(self, observed: Sequence[HookObservation]) -> bool:
         """Clean up only what failed. The other hooks stay, because a retry needs them."""
         failed = [item.hook for item in observed if item.status is not HealthStatus.CURRENT and item.live is not None]
         await self._objects.clean_up(failed, has_failed=True)

@@ -172,7 +172,7 @@ def _insert_entry(
 
 
 @dataclass(frozen=True, slots=True)
-class InventoryOwner:
+class OwningSync:
     """The Sync that an inventory belongs to."""
 
     namespace: str
@@ -189,7 +189,7 @@ def shard_name(sync: str, *, number: int) -> str:
 class InventoryStore:
     """Reads and writes the shards of one Sync as the manager. It is their only writer."""
 
-    def __init__(self, client: KubeClient, inventory_owner: InventoryOwner) -> None:
+    def __init__(self, client: KubeClient, inventory_owner: OwningSync) -> None:
         self._client = client
         self._owner = inventory_owner
         self._collection = f"/apis/{GROUP}/{VERSION}/namespaces/{inventory_owner.namespace}/inventories"
@@ -377,7 +377,7 @@ async def load_recorded_ids(client: KubeClient, sync: Sync, *, owner: OwnerId) -
     Raises:
         GitopsError: the inventory cannot be read.
     """
-    inventory_owner = InventoryOwner(sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, owner)
+    inventory_owner = OwningSync(sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, owner)
     waiting = set()
     for item in sync.status.held:
         with contextlib.suppress(ValueError):  # an unreadable file is also listed as held

@@ -18,9 +18,9 @@ from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.sync.migrate.checkout import Location, MigrationCheckout, RepositoryFiles, join_path
 from gitops_ctl.sync.migrate.model import (
     FindingSeverity,
+    FluxSourceReference,
     MigrateOptions,
     MigrationFinding,
-    SourceReference,
     SyncDraft,
     drop_empty,
 )
@@ -59,7 +59,7 @@ class ClusterContext:
     namespaces: set[str] = field(default_factory=set)
     unresolved: set[str] = field(default_factory=set)
 
-    def find(self, reference: SourceReference) -> SourceObject | None:
+    def find(self, reference: FluxSourceReference) -> SourceObject | None:
         return self.known.get(ObjectId("source.toolkit.fluxcd.io", *reference))
 
     def list_known(self, kind: GroupKind) -> list[SourceObject]:

@@ -34,7 +34,7 @@ def identify(obj: JsonObject, *, namespace: str = "") -> ObjectId:
     return ObjectId(*kind, get_str(obj, "metadata", "namespace") or namespace, get_str(obj, "metadata", "name"))
 
 
-class SourceReference(NamedTuple):
+class FluxSourceReference(NamedTuple):
     """A source of Flux, such as a GitRepository."""
 
     kind: str

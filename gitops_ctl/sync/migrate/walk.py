@@ -157,11 +157,11 @@ class ClusterWalk:
         first = context.known.setdefault(item, source)
         if first is source and item.group_kind in CONVERTED_KINDS:
             self._pending.append(source)
-        elif item.group_kind in CONVERTED_KINDS and not self._stands_for(first, source):
+        elif item.group_kind in CONVERTED_KINDS and not self._is_redundant(first, source):
             text = f"it is also declared in {first.locate()[0]}; if that is another cluster, migrate each by its path"
             source.report(FindingSeverity.BLOCKED, "", text)
 
-    def _stands_for(self, first: SourceObject, second: SourceObject) -> bool:
+    def _is_redundant(self, first: SourceObject, second: SourceObject) -> bool:
         """Return True if a second object of a name adds nothing. An entry stands for the object that maintains it."""
         if (first.id.namespace, first.id.name) == (FLUX_NAMESPACE, FLUX_NAMESPACE):
             return True

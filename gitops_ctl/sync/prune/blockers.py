@@ -38,7 +38,7 @@ _BUILT_IN_FINALIZERS: Final = frozenset(
 )
 
 
-class BlockReason(enum.Enum):
+class PruneBlockReason(enum.Enum):
     """The reason why a deletion is blocked."""
 
     USED = enum.auto()
@@ -53,7 +53,7 @@ class BlockReason(enum.Enum):
 class PruneBlocker:
     """The reason why one object is not deleted yet."""
 
-    delay: BlockReason
+    delay: PruneBlockReason
     reason: str
 
 
@@ -80,21 +80,21 @@ class PruneBlockers:
             self.blocked[deletion.entry.id] = blocker
             await self.block_needs(deletion.entry, blocker.delay, state="is not deleted yet")
 
-    async def block_needs(self, user: InventoryEntry, delay: BlockReason, *, state: str) -> None:
+    async def block_needs(self, user: InventoryEntry, delay: PruneBlockReason, *, state: str) -> None:
         """Block the dependencies of an entry's live object. `state` explains why that object still exists."""
         if not self._unblocked:
             return
         needs = set(list_containers(user.id, plural=self._get_plural(user.id.group_kind)))
         try:
             obj = await self._read(user)
-            needs |= find_references(user.id, obj, strict=delay is not BlockReason.USED)
-            if user.id.group_kind == SERVICE and delay is BlockReason.WAITING:
+            needs |= find_references(user.id, obj, strict=delay is not PruneBlockReason.USED)
+            if user.id.group_kind == SERVICE and delay is PruneBlockReason.WAITING:
                 needs |= await self._find_backends(user.id.namespace, obj)
         except GitopsError as error:
             # An unavailable extension API must not stop the pruning of all other kinds.
             if get_stage(user.id.group_kind) is not ApplyStage.CUSTOM:
                 await self._block_unknown(user.id.namespace, f"{user.id} cannot be read ({error.code.reason})")
-        if user.id.group_kind == SERVICE_ACCOUNT and delay is not BlockReason.USED:
+        if user.id.group_kind == SERVICE_ACCOUNT and delay is not PruneBlockReason.USED:
             account = f"{user.id.namespace}/{user.id.name}"
             needs |= {
                 item
@@ -103,7 +103,7 @@ class PruneBlockers:
             }
         await self.block(needs, PruneBlocker(delay, f"it is needed by {user.id}, which {state}"))
 
-    async def block_replaced(self, reasons: Mapping[ObjectId, str], delay: BlockReason) -> None:
+    async def block_replaced(self, reasons: Mapping[ObjectId, str], delay: PruneBlockReason) -> None:
         """Block objects that wait for a successor, and whatever routes to, scales or protects their workloads."""
         waiting = sorted(self._unblocked.keys() & reasons)
         for item in waiting:
@@ -138,7 +138,7 @@ class PruneBlockers:
                 (is_custom and item not in later) or await self._may_have_permissions(item)
             ):
                 await self.block(
-                    [item], PruneBlocker(BlockReason.WAITING, f"it may be needed to finalize {pending.id}")
+                    [item], PruneBlocker(PruneBlockReason.WAITING, f"it may be needed to finalize {pending.id}")
                 )
 
     async def _may_have_permissions(self, item: ObjectId) -> bool:
@@ -154,7 +154,7 @@ class PruneBlockers:
         """Return True if an unblocked object is of a kind that others can reference."""
         return any(item.group_kind in REFERABLE for item in self._unblocked)
 
-    async def block_used(self, users: Iterable[tuple[ObjectId, JsonObject]], delay: BlockReason) -> None:
+    async def block_used(self, users: Iterable[tuple[ObjectId, JsonObject]], delay: PruneBlockReason) -> None:
         """Block the objects that the given manifests refer to."""
         for user, obj in users:
             if needs := [item for item in find_references(user, obj) if item in self._unblocked]:
@@ -173,8 +173,8 @@ class PruneBlockers:
                     await self._block_unknown(namespace, f"kind {kind} cannot be listed ({error.code.reason})")
                     break
             users = sorted((item, obj) for item, obj in live.items() if item not in known and _is_running(item, obj))
-            await self.block_used((user for user in users if not _is_transient(user[1])), BlockReason.USED)
-            await self.block_used((user for user in users if _is_transient(user[1])), BlockReason.DRAINING)
+            await self.block_used((user for user in users if not _is_transient(user[1])), PruneBlockReason.USED)
+            await self.block_used((user for user in users if _is_transient(user[1])), PruneBlockReason.DRAINING)
 
     async def _find_backends(self, namespace: str, service: JsonObject) -> set[ObjectId]:
         """Return the workloads whose Pods a Service selects, unless that Service is being deleted."""
@@ -193,7 +193,7 @@ class PruneBlockers:
         usable = [
             item for item in self._unblocked if item.group_kind in REFERABLE and item.namespace in ("", namespace)
         ]
-        await self.block(usable, PruneBlocker(BlockReason.WAITING, f"it may be in use: {reason}"))
+        await self.block(usable, PruneBlocker(PruneBlockReason.WAITING, f"it may be in use: {reason}"))
 
     async def _read(self, entry: InventoryEntry) -> JsonObject:
         if entry.id.group_kind in (CONFIG_MAP, SECRET):

@@ -25,7 +25,7 @@ from gitops_ctl.sync.model import (
     LiveView,
     Unobserved,
 )
-from gitops_ctl.sync.prune.blockers import BlockReason, PruneBlocker, PruneBlockers
+from gitops_ctl.sync.prune.blockers import PruneBlocker, PruneBlockers, PruneBlockReason
 from gitops_ctl.sync.prune.delete import DeletionResult, Remover
 from gitops_ctl.sync.prune.plan import (
     GuardDecision,
@@ -166,7 +166,7 @@ async def plan_removal(
     """Decide what happens to each candidate, without changing the cluster."""
     classified = classify_candidates(candidates, inputs=removal.inputs)
     blockers = await _find_blockers(removal, classified)
-    lasting = {BlockReason.USED} if removal.waits_for_users else {BlockReason.USED, BlockReason.DRAINING}
+    lasting = {PruneBlockReason.USED} if removal.waits_for_users else {PruneBlockReason.USED, PruneBlockReason.DRAINING}
     used = {item: entry.reason for item, entry in blockers.blocked.items() if entry.delay in lasting}
     to_delete = tuple(item for item in classified.to_delete if item.entry.id not in used)
     classified = replace(classified, to_delete=to_delete, kept={**classified.kept, **used})
@@ -185,7 +185,7 @@ async def plan_removal(
             data,
             message=f"{describe_losses(losses)}. {format_consent_hint(data.digest, ends_sync=removal.inputs.ends_sync)}",
         )
-        await blockers.block(losses, PruneBlocker(BlockReason.WAITING, "its deletion needs a consent"))
+        await blockers.block(losses, PruneBlocker(PruneBlockReason.WAITING, "its deletion needs a consent"))
     return RemovalPlan(classified, blockers, size, data, losses)
 
 
@@ -205,18 +205,18 @@ async def _find_blockers(removal: RemovalInputs, classified: PruneClassification
             item: entry.manifest for item, entry in state.objects.items() if item not in held and entry.mode in _APPLIED
         }
         users = {**removal.users, **applied}
-        await blockers.block_used((user for user in users.items() if user[0] not in leaving), BlockReason.USED)
+        await blockers.block_used((user for user in users.items() if user[0] not in leaving), PruneBlockReason.USED)
         for item in sorted(entries.keys() - {*leaving, *classified.released, *held, *unsettled, *applied}):
-            await blockers.block_needs(entries[item], BlockReason.USED, state="stays")
+            await blockers.block_needs(entries[item], PruneBlockReason.USED, state="stays")
         await blockers.block_used_in_cluster(known={*leaving, *applied, *unsettled})
     candidates = [item.entry for item in classified.to_delete]
     reasons = await find_replaced(candidates, held=removal.held, state=state, entries=entries, remover=removal.remover)
-    await blockers.block_replaced(reasons, BlockReason.WAITING)
+    await blockers.block_replaced(reasons, PruneBlockReason.WAITING)
     # This Sync stays Ready in the meantime, because the other one may depend on it.
-    await blockers.block_replaced(removal.moved, BlockReason.DRAINING)
+    await blockers.block_replaced(removal.moved, PruneBlockReason.DRAINING)
     for item in sorted(unsettled) if checks_use else ():
         await blockers.block_needs(
-            entries[item], BlockReason.WAITING, state="is held" if item in held else "cannot be read"
+            entries[item], PruneBlockReason.WAITING, state="is held" if item in held else "cannot be read"
         )
     return blockers
 
@@ -301,12 +301,14 @@ async def _delete(removal: RemovalInputs, plan: RemovalPlan, result: DeletionRes
         for item in sorted({*result.terminating, *result.failed} - followed):
             followed.add(item)
             view, entry = result.terminating.get(item), removal.entries[item]
-            await blockers.block_needs(entry, BlockReason.WAITING, state="is not gone yet")
+            await blockers.block_needs(entry, PruneBlockReason.WAITING, state="is not gone yet")
             later = {other for other, at_s in since.items() if at_s > since.get(item, 0.0)}
             await blockers.block_controllers(entry, later=later, is_stuck=view is not None and removal.is_overdue(view))
         if (ids := [item.entry.id for item in wave])[0] in own_rbac:
             if left := followed | (blockers.blocked.keys() - plan.classified.kept.keys() - own_rbac):
-                await blockers.block(ids, PruneBlocker(BlockReason.WAITING, f"the Sync needs it to delete {min(left)}"))
+                await blockers.block(
+                    ids, PruneBlocker(PruneBlockReason.WAITING, f"the Sync needs it to delete {min(left)}")
+                )
             elif release is not None:
                 await release(plan.classified.kept)
                 release = None
@@ -319,7 +321,7 @@ def _record_blocked(prune_result: PruneResult, plan: RemovalPlan) -> None:
     prune_result.lacks_data_consent = bool(plan.data.message)
     for item, blocker in plan.blockers.blocked.items():
         if item not in prune_result.kept and not (plan.data.message and item in plan.losses):
-            (prune_result.deferred if blocker.delay is BlockReason.WAITING else prune_result.draining)[item] = (
+            (prune_result.deferred if blocker.delay is PruneBlockReason.WAITING else prune_result.draining)[item] = (
                 blocker.reason
             )
 

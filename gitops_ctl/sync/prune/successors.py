@@ -74,7 +74,9 @@ async def find_replaced(
     absent: set[ObjectId] = set()
     for held_object in sorted(held, key=lambda item: item.id):
         alike = by_kind.get(held_object.id.group_kind, [])
-        if rivals := await _find_rivals(held_object, alike, desired=state.objects.get(held_object.id), remover=remover):
+        if rivals := await _find_conflicting_objects(
+            held_object, alike, desired=state.objects.get(held_object.id), remover=remover
+        ):
             conflicting |= rivals
         elif not (lacks_only_quota(held_object) and any(old.id.namespace == held_object.id.namespace for old in alike)):
             is_new = held_object.id not in entries or not entries[held_object.id].uid
@@ -114,7 +116,7 @@ def lacks_only_quota(held: HeldObject) -> bool:
     )
 
 
-async def _find_rivals(
+async def _find_conflicting_objects(
     held: HeldObject, alike: Sequence[InventoryEntry], *, desired: DesiredManifest | None, remover: Remover
 ) -> set[ObjectId]:
     """Return the old objects that hold a unique value that the rejected object requests."""
@@ -127,7 +129,7 @@ async def _find_rivals(
         return set()
     if held.id.group_kind == SERVICE:
         try:
-            return await _find_rival_services(desired, alike, remover)
+            return await _find_conflicting_services(desired, alike, remover)
         except GitopsError:
             return set()
     # Admission errors name the current holder of, for example, an Ingress host or the default PriorityClass.
@@ -135,7 +137,7 @@ async def _find_rivals(
     return {old.id for old in alike if f"{old.id.namespace}/{old.id.name}".lstrip("/") in words}
 
 
-async def _find_rival_services(
+async def _find_conflicting_services(
     desired: DesiredManifest, alike: Sequence[InventoryEntry], remover: Remover
 ) -> set[ObjectId]:
     """Return the old Services that have a port or an IP that a new one requests.

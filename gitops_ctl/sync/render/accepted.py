@@ -39,7 +39,7 @@ from gitops_ctl.sync.render.declared import (
     require_no_nulls,
 )
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Rendered, Renderer, RenderInputs
+from gitops_ctl.sync.render.renderer import Rendered, RenderInputs, SyncRenderer
 from gitops_ctl.sync.render.trees import GitTree
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.trust.attribution.input_audit import InputAudit, InputHistory
@@ -103,7 +103,7 @@ class AcceptedRenderer:
 
     def __init__(
         self,
-        renderer: Renderer,
+        renderer: SyncRenderer,
         *,
         documents: DocumentCache,
         open_store: StoreOpener,
@@ -155,7 +155,9 @@ class AcceptedRenderer:
     ) -> AuditedRender:
         with self._open_store(revision) as store:
             files = self._list_own_files(store, revision.tree, sync)
-            homes = _list_homes(sync.spec.path, files, rendered.inputs) or [item.document.file for item in declarations]
+            homes = _list_files_under_path(sync.spec.path, files, rendered.inputs) or [
+                item.document.file for item in declarations
+            ]
             with self._get_state(revision).lock:
                 reader = self._open_history(store, revision)
                 inputs = InputAudit(list(_read_inputs(reader, rendered.inputs)), homes or ["."], reader.policy)
@@ -288,7 +290,7 @@ def _is_self_applied(sync: Sync) -> bool:
     return owner is not None and (owner.namespace, owner.sync) == (sync.metadata.namespace, sync.metadata.name)
 
 
-def _list_homes(path: str, files: Sequence[FileEntry], inputs: RenderInputs) -> list[str]:
+def _list_files_under_path(path: str, files: Sequence[FileEntry], inputs: RenderInputs) -> list[str]:
     """Return the files under `spec.path`, whether they are inputs or not: unlisting a file must not lift its rule."""
     prefix = f"{path}/".removeprefix("/")
     visible = (file.path for file in files if "/." not in f"/{file.path.removeprefix(prefix)}")

@@ -16,7 +16,7 @@ from gitops_ctl.documents.rules.set_rules import validate_set
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from gitops_ctl.sync.render.declared import DeclaredSync, require_no_nulls
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Rendered, Renderer
+from gitops_ctl.sync.render.renderer import Rendered, SyncRenderer
 from gitops_ctl.sync.render.trees import FileTree
 from gitops_ctl.sync.render.workspace import REPOSITORY, Mount
 
@@ -34,7 +34,9 @@ class SyncOutput:
         return self.rendered.documents.documents if self.rendered is not None else ()
 
 
-def render_declared(declared: DeclaredSync, tree: FileTree, *, renderer: Renderer, remotes: RemoteStore) -> SyncOutput:
+def render_declared(
+    declared: DeclaredSync, tree: FileTree, *, renderer: SyncRenderer, remotes: RemoteStore
+) -> SyncOutput:
     """Render a Sync. A missing directory is only a warning, because the Sync may read another repository."""
     sync, document = declared.sync, declared.document
     try:

@@ -31,7 +31,7 @@ _VERSION: Final = re.compile(rb"""^version: *["']?([^\s"']+)""", re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
-class HelmRun:
+class HelmTemplateRun:
     """One run of `helm template`. All paths are places in the workspace.
 
     Attributes:
@@ -74,7 +74,7 @@ class ChartCollector:
 
     def add_release(
         self, options: HelmOptions, *, source: tuple[Mount, str], release: str, namespace: str, output: str
-    ) -> HelmRun:
+    ) -> HelmTemplateRun:
         """Add the chart and values of `spec.render.helm`. `source` is the tree and directory that the Sync reads."""
         chart = self.add_archive(options.chart) if options.chart else self.add_directory(*source)
         remote = self._pins.settings.remote
@@ -86,7 +86,7 @@ class ChartCollector:
         flags = build_flags(
             has_crds=not options.skip_crds, kube_version=options.kube_version or "", api_versions=options.api_versions
         )
-        return HelmRun(chart, options.release_name or release, namespace, tuple(values), flags, output)
+        return HelmTemplateRun(chart, options.release_name or release, namespace, tuple(values), flags, output)
 
     def add_values(self, text: bytes) -> str:
         """Add a values file and return its place."""
@@ -160,7 +160,7 @@ def may_be_random(root: Path) -> bool:
     return any(_RANDOM_FUNCTION.search(text) for text in _read_templates(root))
 
 
-def list_release_aware(root: Path) -> list[bytes]:
+def list_upgrade_aware_templates(root: Path) -> list[bytes]:
     """Return the templates in the workspace that ask whether the release is an install or an upgrade."""
     return [text for text in _read_templates(root) if b"IsInstall" in text or b"IsUpgrade" in text]
 

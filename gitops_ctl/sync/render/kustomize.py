@@ -16,7 +16,7 @@ from gitops_ctl.documents.files.selection import TreeFile, is_document_name
 from gitops_ctl.documents.loader import split_texts
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 from gitops_ctl.sync.render.errors import build_render_error
-from gitops_ctl.sync.render.helm import ChartCollector, HelmRun, build_flags
+from gitops_ctl.sync.render.helm import ChartCollector, HelmTemplateRun, build_flags
 from gitops_ctl.sync.render.hooks import name_hooks
 from gitops_ctl.sync.render.jsonnet import JsonnetRun, add_evaluation
 from gitops_ctl.sync.render.pins import PinResolver, is_remote
@@ -60,7 +60,7 @@ class KustomizationCollector:
         self._workspace, self._pins, self._charts = workspace, pins, charts
         self._visited: set[str] = set()
         self._pending: list[tuple[Mount, str, _Scope]] = []
-        self.runs: list[HelmRun | JsonnetRun] = []
+        self.runs: list[HelmTemplateRun | JsonnetRun] = []
 
     def add_root(self, mount: Mount, path: str, options: KustomizeOptions, *, after_helm: bool) -> str:
         """Add the Sync's kustomization and return the place of its directory."""
@@ -201,7 +201,7 @@ class KustomizationCollector:
         release = get_str(chart, "releaseName") or get_str(chart, "nameTemplate") or "release-name"
         values = tuple(self._add_chart_values(mount, directory, chart, source))
         namespace = get_str(chart, "namespace") or "default"
-        self.runs.append(HelmRun(place, release, namespace, values, flags, f"{output}/{HELM_OUTPUT}"))
+        self.runs.append(HelmTemplateRun(place, release, namespace, values, flags, f"{output}/{HELM_OUTPUT}"))
         return posixpath.relpath(output, mount.locate(directory))
 
     def _add_chart_values(self, mount: Mount, directory: str, chart: JsonObject, source: str) -> Iterator[str]:

@@ -27,7 +27,13 @@ from gitops_ctl.documents.shape import is_encrypted
 from gitops_ctl.documents.sops.encrypted_file import EncryptedFile, parse_encrypted_file
 from gitops_ctl.sync.render import kustomize
 from gitops_ctl.sync.render.errors import build_render_error
-from gitops_ctl.sync.render.helm import ChartCollector, HelmRun, list_release_aware, may_be_random, require_version
+from gitops_ctl.sync.render.helm import (
+    ChartCollector,
+    HelmTemplateRun,
+    list_upgrade_aware_templates,
+    may_be_random,
+    require_version,
+)
 from gitops_ctl.sync.render.hooks import name_hooks
 from gitops_ctl.sync.render.jsonnet import JsonnetRun
 from gitops_ctl.sync.render.objects import build_document_set, mark_encrypted
@@ -67,7 +73,7 @@ class _Job:
     """What one render runs. `directory` is the place that Kustomize builds, if it runs."""
 
     workspace: Workspace
-    runs: list[HelmRun | JsonnetRun] = field(default_factory=list)
+    runs: list[HelmTemplateRun | JsonnetRun] = field(default_factory=list)
     archives: Mapping[str, PinnedChart] = field(default_factory=dict)
     directory: str = ""
     variables: Mapping[str, str] = field(default_factory=dict)
@@ -81,7 +87,8 @@ class _Job:
     def as_upgrade(self) -> "_Job":
         """Return the same job, in which Helm renders an upgrade."""
         runs = [
-            replace(run, flags=(*run.flags, "--is-upgrade")) if isinstance(run, HelmRun) else run for run in self.runs
+            replace(run, flags=(*run.flags, "--is-upgrade")) if isinstance(run, HelmTemplateRun) else run
+            for run in self.runs
         ]
         return replace(self, runs=runs)
 
@@ -98,7 +105,7 @@ class _CacheEntry:
     at_s: float
 
 
-class Renderer:
+class SyncRenderer:
     """Renders Syncs, and keeps the latest output of each. Thread-safe.
 
     Args:
@@ -267,7 +274,7 @@ class Renderer:
     ) -> RenderOutput:
         """Render an install, and also an upgrade if hooks run and a chart tells the two apart."""
         install = self._parse_output(self._run_programs(job, root, settings, plugin), job, settings, path=path)
-        templates = list_release_aware(root) if settings.hooks == "Run" and job.runs else ()
+        templates = list_upgrade_aware_templates(root) if settings.hooks == "Run" and job.runs else ()
         if not templates:
             return RenderOutput(install)
         try:

@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.server.cluster.control_plane import ControlPlaneOptions
-from gitops_ctl.sync.inventory.store import InventoryOwner, InventoryRecord, InventoryStore
+from gitops_ctl.sync.inventory.store import InventoryRecord, InventoryStore, OwningSync
 from gitops_ctl.sync.model import InventoryEntry
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.clusters.scheduling.control_planes import started_plane, stopped_plane
@@ -109,6 +109,6 @@ async def test_H03_H07_R13_R14_thousands_of_objects_end_and_their_record_is_in_s
 async def test_R13_the_server_takes_a_shard_with_as_many_entries_as_one_may_have(site: SyncHarness) -> None:
     names = [ObjectId("", "ConfigMap", site.namespace, f"n{number:04}") for number in range(2001)]
     desired = {name: InventoryEntry(name, "v1", "uid", "", "", "a.yaml") for name in names}
-    store = InventoryStore(site.admin, InventoryOwner(site.namespace, "full", "uid", OWNER))
+    store = InventoryStore(site.admin, OwningSync(site.namespace, "full", "uid", OWNER))
     saved = await store.save(InventoryRecord(), desired)
     assert [len(shard.entries) for shard in saved.shards] == [2000, 1]

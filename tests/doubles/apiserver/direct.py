@@ -17,7 +17,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.errors import classify_response
-from gitops_ctl.kube.request import ApiRequest, HttpTransport, RequestLimits, parse_resource
+from gitops_ctl.kube.request import ApiRequest, HttpTransport, KubeClientLimits, parse_resource
 from tests.doubles.apiserver.answers import ApiError, Tree
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.request import Answer, Request
@@ -135,7 +135,7 @@ def direct_client(
     component: str,
     clock: Clock,
     point: Point = _ignore,
-    limits: RequestLimits | None = None,
+    limits: KubeClientLimits | None = None,
     draw: Callable[[], float] = lambda: 0.5,
 ) -> KubeClient:
     """Return the real client connected to `api`. Several clients may share one server."""

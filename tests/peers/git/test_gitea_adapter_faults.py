@@ -4,7 +4,7 @@ import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError, RateLimited, ReplyLost, Unavailable
-from gitops_ctl.core.http import RequestLimits
+from gitops_ctl.core.http import HttpRequestLimits
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.errors import AnswerRefused, PullRequestExists, RedirectRefused
 from gitops_ctl.git.forge.http import ForgeHttpClient
@@ -122,7 +122,7 @@ async def test_a_response_without_end_is_cut_off(proxy, gitea, repo):
     proxy.spoil("flood", method="GET", path="/version")
     async with ForgeHttpClient(clock=SystemClock()) as http:
         with pytest.raises(AnswerRefused, match="longer than 10485760 bytes"):
-            await http.request("GET", f"{proxy.url}/api/v1/version", limits=RequestLimits(ca=gitea.ca))
+            await http.request("GET", f"{proxy.url}/api/v1/version", limits=HttpRequestLimits(ca=gitea.ca))
 
 
 async def test_a_response_that_comes_in_drops_has_a_deadline(proxy, gitea, repo):
@@ -130,7 +130,7 @@ async def test_a_response_that_comes_in_drops_has_a_deadline(proxy, gitea, repo)
     async with ForgeHttpClient(clock=SystemClock()) as http:
         url = f"{proxy.url}/api/v1/version"
         with pytest.raises(Unavailable, match=r"within 0\.3 s"):
-            await http.request("GET", url, limits=RequestLimits(ca=gitea.ca, deadline_s=0.3))
+            await http.request("GET", url, limits=HttpRequestLimits(ca=gitea.ca, deadline_s=0.3))
 
 
 async def test_another_ca_is_not_trusted(gitea, proxy):

@@ -8,7 +8,7 @@ from gitops_ctl.core.errors import Conflict, ReplyLost, Unavailable
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists
-from gitops_ctl.kube.request import RequestLimits
+from gitops_ctl.kube.request import KubeClientLimits
 from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeadershipLost, LeaseTiming
 from tests.support.kube.clocks import SteppedClock
 
@@ -59,12 +59,12 @@ class LeaseClient:
         self.mode = "ok"
         self.writes = 0
         self.answer = asyncio.Event()
-        self.limits = RequestLimits()
+        self.limits = KubeClientLimits()
 
     def draw(self) -> float:
         return 0.5
 
-    def create_dedicated(self, *, component: str, limits: RequestLimits) -> "LeaseClient":
+    def create_dedicated(self, *, component: str, limits: KubeClientLimits) -> "LeaseClient":
         assert component
         self.limits = limits
         return self

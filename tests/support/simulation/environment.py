@@ -15,7 +15,7 @@ from gitops_ctl.app.controllers import build_controllers, run_controllers
 from gitops_ctl.core.errors import Conflict, ReplyLost, Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.request import ApiRequest, RequestLimits
+from gitops_ctl.kube.request import ApiRequest, KubeClientLimits
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.leader_election import LeaderElector
 from tests.doubles.apiserver.api import ApiServer, Snapshot
@@ -212,7 +212,7 @@ class Image:
             self.client, cache=directory, events=self.events, require_leader=require, allow_file=True, git=git
         )
 
-    def _make_client(self, *, component: str = "simulated", limits: RequestLimits | None = None) -> KubeClient:
+    def _make_client(self, *, component: str = "simulated", limits: KubeClientLimits | None = None) -> KubeClient:
         harness = self._world
 
         def point(call: ApiRequest, side: str) -> None:

@@ -7,7 +7,7 @@ from typing import Any, Generic, Protocol, TypeVar
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Conflict, ReplyLost, Unavailable
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.request import ApiRequest, RequestLimits
+from gitops_ctl.kube.request import ApiRequest, KubeClientLimits
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.clusters.kube_proxy.simulation.streams import FaultyStreams
@@ -59,7 +59,7 @@ class Process(Generic[W]):
         self._tasks: list[asyncio.Task[Any]] = []
         self.client = self._make_client(component=name)
 
-    def _make_client(self, *, component: str, limits: RequestLimits | None = None) -> KubeClient:
+    def _make_client(self, *, component: str, limits: KubeClientLimits | None = None) -> KubeClient:
         client: Any = direct_client(
             self._world.api, component=component, clock=self._clock, point=self.point, limits=limits
         )

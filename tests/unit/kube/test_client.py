@@ -12,7 +12,7 @@ from gitops_ctl.core.errors import Conflict, InternalError, NotFound, RateLimite
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig, ClusterCredentials
 from gitops_ctl.kube.errors import Gone, KindNotServed, ServerRefused, Unauthenticated
-from gitops_ctl.kube.request import RequestLimits, parse_resource, retry_delay
+from gitops_ctl.kube.request import KubeClientLimits, parse_resource, retry_delay
 from gitops_ctl.kube.runtime.leader_election import LeadershipLost
 from tests.support.kube.clocks import JumpingClock
 from tests.support.kube.server import KubeServer, hang, lose_reply, reply, status_object
@@ -169,7 +169,7 @@ async def test_a_server_that_is_not_there_is_unavailable_and_not_a_lost_reply(cl
 async def test_a_request_that_hangs_ends_at_its_deadline(server: KubeServer) -> None:
     released = asyncio.Event()
     server.on("PATCH", PATH, hang(released))
-    limits = RequestLimits(attempts=1, timeout_s=0.1)
+    limits = KubeClientLimits(attempts=1, timeout_s=0.1)
     async with KubeClient(server.config(), component="test", limits=limits) as client:
         with pytest.raises(ReplyLost):
             await client.apply(PATH, BODY, manager="m")
@@ -228,7 +228,7 @@ async def test_redirects_are_not_followed(server: KubeServer, client: KubeClient
 
 async def test_an_answer_over_the_limit_is_not_read(server: KubeServer, clock: JumpingClock) -> None:
     server.on("GET", PATH, reply(200, {"data": "x" * (5 * 1024 * 1024)}))
-    limits = RequestLimits(attempts=1)
+    limits = KubeClientLimits(attempts=1)
     async with KubeClient(server.config(), component="test", clock=clock, limits=limits) as client:
         with pytest.raises(Unavailable, match="larger than"):
             await client.get(PATH)

@@ -10,7 +10,7 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_NODE_DROP
 from gitops_ctl.api.write_holds import Pause
 from gitops_ctl.cli.main import cli
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION as QUEUE_CONDITION
-from gitops_ctl.core.next_step import FILE, Step
+from gitops_ctl.core.next_step import FILE, NextStep
 from gitops_ctl.sync.prune.plan import format_consent_hint
 from gitops_ctl.web.snapshot import Snapshot, get_key
 from gitops_ctl.web.waits import list_waits
@@ -257,7 +257,7 @@ def test_a_command_in_a_message_is_not_offered():
     ],
 )
 def test_a_file_name_from_git_is_one_harmless_word(file, word):
-    assert shlex.split(Step("", ("cat", FILE)).with_file(file).format_command()) == ["cat", word]
+    assert shlex.split(NextStep("", ("cat", FILE)).with_file(file).format_command()) == ["cat", word]
 
 
 def test_a_halt_by_a_deleted_object_has_the_revert_and_the_consent():

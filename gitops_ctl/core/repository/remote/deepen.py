@@ -28,7 +28,7 @@ GROWTH: Final = 2
 MAX_DEPTH: Final = 2**31 - 2
 
 
-class Download(Protocol):
+class FetchRoundRunner(Protocol):
     """Runs fetch rounds into `INCOMING` and counts the bytes received."""
 
     received_bytes: int
@@ -36,7 +36,7 @@ class Download(Protocol):
     def run(self, depth: int) -> None: ...
 
 
-def update_clone(request: FetchRequest, remote_tip: RemoteTip, download: Download) -> FetchResult:
+def update_clone(request: FetchRequest, remote_tip: RemoteTip, download: FetchRoundRunner) -> FetchResult:
     """Update the clone to the server's tip, with enough history to verify it.
 
     Args:
@@ -93,7 +93,7 @@ def is_truncated(store: ObjectStore, tip: str) -> bool:
     return bool(find_missing_parents(store, list_reachable(store, (tip,))))
 
 
-def _fetch_until_sufficient(request: FetchRequest, download: Download) -> tuple[str, str | None]:
+def _fetch_until_sufficient(request: FetchRequest, download: FetchRoundRunner) -> tuple[str, str | None]:
     """Fetch with increasing depth until the history suffices or ends. Return the commit and tag."""
     depth = _choose_first_depth(request)
     while True:

@@ -22,12 +22,12 @@ from gitops_ctl.core.host_key import find_pinned_keys, format_known_hosts_line
 from gitops_ctl.core.json_value import JsonObject, get_list, get_str
 from gitops_ctl.core.repository.clones.gc import collect_garbage
 from gitops_ctl.core.repository.clones.layout import INCOMING, lock_repository, prepare_repository
-from gitops_ctl.core.repository.remote.deepen import Download, update_clone
+from gitops_ctl.core.repository.remote.deepen import FetchRoundRunner, update_clone
 from gitops_ctl.core.repository.remote.discovery import USER_AGENT, build_authorization, discover_tip, get_tip
 from gitops_ctl.core.repository.remote.errors import error_from_libgit2, host_verification_error
 from gitops_ctl.core.repository.remote.fetch import Credentials, FetchRequest, FetchResult, RemoteTip
 from gitops_ctl.core.repository.remote.serve import serve
-from gitops_ctl.core.repository.remote.tunnel import RELAY_HOST, Route
+from gitops_ctl.core.repository.remote.tunnel import RELAY_HOST, GitServerRoute
 
 WINDOW_BYTES: Final = 32 * 1024 * 1024
 MAPPED_BYTES: Final = 256 * 1024 * 1024
@@ -85,13 +85,13 @@ class StrictCallbacks(pygit2.RemoteCallbacks):
                 )
 
 
-class Libgit2Download(Download):
+class Libgit2Download(FetchRoundRunner):
     """Fetches from one server into one repository with libgit2."""
 
     def __init__(self, request: FetchRequest, repository: pygit2.Repository) -> None:
         self.received_bytes = 0
         self._request = request
-        self._route = Route(request)
+        self._route = GitServerRoute(request)
         self._remote = repository.remotes.create_anonymous(self._route.url)
 
     def list_refs(self) -> RemoteTip:

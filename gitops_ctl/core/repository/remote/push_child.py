@@ -21,7 +21,7 @@ from gitops_ctl.core.repository.remote.fetch import FetchRequest
 from gitops_ctl.core.repository.remote.fetch_child import StrictCallbacks, configure_libgit2
 from gitops_ctl.core.repository.remote.push import ZERO_ID, PushRequest
 from gitops_ctl.core.repository.remote.serve import serve
-from gitops_ctl.core.repository.remote.tunnel import Route
+from gitops_ctl.core.repository.remote.tunnel import GitServerRoute
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
 
@@ -88,7 +88,7 @@ def push(request: PushRequest) -> JsonObject:
     if request.remote.url.scheme == "https":
         check_push_redirect(request.remote)
     repository = pygit2.Repository(str(request.remote.repository))
-    route = Route(request.remote)
+    route = GitServerRoute(request.remote)
     remote = repository.remotes.create_anonymous(route.url)
     callbacks = _PushCallbacks(request)
     # Force the update so that a proposal branch can be rebuilt. The lease guards it.

@@ -108,7 +108,7 @@ def _receive(connection: socket.socket, count: int) -> bytes:
     return data
 
 
-class Route:
+class GitServerRoute:
     """How libgit2 reaches the server of a request. If that has a proxy, a relay is started.
 
     Attributes:

@@ -5,14 +5,14 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING
 from gitops_ctl.api.write_holds import WRITES_PAUSED, get_owning_sync
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
-from gitops_ctl.core.next_step import FILE, Step, build_checkout_step, build_cluster_step
+from gitops_ctl.core.next_step import FILE, NextStep, build_checkout_step, build_cluster_step
 from gitops_ctl.devices.config.model import GrantReason
 from gitops_ctl.devices.config.objects import get_current_part
 
 _CONSENT_COMMANDS: Final = {"MassRemoval": "mass-removal", "ManagementChange": "management-change"}
 
 
-def build_enforce_step(name: str) -> Step:
+def build_enforce_step(name: str) -> NextStep:
     """Return the step that has a device written which is only compared so far."""
     return build_checkout_step("To write what Git has, from now on:", "commit", "--enforce", name)
 
@@ -32,7 +32,7 @@ class DeviceSteps:
         self._device = get_str(config, "spec", "deviceRef", "name")
         self.commit = get_str(self._grant, "commit")
 
-    def list_for_failure(self) -> tuple[Step, ...]:
+    def list_for_failure(self) -> tuple[NextStep, ...]:
         """Return the steps after a write that failed. The revert comes first, because the change may be harmful.
 
         If the device has had the commit, then a repair or a new secret failed, and the commit is not at fault.
@@ -43,7 +43,7 @@ class DeviceSteps:
             steps.append(self._build_step("To see what the device replied:", "transcript", self._device))
         return (*steps, self._build_retry_step("If the cause was outside Git, send the same change again:"))
 
-    def list_for_halt(self) -> tuple[Step, ...]:
+    def list_for_halt(self) -> tuple[NextStep, ...]:
         """Return the steps for a device whose commit failed on another device."""
         halt = get_object(self._grant, "halt")
         steps = [self._build_revert_step(commit)] if (commit := get_str(halt, "commit") or self.commit) else []
@@ -54,7 +54,7 @@ class DeviceSteps:
             steps.append(self._build_consent_step("write it here anyway", "halted-change", get_str(halt, "digest")))
         return tuple(steps)
 
-    def list_for_decision(self, reason: str) -> tuple[Step, ...]:
+    def list_for_decision(self, reason: str) -> tuple[NextStep, ...]:
         """Return the steps of a decision that is due: the end of a pause, or a consent. Empty if none is."""
         if reason == WRITES_PAUSED:
             return (self._build_step("To see what will be written, and to go on:", "resume", self._device),)
@@ -74,14 +74,14 @@ class DeviceSteps:
             if consent in get_list(plan, "consentsNeeded") and consent not in given
         )
 
-    def list_for_drift(self) -> tuple[Step, ...]:
+    def list_for_drift(self) -> tuple[NextStep, ...]:
         """Return the steps for a device that differs from Git, and is only compared."""
         steps = [self._build_diff_step()]
         if get_str(self._config, "status", "drift", "lastChangedBy"):
             steps.append(build_checkout_step("To keep the change that was made by hand:", "nac", "adopt", self._device))
         return (*steps, build_enforce_step(self._name))
 
-    def list_for_obstacle(self, reason: str) -> tuple[Step, ...]:
+    def list_for_obstacle(self, reason: str) -> tuple[NextStep, ...]:
         """Return the steps for a device that cannot be read or written."""
         if reason == GrantReason.DEVICE_BLOCKED:
             blocker = next(iter(get_objects(self._config, "status", "plan", "blockers")), EMPTY)
@@ -95,23 +95,23 @@ class DeviceSteps:
             return (build_checkout_step("If you replaced the switch:", "device", "replace", self._device), retry)
         return (retry,)
 
-    def build_doctor_step(self) -> Step:
+    def build_doctor_step(self) -> NextStep:
         return build_cluster_step("To check that the network worker is running:", "doctor", namespace="")
 
-    def _build_revert_step(self, commit: str) -> Step:
+    def _build_revert_step(self, commit: str) -> NextStep:
         """`-m 1` is for a merge, and does no harm otherwise. `commit` checks and shows the revert, and signs it."""
         words = ("git", "revert", "-m", "1", "--no-commit", commit[:12])
-        return Step("To take the commit back:", words, then=("gitops-ctl", "commit"))
+        return NextStep("To take the commit back:", words, then=("gitops-ctl", "commit"))
 
-    def _build_diff_step(self) -> Step:
+    def _build_diff_step(self) -> NextStep:
         return self._build_step("To see the differences:", "nac", "diff", "--observed", "--device", self._device)
 
-    def _build_retry_step(self, text: str) -> Step:
+    def _build_retry_step(self, text: str) -> NextStep:
         return self._build_step(text, "reconcile", self._name)
 
-    def _build_consent_step(self, purpose: str, command: str, digest: str) -> Step:
+    def _build_consent_step(self, purpose: str, command: str, digest: str) -> NextStep:
         text = f"To {purpose}, write the consent, and then run `gitops-ctl commit`:"
         return build_checkout_step(text, "consent", command, digest, FILE, "--name", self._name)
 
-    def _build_step(self, text: str, *words: str) -> Step:
+    def _build_step(self, text: str, *words: str) -> NextStep:
         return build_cluster_step(text, *words, namespace=self._namespace)

@@ -13,7 +13,7 @@ from gitops_ctl.api.names import RESOLVED_FILES_STALE
 from gitops_ctl.core.conditions import format_list, get_condition, get_ready_condition, is_true
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.core.next_step import Step
+from gitops_ctl.core.next_step import NextStep
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.devices.config.explain.next_steps import DeviceSteps
 from gitops_ctl.devices.config.explain.progress import PASSING_REASONS, WRITING_PHASES
@@ -59,7 +59,7 @@ class DeviceVerdict:
     since: str = ""
     state: str = ""
     is_enforced: bool = False
-    steps: tuple[Step, ...] = ()
+    steps: tuple[NextStep, ...] = ()
     is_failure: bool = False
     commit: str = ""
 

@@ -50,7 +50,12 @@ from gitops_ctl.git.source.checks.model import (
     build_error_report,
     summarize_diagnostics,
 )
-from gitops_ctl.git.source.checks.previews import DeviceComparison, build_plans, compare_devices, limit_device_changes
+from gitops_ctl.git.source.checks.previews import (
+    PullDeviceComparison,
+    build_plans,
+    compare_devices,
+    limit_device_changes,
+)
 from gitops_ctl.git.source.checks.required_approvals import (
     IncomingCommits,
     forecast_reviews,
@@ -129,7 +134,7 @@ class _PullCheck:
         touched = [*_list_touched(base, head), *rendered] if trusted else []
         plans = build_plans(touched, base, head, now=request.now)
         devices = tuple(sorted(_find_devices(touched, base, head) | plans.devices))
-        compared = compare_devices(base, head, request.live, request.now) if touched else DeviceComparison()
+        compared = compare_devices(base, head, request.live, request.now) if touched else PullDeviceComparison()
         report = PullReport(
             findings=findings,
             errors=errors,

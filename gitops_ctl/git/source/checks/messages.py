@@ -37,7 +37,7 @@ def build_check_status(report: PullReport) -> tuple[StatusState, str]:
     if report.conflicts:
         parts.append("conflicts with the base")
     if report.refused_count:
-        parts.append(f"{pluralize(report.refused_count, 'commit')} would be rejected{_qualify(report)}")
+        parts.append(f"{pluralize(report.refused_count, 'commit')} would be rejected{_format_merge_qualifier(report)}")
     if report.forecast and report.forecast.blockers:
         parts.append(f"{_name_adoption(report.forecast)} would be rejected")
     return ("failure" if report.errors else "success"), ", ".join(parts)
@@ -168,7 +168,7 @@ def _name_adoption(forecast: ReviewForecast) -> str:
     return "a squash" if forecast.is_squash else "a merge"
 
 
-def _qualify(report: PullReport) -> str:
+def _format_merge_qualifier(report: PullReport) -> str:
     """Return the words that limit a verdict on commits to a merge commit. A squash replaces the commits."""
     return " in a merge commit" if report.forecast and report.forecast.is_squash else ""
 
@@ -180,7 +180,7 @@ def _format_commits(report: PullReport) -> Iterator[str]:
             f"{pluralize(report.adopted, 'commit')} by the forge's key: the reviewers must be authorized for them, so "
             "merge at the forge."
         )
-    if report.proposed and not _qualify(report):
+    if report.proposed and not _format_merge_qualifier(report):
         yield ""
         yield (
             f"{pluralize(report.proposed, 'commit')} by a proposer's key: the person who merges must be "
@@ -189,14 +189,14 @@ def _format_commits(report: PullReport) -> Iterator[str]:
     if not report.refused_count:
         return
     yield ""
-    yield f"### {pluralize(report.refused_count, 'commit')} would be rejected{_qualify(report)}"
+    yield f"### {pluralize(report.refused_count, 'commit')} would be rejected{_format_merge_qualifier(report)}"
     yield ""
     yield from (_format_rejected(item) for item in report.refused)
     more = report.refused_count - len(report.refused)
     if more > 0:
         yield f"- and {more} more"
     yield ""
-    if _qualify(report):
+    if _format_merge_qualifier(report):
         yield "Squash the pull request at the forge, or sign them."
     else:
         yield "Sign them, or have an authorized person squash them into a signed commit."

@@ -58,7 +58,7 @@ class DeviceChanges:
 
 
 @dataclass(frozen=True, slots=True)
-class DeviceComparison:
+class PullDeviceComparison:
     """(devices, lines) groups, most important first, and the IOSXEConfigs whose status would add to them."""
 
     groups: Sequence[tuple[Sequence[str], Sequence[str]]] = ()
@@ -74,7 +74,7 @@ PreviewPlan: TypeAlias = Callable[[JsonObject, tuple[JsonObject, ...], datetime]
 ComparePlans: TypeAlias = Callable[[DocumentSet, DocumentSet], Iterable[PullPlan]]
 """Returns, from the base and merged documents, the plans of objects that change indirectly."""
 
-CompareDevices: TypeAlias = Callable[[DocumentSet, DocumentSet, LiveConfigs, datetime], DeviceComparison]
+CompareDevices: TypeAlias = Callable[[DocumentSet, DocumentSet, LiveConfigs, datetime], PullDeviceComparison]
 """Compares the devices of the base and merged documents at a time."""
 
 _DEVICE_COMPARISONS: Final[dict[str, CompareDevices]] = {}
@@ -92,11 +92,11 @@ def register_device_comparison(name: str, compare: CompareDevices) -> None:
     _DEVICE_COMPARISONS[name] = compare
 
 
-def compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, now: datetime) -> DeviceComparison:
+def compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, now: datetime) -> PullDeviceComparison:
     """Return the results of all registered comparisons as one."""
     results = [compare(base, head, live, now) for compare in _DEVICE_COMPARISONS.values()]
     groups = [group for result in results for group in result.groups]
-    return DeviceComparison(groups, [name for result in results for name in result.enforced][:MAX_ENFORCED])
+    return PullDeviceComparison(groups, [name for result in results for name in result.enforced][:MAX_ENFORCED])
 
 
 def limit_device_changes(groups: Sequence[tuple[Sequence[str], Sequence[str]]]) -> tuple[DeviceChanges, ...]:

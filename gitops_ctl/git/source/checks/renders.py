@@ -22,7 +22,7 @@ from gitops_ctl.sync.render.declared import DeclaredSync, list_declared_syncs
 from gitops_ctl.sync.render.errors import build_fetch_error
 from gitops_ctl.sync.render.programs import PROGRAM_DIRECTORY, Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.renderer import SyncRenderer
 from gitops_ctl.sync.render.trees import FileTree
 
 
@@ -52,7 +52,7 @@ class _RenderingSyncs:
     """The rendering Syncs of one tree. Their inputs are collected at once, but they are rendered only on request."""
 
     def __init__(
-        self, documents: DocumentSet, tree: FileTree, *, renderer: Renderer, remotes: RemoteStore, source: str
+        self, documents: DocumentSet, tree: FileTree, *, renderer: SyncRenderer, remotes: RemoteStore, source: str
     ) -> None:
         self._documents, self._tree, self._renderer, self._remotes = documents, tree, renderer, remotes
         declared = list_declared_syncs((*documents.documents, *documents.duplicates, *documents.unrendered))
@@ -112,7 +112,7 @@ def compare_renders(
         Path(request.remotes, request.source[0]) if request.remotes and not request.is_fork else Path(os.devnull)
     )
     programs = Programs(locate) if request.budget is None else Programs(locate, budget=RemoteBudget(request.budget))
-    renderer, remotes = Renderer(programs, find_plugin=_refuse_plugin), RemoteStore(directory, is_offline=True)
+    renderer, remotes = SyncRenderer(programs, find_plugin=_refuse_plugin), RemoteStore(directory, is_offline=True)
     old, new = (
         _RenderingSyncs(*side, renderer=renderer, remotes=remotes, source=request.source[1]) for side in (base, head)
     )

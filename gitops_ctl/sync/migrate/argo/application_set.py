@@ -56,7 +56,7 @@ class _Evaluator:
         if unknown := settings.keys() & {"template", "elementsYaml"}:
             raise ValueError(f"it uses {min(unknown)}")
         if kind == "list":
-            rows = [self._shape(element) for element in get_objects(settings, "elements")]
+            rows = [self._adapt_parameters(element) for element in get_objects(settings, "elements")]
         elif kind == "git":
             rows = self._generate_from_git(settings)
         elif kind == "matrix" and len(children := get_objects(settings, "generators")) == 2:
@@ -73,7 +73,7 @@ class _Evaluator:
         selector = get_object(generator, "selector")
         return [row for row in rows if not selector or matches_selector(selector, dict(_flatten(row)))]
 
-    def _shape(self, parameters: JsonObject) -> JsonObject:
+    def _adapt_parameters(self, parameters: JsonObject) -> JsonObject:
         """Go templates see nested values, and the older syntax sees dotted names."""
         return parameters if self._is_go else dict(_flatten(parameters))
 
@@ -93,11 +93,11 @@ class _Evaluator:
                 content = next(filter(None, documents), None)  # Argo CD reads only the first
                 place = self._describe_path(settings, *posixpath.split(file)[:1], file=posixpath.basename(file))
                 items = content if isinstance(content, list) else [content or EMPTY]
-                rows += [{**self._shape(item), **place} for item in items if isinstance(item, Mapping)]
+                rows += [{**self._adapt_parameters(item), **place} for item in items if isinstance(item, Mapping)]
         values = get_object(settings, "values")
         return (
             [
-                {**row, **self._shape({"values": filled})}
+                {**row, **self._adapt_parameters({"values": filled})}
                 for row, filled in zip(rows, self.fill(values, rows), strict=True)
             ]
             if values

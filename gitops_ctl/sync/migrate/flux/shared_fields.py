@@ -17,8 +17,8 @@ from gitops_ctl.sync.migrate.model import (
     ARTIFACT_GENERATOR,
     FLUX_NAMESPACE,
     FindingSeverity,
+    FluxSourceReference,
     MigrationFinding,
-    SourceReference,
     SyncDraft,
     drop_empty,
 )
@@ -108,10 +108,10 @@ def convert_ignore_rules(source: SourceObject, path: str) -> list[JsonValue]:
     return rules
 
 
-def take_reference(source: SourceObject, path: str) -> SourceReference:
+def take_reference(source: SourceObject, path: str) -> FluxSourceReference:
     """Return the source that a field names. It is in the object's namespace by default."""
-    kind, namespace, name = (get_str(source.take_mapping(path), key) for key in SourceReference._fields)
-    return SourceReference(kind, namespace or source.id.namespace, name)
+    kind, namespace, name = (get_str(source.take_mapping(path), key) for key in FluxSourceReference._fields)
+    return FluxSourceReference(kind, namespace or source.id.namespace, name)
 
 
 def resolve_path(context: ClusterContext, source: SourceObject, *, reference: str, path: str) -> Location | None:
@@ -227,12 +227,12 @@ def list_ignored(context: ClusterContext, source: SourceObject, location: Locati
 class _ArtifactCopy(NamedTuple):
     """Where a directory of a generated artifact comes from. If `child` is set, the directory holds only that."""
 
-    source: SourceReference
+    source: FluxSourceReference
     path: str
     child: str = ""
 
 
-def _resolve_artifact(context: ClusterContext, artifact: SourceReference, path: str) -> _ArtifactCopy | None:
+def _resolve_artifact(context: ClusterContext, artifact: FluxSourceReference, path: str) -> _ArtifactCopy | None:
     """Follow an ArtifactGenerator that only copies directories. As with `cp -r`, `a/` is copied into its target."""
     wanted = f"{join_path('', path)}/".lstrip("/")
     for generator in context.list_known(ARTIFACT_GENERATOR) if artifact.kind == "ExternalArtifact" else ():
@@ -247,8 +247,8 @@ def _resolve_artifact(context: ClusterContext, artifact: SourceReference, path: 
             match, target = _COPY.fullmatch(get_str(copy, "from")), get_str(copy, "to").removeprefix("@artifact/")
             if not match or match[1] not in aliases or not wanted.startswith(target):
                 continue
-            kind, namespace, name = (get_str(aliases[match[1]], key) for key in SourceReference._fields)
-            origin, rest = SourceReference(kind, namespace or artifact.namespace, name), wanted.removeprefix(target)
+            kind, namespace, name = (get_str(aliases[match[1]], key) for key in FluxSourceReference._fields)
+            origin, rest = FluxSourceReference(kind, namespace or artifact.namespace, name), wanted.removeprefix(target)
             parent, child = posixpath.split(match[2] or "") if not match[3] else (match[2] or "", "")
             if not child or rest.startswith(f"{child}/"):
                 return _ArtifactCopy(origin, posixpath.join(parent, rest.strip("/")))

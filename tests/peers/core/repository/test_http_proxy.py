@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.http import RequestLimits
+from gitops_ctl.core.http import HttpRequestLimits
 from gitops_ctl.core.repository.commit_builder import GitIdentity, commit_files, create_alternate_repository
 from gitops_ctl.core.repository.remote.push import PushRequest
 from gitops_ctl.core.repository.remote.transport import ChildTransport, Credentials, FetchRequest, Ref
@@ -70,7 +70,7 @@ async def call_forge(request: FetchRequest):
     async with ForgeHttpClient(clock=JumpingClock()) as http:
         url = f"{request.url}/info/refs?service=git-upload-pack"
         headers = {"Authorization": "Bearer planted-token"}
-        return await http.request("GET", url, headers=headers, limits=RequestLimits(ca=request.ca))
+        return await http.request("GET", url, headers=headers, limits=HttpRequestLimits(ca=request.ca))
 
 
 async def push_change(fetch: FetchRequest, tmp_path, *, base: str) -> str:

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
-from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpResponse, RequestLimits
+from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpRequestLimits, HttpResponse
 from tests.support.git.forge.openapi import Interface, Tree
 
 OPERATIONS = (
@@ -99,7 +99,7 @@ class FakeGithub:
         self.most_per_page = 100
         self.calls: list[str] = []
         self.sent: list[tuple[str, Tree]] = []
-        self.terms: list[RequestLimits] = []
+        self.terms: list[HttpRequestLimits] = []
         self._ticks = 0
         self._ids = 100
 
@@ -120,7 +120,7 @@ class FakeGithub:
         headers: Mapping[str, str] | None = None,
         body: bytes = b"",
         idempotent: bool | None = None,
-        limits: RequestLimits = DEFAULT_REQUEST_LIMITS,
+        limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS,
     ) -> HttpResponse:
         self.terms.append(limits)
         response = self.answer(method, url, headers or {}, body)

@@ -15,7 +15,7 @@ from openapi_core import Config, OpenAPI
 from openapi_core.exceptions import OpenAPIError
 from openapi_core.testing import MockRequest, MockResponse
 
-from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpClient, HttpResponse, RequestLimits
+from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpClient, HttpRequestLimits, HttpResponse
 
 Tree = dict[str, Any]
 _UNDESCRIBED = (401, 403, 404, 405, 409, 422, 429)
@@ -136,7 +136,7 @@ class ValidatingHttp:
         headers: Mapping[str, str] | None = None,
         body: bytes = b"",
         idempotent: bool | None = None,
-        limits: RequestLimits = DEFAULT_REQUEST_LIMITS,
+        limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS,
     ) -> HttpResponse:
         response = await self.http.request(
             method, url, headers=headers or {}, body=body, idempotent=idempotent, limits=limits

@@ -22,7 +22,7 @@ from gitops_ctl.api.base import parse
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.schemas.crd import build_structural_schema, get_custom_kind
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.documents.cel.expressions import EvaluationError, Expression, compile_expression
+from gitops_ctl.documents.cel.expressions import CelExpression, EvaluationError, compile_expression
 from tests.support.api.violations import full_objects
 from tests.support.runner.hypothesis_profiles import examples
 
@@ -37,7 +37,7 @@ CHECKS = {
     )
     for kind, schema in SCHEMAS.items()
 }
-COMPILED: dict[str, Expression] = {}
+COMPILED: dict[str, CelExpression] = {}
 
 
 def without_nulls(value: Any) -> Any:

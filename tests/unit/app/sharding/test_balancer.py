@@ -14,7 +14,7 @@ from gitops_ctl.app.sharding.leases import MAX_POLLS, format_replica_lease, form
 from gitops_ctl.app.sharding.plan import get_shard
 from gitops_ctl.core.errors import Conflict, GitopsError, ReplyLost
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.kube.client import Page
+from gitops_ctl.kube.client import ObjectListPage
 from tests.support.cluster.controllers import ShiftedClock
 
 DURATION_S = 15.0
@@ -34,8 +34,8 @@ class Store:
     delayed: list[Any] = field(default_factory=list)
     version: int = 0
 
-    async def list_all(self, _path: str) -> Page:
-        return Page(tuple(copy.deepcopy(list(self.leases.values()))), "")
+    async def list_all(self, _path: str) -> ObjectListPage:
+        return ObjectListPage(tuple(copy.deepcopy(list(self.leases.values()))), "")
 
     async def create(self, _path: str, body: Any) -> Any:
         if self.rng.random() < self.fault_rate:

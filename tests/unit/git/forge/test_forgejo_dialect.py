@@ -12,7 +12,7 @@ import pytest
 
 from gitops_ctl.api.gitops.kinds import parse_git_source
 from gitops_ctl.api.names import API_VERSION
-from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpResponse, RequestLimits
+from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpRequestLimits, HttpResponse
 from gitops_ctl.git.forge import registry
 from gitops_ctl.git.forge.adapter import ForgeAdapter
 from gitops_ctl.git.forge.errors import Conflict, PullRequestExists
@@ -65,7 +65,7 @@ class Recorded:
         headers: Mapping[str, str] | None = None,
         body: bytes = b"",
         idempotent: bool | None = None,
-        limits: RequestLimits = DEFAULT_REQUEST_LIMITS,
+        limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS,
     ) -> HttpResponse:
         call = f"{method} {url.removeprefix(BASE).partition('?')[0]}"
         if body:

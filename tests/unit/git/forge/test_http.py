@@ -10,7 +10,7 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, RateLimited, Refused, ReplyLost, Unavailable
-from gitops_ctl.core.http import HttpResponse, RequestLimits
+from gitops_ctl.core.http import HttpRequestLimits, HttpResponse
 from gitops_ctl.core.http_session import (
     ConnectionBroken,
     HttpRequest,
@@ -115,14 +115,14 @@ async def test_a_caller_may_say_that_a_request_can_be_repeated():
 async def test_the_whole_exchange_has_a_deadline():
     http, _, _ = client(None)
     with pytest.raises(ReplyLost, match=r"within 0\.05 s"):
-        await http.request("POST", HERE, limits=RequestLimits(deadline_s=0.05))
+        await http.request("POST", HERE, limits=HttpRequestLimits(deadline_s=0.05))
 
 
 async def test_one_byte_too_many_fails():
     http, _, _ = client(says(200, b"x" * 5000))
-    assert len((await http.request("GET", HERE, limits=RequestLimits(max_bytes=5000))).body) == 5000
+    assert len((await http.request("GET", HERE, limits=HttpRequestLimits(max_bytes=5000))).body) == 5000
     with pytest.raises(AnswerRefused) as caught:
-        await http.request("GET", HERE, limits=RequestLimits(max_bytes=4999))
+        await http.request("GET", HERE, limits=HttpRequestLimits(max_bytes=4999))
     assert caught.value.code is ErrorCode.ANSWER_REFUSED
 
 
@@ -226,7 +226,7 @@ async def test_a_server_that_is_down_says_when_to_come_back():
 
 async def test_P13_calls_that_create_keep_their_distance_per_host():
     http, _, clock = client(says(201))
-    gap = RequestLimits(gap_s=1.0)
+    gap = HttpRequestLimits(gap_s=1.0)
     for _ in range(3):
         await http.request("POST", HERE, limits=gap)
     await http.request("POST", "https://other.example.net/", limits=gap)
@@ -288,12 +288,12 @@ async def test_an_untrusted_certificate_is_reported_as_such():
 async def test_a_bundle_without_a_certificate_is_reported_as_such():
     http, _, _ = client(says(200))
     with pytest.raises(BlockedError) as caught:
-        await http.request("GET", HERE, limits=RequestLimits(ca=b"no certificate"))
+        await http.request("GET", HERE, limits=HttpRequestLimits(ca=b"no certificate"))
     assert caught.value.code is ErrorCode.CERTIFICATE_REFUSED
 
 
 async def test_cas_are_forgotten_when_there_are_too_many():
     http, _, _ = client(says(200))
     for _ in range(40):
-        await http.request("GET", HERE, limits=RequestLimits(ca=Authority().pem))
+        await http.request("GET", HERE, limits=HttpRequestLimits(ca=Authority().pem))
     assert http._get_tls_context.cache_info().currsize == 32

@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Conflict, GitopsError, InternalError, Refused
-from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpResponse, RequestLimits
+from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpRequestLimits, HttpResponse
 from gitops_ctl.git.forge.errors import (
     AnswerRefused,
     ForbiddenOrMissing,
@@ -39,7 +39,7 @@ class Answers:
         headers: Mapping[str, str] | None = None,
         body: bytes = b"",
         idempotent: bool | None = None,
-        limits: RequestLimits = DEFAULT_REQUEST_LIMITS,
+        limits: HttpRequestLimits = DEFAULT_REQUEST_LIMITS,
     ) -> HttpResponse:
         self.asked.append((method, url))
         return self.answers[url.removeprefix(BASE)]

@@ -7,10 +7,10 @@ from typing import Any
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.sync.inventory.store import (
-    InventoryOwner,
     InventoryRecord,
     InventoryShard,
     InventoryStore,
+    OwningSync,
     assign_shards,
     decode_entry,
     encode_entry,
@@ -95,7 +95,7 @@ async def test_shards_are_written_at_once_only_after_each_that_gains_an_entry() 
         return {"metadata": {"resourceVersion": "2"}}
 
     client: Any = SimpleNamespace(create=write, replace=write)
-    store = InventoryStore(client, InventoryOwner("lab", "app", "u", OwnerId("c", "lab", "source", "app")))
+    store = InventoryStore(client, OwningSync("lab", "app", "u", OwnerId("c", "lab", "source", "app")))
     record = stored(assign_shards(InventoryRecord(), entries(range(4000))))
     saved = await store.save(record, entries(range(4000), file="f" * 150))
     assert events == ["start 2", "end 2", "start 0", "start 1", "end 0", "end 1"]

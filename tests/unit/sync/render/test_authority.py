@@ -26,7 +26,7 @@ from gitops_ctl.sync.model import InventoryEntry, OwnerId, RenderGuard
 from gitops_ctl.sync.render.accepted import AcceptedRenderer
 from gitops_ctl.sync.render.programs import Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.renderer import SyncRenderer
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 from tests.support.sync.render.inputs import (
@@ -95,7 +95,7 @@ class Site:
         assert self.apply() == {}
 
     def restart(self) -> None:
-        renderer = Renderer(Programs(locate_renderer))
+        renderer = SyncRenderer(Programs(locate_renderer))
         self._renderer = AcceptedRenderer(
             renderer, documents=DocumentCache(), open_store=lambda revision: ObjectStore.open(revision.store_path)
         )

@@ -11,7 +11,7 @@ from gitops_ctl.core.sandbox.limits import ProgramLimits
 from gitops_ctl.server.programs.renderers import locate_renderer
 from gitops_ctl.sync.render.programs import Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Rendered, Renderer
+from gitops_ctl.sync.render.renderer import Rendered, SyncRenderer
 from gitops_ctl.sync.render.trees import WorkTree
 from tests.support.sync.render.inputs import config_map, get_values, make_sync, write_files
 
@@ -21,7 +21,7 @@ MAP = "function(name, value) {apiVersion: 'v1', kind: 'ConfigMap', metadata: {na
 def render(root: Path, files: dict[str, str], *, limits: ProgramLimits | None = None, **options: Any) -> Rendered:
     write_files(root, files)
     sync = make_sync({"kustomize": {}, "jsonnet": {"files": ["app/main.jsonnet"], **options}})
-    renderer = Renderer(Programs(locate_renderer, limits or ProgramLimits()))
+    renderer = SyncRenderer(Programs(locate_renderer, limits or ProgramLimits()))
     return renderer.render(sync, WorkTree(root), remotes=RemoteStore(root / "unused", is_offline=True))
 
 

@@ -18,7 +18,7 @@ from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.documents.sops.marking import add_encrypted_secrets
 from gitops_ctl.sync.render.accepted import AcceptedRenderer, AuditedRender
 from gitops_ctl.sync.render.programs import Programs
-from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.renderer import SyncRenderer
 from tests.support.trust.sites import RULES, SOURCE, Sites, a_device, a_secret, a_switch_config, a_sync
 
 SYNC = a_sync("main", "app", decryption={"secretRef": {"name": "age"}})
@@ -36,7 +36,7 @@ def commit(sites: Sites, by: str, files: Any = None, **more: Any) -> AuditedRend
     assert revision is not None
     cache = DocumentCache()
     auditor = AcceptedRenderer(
-        Renderer(Programs()), documents=cache, open_store=lambda revision: ObjectStore.open(revision.store_path)
+        SyncRenderer(Programs()), documents=cache, open_store=lambda revision: ObjectStore.open(revision.store_path)
     )
     with ObjectStore.open(revision.store_path) as store:
         documents = load_set(store, tree=revision.tree, path="app", cache=cache, decrypts=True)

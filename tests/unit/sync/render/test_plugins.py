@@ -23,7 +23,7 @@ from gitops_ctl.server.programs.renderers import locate_renderer
 from gitops_ctl.sync.render.plugins import PluginMissing
 from gitops_ctl.sync.render.programs import Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Rendered, Renderer
+from gitops_ctl.sync.render.renderer import Rendered, SyncRenderer
 from gitops_ctl.sync.render.trees import WorkTree
 from tests.support.sync.render.inputs import (
     chart,
@@ -48,7 +48,7 @@ AS_OBJECT = (
 @dataclass
 class Bench:
     root: Path
-    renderer: Renderer = field(default_factory=lambda: Renderer(Programs(locate_renderer)))
+    renderer: SyncRenderer = field(default_factory=lambda: SyncRenderer(Programs(locate_renderer)))
 
     def install(self, script: str, **spec: Any) -> None:
         install_plugin(self.root / "plugins", script, **spec)
@@ -104,7 +104,7 @@ def test_a_plugin_gets_the_variables_of_argo_cd_and_none_of_the_manager(bench: B
 
 
 def test_init_and_generate_share_a_fresh_copy_and_have_helm_and_kustomize(bench: Bench) -> None:
-    bench.renderer = Renderer(Programs(locate_renderer, budget=MemoryBudget(-1)))  # every run is repeated
+    bench.renderer = SyncRenderer(Programs(locate_renderer, budget=MemoryBudget(-1)))  # every run is repeated
     init = {"command": ["sh", "-c", "echo noise; test ! -e all.yaml && helm template . > all.yaml"]}
     bench.install("kustomize build", init=init)
     files = chart("app", {"a.yaml": template("web", ".Capabilities.KubeVersion.Version")})
@@ -173,7 +173,7 @@ def test_no_process_outlives_a_plugin(bench: Bench) -> None:
 def test_a_plugin_that_fails_or_exceeds_a_limit_renders_nothing(
     bench: Bench, script: str, limits: Any, word: str
 ) -> None:
-    bench.renderer = Renderer(Programs(locate_renderer, ProgramLimits(**limits)))
+    bench.renderer = SyncRenderer(Programs(locate_renderer, ProgramLimits(**limits)))
     bench.install(script)
     assert word in bench.fail().message
 

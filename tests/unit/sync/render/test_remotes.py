@@ -21,7 +21,7 @@ from gitops_ctl.server.programs.renderers import locate_renderer
 from gitops_ctl.sync.render.pins import split_git_url
 from gitops_ctl.sync.render.programs import Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.renderer import SyncRenderer
 from gitops_ctl.sync.render.repositories import RepositoryLogin
 from gitops_ctl.sync.render.trees import WorkTree
 from tests.support.core.repository.repositories import RepoBuilder
@@ -50,7 +50,7 @@ class Site:
     server: Server
     certificate: Path
     remotes: RemoteStore
-    renderer: Renderer = field(default_factory=lambda: Renderer(Programs(locate_renderer)))
+    renderer: SyncRenderer = field(default_factory=lambda: SyncRenderer(Programs(locate_renderer)))
 
     def render(self, settings: Any, files: Mapping[str, str] | None = None) -> dict[str, Any]:
         write_files(self.root, files or {})

@@ -20,7 +20,7 @@ from gitops_ctl.server.programs.renderers import locate_renderer
 from gitops_ctl.sync.render import kustomize
 from gitops_ctl.sync.render.programs import Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import FAILURE_TTL_S, Renderer
+from gitops_ctl.sync.render.renderer import FAILURE_TTL_S, SyncRenderer
 from gitops_ctl.sync.render.trees import WorkTree
 from tests.support.cluster.controllers import ShiftedClock
 from tests.support.sync.render.inputs import (
@@ -43,7 +43,7 @@ HELM: Any = {"helm": {}}
 @dataclass
 class Checkout:
     root: Path
-    renderer: Renderer = field(default_factory=lambda: Renderer(Programs(locate_renderer)))
+    renderer: SyncRenderer = field(default_factory=lambda: SyncRenderer(Programs(locate_renderer)))
 
     def render(self, files: Mapping[str, str], settings: Any, **spec: Any) -> DocumentSet:
         write_files(self.root, files)
@@ -262,7 +262,7 @@ def test_only_a_change_of_an_input_renders_again(checkout: Checkout) -> None:
 
 def test_a_failure_has_the_programs_message_and_is_cached_for_a_while(checkout: Checkout) -> None:
     clock = ShiftedClock()
-    checkout.renderer = Renderer(Programs(locate_renderer), clock=clock)
+    checkout.renderer = SyncRenderer(Programs(locate_renderer), clock=clock)
     message = checkout.fail(chart("app", {"a.yaml": '{{ required "set image.tag" .Values.tag }}'}), HELM)
     assert "app/templates/a.yaml" in message
     assert "set image.tag" in message
@@ -283,7 +283,7 @@ def test_a_failure_has_the_programs_message_and_is_cached_for_a_while(checkout: 
     ids=["time", "output", "memory", "recursion"],
 )
 def test_a_render_stops_at_its_limits(checkout: Checkout, text: str, limits: ProgramLimits, cause: str) -> None:
-    checkout.renderer = Renderer(Programs(locate_renderer, limits))
+    checkout.renderer = SyncRenderer(Programs(locate_renderer, limits))
     assert cause in checkout.fail(chart("app", {"a.yaml": text}), HELM)
 
 

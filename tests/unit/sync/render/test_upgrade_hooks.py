@@ -15,7 +15,7 @@ from gitops_ctl.sync.desired.loader import DocumentValidator
 from gitops_ctl.sync.hooks import plan
 from gitops_ctl.sync.render.programs import Programs
 from gitops_ctl.sync.render.remotes import RemoteStore
-from gitops_ctl.sync.render.renderer import Renderer
+from gitops_ctl.sync.render.renderer import SyncRenderer
 from gitops_ctl.sync.render.trees import WorkTree
 from tests.support.sync.builders import NOBODY, OWNER, is_namespaced
 from tests.support.sync.render.inputs import chart, config_map, get_values, make_sync, manifest, write_files
@@ -28,7 +28,7 @@ INSTALL_FORM = "gitops-ctl.dev/hook-install"
 def render(root: Path, templates: dict[str, str], **settings: Any) -> DocumentSet:
     write_files(root / "checkout", chart("app", templates))
     sync, remotes = make_sync({"helm": {}, "hooks": "Run", **settings}), RemoteStore(root / "remotes", is_offline=True)
-    rendered = Renderer(Programs(locate_renderer)).render(sync, WorkTree(root / "checkout"), remotes=remotes)
+    rendered = SyncRenderer(Programs(locate_renderer)).render(sync, WorkTree(root / "checkout"), remotes=remotes)
     return DocumentValidator().validate(rendered.documents)
 
 

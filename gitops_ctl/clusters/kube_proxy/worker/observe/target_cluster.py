@@ -26,7 +26,7 @@ from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_remote_cluster
 from gitops_ctl.kube.errors import KindNotServed
-from gitops_ctl.kube.request import RequestLimits
+from gitops_ctl.kube.request import KubeClientLimits
 
 SYSTEM: Final = "/api/v1/namespaces/kube-system"
 APPS: Final = "/apis/apps/v1/namespaces/kube-system"
@@ -134,7 +134,7 @@ class TargetCluster:
                 await self._close()
                 config = await load_remote_cluster(text)
                 # One attempt only: an unanswered write is settled by observing, and observations are repeated anyway.
-                client = KubeClient(config, component="worker", clock=self._clock, limits=RequestLimits(attempts=1))
+                client = KubeClient(config, component="worker", clock=self._clock, limits=KubeClientLimits(attempts=1))
                 self._client = await self._stack.enter_async_context(client)
                 self._kubeconfig_data, self._tls = text, config.tls
             return self._client

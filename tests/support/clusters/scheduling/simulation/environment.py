@@ -17,7 +17,7 @@ from gitops_ctl.clusters.scheduling.sources.status import SnapshotFailure
 from gitops_ctl.clusters.scheduling.sources.webhook import WebhookRequest
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.request import ApiRequest, RequestLimits
+from gitops_ctl.kube.request import ApiRequest, KubeClientLimits
 from gitops_ctl.kube.runtime.leader_election import LeaderElector
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.kueue import KueueStandIn, Variant
@@ -298,7 +298,7 @@ class Manager(Process[Simulation]):
     async def _ask(self, _inquiry: WebhookRequest) -> bytes | SnapshotFailure:
         return await self._world.inventory.get(self)
 
-    def _make_client(self, *, component: str, limits: RequestLimits | None = None) -> KubeClient:
+    def _make_client(self, *, component: str, limits: KubeClientLimits | None = None) -> KubeClient:
         client: Any = super()._make_client(component=component, limits=limits)
         send = client._transport._send_once
 
