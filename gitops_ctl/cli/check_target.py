@@ -2,13 +2,13 @@
 
 import os
 import sys
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 import click
 
+from gitops_ctl.app.checkout.scope import CheckScope, is_within, list_changed_files, list_unknown_paths
 from gitops_ctl.core.repository.git_cli import list_git_ignored
 from gitops_ctl.documents.files.renderers import is_renderer_file
 from gitops_ctl.documents.files.selection import format_path, has_ignore_name, is_document_name
@@ -19,29 +19,6 @@ if TYPE_CHECKING:
 
 _STDIN: Final = "-"
 _NAC_INPUT_SUFFIXES: Final = (".tf", ".tftpl", ".tpl")
-
-
-@dataclass(frozen=True, slots=True)
-class CheckScope:
-    """The scope of a check. All paths are relative to `root`.
-
-    Attributes:
-        directories: directories to read.
-        excluded: paths below them to skip.
-        shown_files, shown_directories: where diagnostics are reported, including the escaped spellings.
-    """
-
-    root: Path
-    directories: tuple[str, ...]
-    excluded: frozenset[str]
-    shown_files: frozenset[str]
-    shown_directories: tuple[str, ...]
-
-    def shows(self, file: str) -> bool:
-        """Return True if diagnostics in `file` are reported."""
-        return file in self.shown_files or any(
-            _is_within(file, directory=directory) for directory in self.shown_directories
-        )
 
 
 def build_check_scope(paths: Sequence[str], *, changed: bool) -> CheckScope:
@@ -58,18 +35,21 @@ def build_check_scope(paths: Sequence[str], *, changed: bool) -> CheckScope:
         candidates[0] if candidates[0] in directories or not (named or listed) else candidates[0].parent
     )
     inside = {path: _relative_path(root, path) for path in (*named, *listed)}
-    _require_known(root, [path for path in inside if not os.path.lexists(path)])
+    # A list of changed files may include deleted ones, so a missing path is an error only if Git never had it.
+    if unknown := list_unknown_paths(root, [path for path in inside if not os.path.lexists(path)]):
+        raise click.BadParameter(f"{os.path.relpath(unknown[0])} does not exist", param_hint="PATH")
     read = tuple(inside[path] for path in directories)
     files = {name for path, name in inside.items() if path not in directories}
     # A path that is named explicitly is checked even if Git ignores it.
     excluded = {
-        item for item in list_git_ignored(root) if not any(_is_within(name, directory=item) for name in inside.values())
+        item for item in list_git_ignored(root) if not any(is_within(name, directory=item) for name in inside.values())
     }
+    shown = files | list_changed_files(open_repository(root), root) if changed else files
     return CheckScope(
         root=root,
         directories=tuple(dict.fromkeys(("", *read))) if files or not read else read,
         excluded=frozenset(excluded),
-        shown_files=frozenset(map(format_path, (files | _list_changed_files(root)) if changed else files)),
+        shown_files=frozenset(map(format_path, shown)),
         shown_directories=() if changed else (*read, *(name.encode("unicode_escape").decode() for name in read)),
     )
 
@@ -88,10 +68,6 @@ def open_repository(root: Path) -> "pygit2.Repository":
     if repository is None or not repository.workdir:
         raise click.UsageError(f"{root} is not in a Git checkout")
     return repository
-
-
-def _is_within(path: str, *, directory: str) -> bool:
-    return not directory or path == directory or path.startswith(f"{directory}/")
 
 
 def _read_names_from_stdin() -> list[str]:
@@ -127,43 +103,3 @@ def _relative_path(root: Path, path: Path) -> str:
     if not path.is_relative_to(root):
         raise click.BadParameter(f"{path} is not in the repository {root}", param_hint="PATH")
     return "" if path == root else path.relative_to(root).as_posix()
-
-
-def _require_known(root: Path, missing: Sequence[Path]) -> None:
-    """Reject missing paths that Git never knew. A list of changed files may include deleted ones."""
-    if not missing:
-        return
-    from gitops_ctl.core.repository.checkout import find_repository  # noqa: PLC0415 - see open_repository
-
-    unknown = list(missing)
-    if root.exists() and (repository := find_repository(root)) is not None:
-        base = Path(repository.workdir or root).resolve()
-        names = {path: path.relative_to(base).as_posix() for path in missing if path.is_relative_to(base)}
-        unknown = [path for path in unknown if path not in names or names[path] not in repository.index]
-        for tree in _walk_trees(repository):
-            unknown = [path for path in unknown if path not in names or names[path] not in tree]
-            if not unknown:
-                break
-    if unknown:
-        raise click.BadParameter(f"{os.path.relpath(unknown[0])} does not exist", param_hint="PATH")
-
-
-def _walk_trees(repository: "pygit2.Repository") -> Iterable["pygit2.Tree"]:
-    """Return the tree of every commit that is reachable from HEAD or a branch."""
-    if repository.head_is_unborn:
-        return ()
-    walker = repository.walk(repository.head.target)
-    for name in repository.branches:
-        if not isinstance(tip := repository.branches[name].target, str):
-            walker.push(tip)
-    return (commit.tree for commit in walker)
-
-
-def _list_changed_files(root: Path) -> set[str]:
-    import pygit2  # noqa: PLC0415 - see open_repository
-
-    repository = open_repository(root)
-    base = Path(repository.workdir).resolve()
-    clean = (pygit2.enums.FileStatus.CURRENT, pygit2.enums.FileStatus.IGNORED)
-    changed = [base / path for path, status in repository.status().items() if status not in clean]
-    return {path.relative_to(root).as_posix() for path in changed if root in path.parents}

@@ -7,7 +7,7 @@ from typing import TypeVar
 
 import click
 
-from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
+from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, kubeconfig_options, load_cluster_config
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, CLI_MANAGER, REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.object_names import validate_name, validate_namespace
-from gitops_ctl.app.checkout_sources import list_checkout_sources
+from gitops_ctl.app.checkout.sources import list_checkout_sources
 from gitops_ctl.app.follow.steps import (
     NOT_PUSHED,
     FollowedCommit,

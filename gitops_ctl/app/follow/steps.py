@@ -7,7 +7,7 @@ from typing import Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.patterns import normalize_directory
-from gitops_ctl.app.checkout_sources import describe_ref
+from gitops_ctl.app.checkout.sources import describe_ref
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_ready_condition, is_true
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str

@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, ICHOR_GROUP, POLICY_PATH, WORKER_GROUP
+from gitops_ctl.app.checkout.scope import CheckScope
 from gitops_ctl.app.registry import register_domains
-from gitops_ctl.cli.check_target import CheckScope, build_check_scope, open_repository
+from gitops_ctl.cli.check_target import build_check_scope, open_repository
 from gitops_ctl.cli.findings import OUTPUT_FORMATS, CheckResult, write_findings
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
@@ -146,84 +147,84 @@ def check(  # noqa: PLR0913 - one parameter per option
     if cluster and nodes_file is not None:
         raise click.UsageError("--nodes and --cluster are mutually exclusive")
     nodes, crds = _fetch_from_cluster(kubeconfig, context) if cluster else (_read_nodes(nodes_file), ())
-    target = build_check_scope(paths, changed=changed)
+    scope = build_check_scope(paths, changed=changed)
     request = CheckRequest(
-        root=target.root,
-        directories=target.directories,
-        excluded=target.excluded,
+        root=scope.root,
+        directories=scope.directories,
+        excluded=scope.excluded,
         policies=_list_policy_files(policies),
         cluster_crds=crds,
-        accepted=_load_accepted(target.root, against) if against else None,
+        accepted=_load_accepted(scope.root, against) if against else None,
         params={_REFERENCES: {"data": {"workerNamespace": options.worker_namespace}}},
         prepare=partial(register_domains, options, nodes=nodes),
-        render=partial(_check_renders, target, against),
+        render=partial(_check_renders, scope, against),
         set_rule_kinds=_CROSS_FILE_KINDS,
         shared_rule_kinds=frozenset(GroupKind(CONFIG_GROUP, kind) for kind in DRIVER_BY_CONFIG_KIND),
     )
     try:
         with pause_gc():
-            findings = _find_problems(request, target, use_cache=not no_cache, runs_rules=nac_validate)
+            findings = _find_problems(request, scope, use_cache=not no_cache, runs_rules=nac_validate)
     except OSError as error:
         raise Refused(
             f"cannot read the file: {error.strerror}", code=ErrorCode.USAGE, subject=str(error.filename)
         ) from error
-    if held := _list_held(target, against) if against else _list_unpushed_holds(target):
+    if held := _list_held(scope, against) if against else _list_unpushed_holds(scope):
         findings = replace(findings, problems=sort_diagnostics([*findings.problems, *held]))
     write_findings(findings, form=form, stream=sys.stdout)
     return 1 if findings.errors or (strict and findings.problems) else 0
 
 
-def _list_unpushed_holds(target: CheckScope) -> list[Diagnostic]:
+def _list_unpushed_holds(scope: CheckScope) -> list[Diagnostic]:
     """Take the upstream branch as accepted. The holds are warnings, because reviewers may still adopt the commits."""
     with suppress(GitopsError):  # there is no upstream, or the history cannot be read
         # Running git is faster than loading libgit2 and the cryptography, which most runs do not need.
         unpushed = ("rev-list", "-1", "@{upstream}..HEAD")
-        if (target.root / POLICY_PATH).is_file() and run_git(*unpushed, directory=target.root):
-            return [replace(item, severity="warning") for item in _list_held(target, None)]
+        if (scope.root / POLICY_PATH).is_file() and run_git(*unpushed, directory=scope.root):
+            return [replace(item, severity="warning") for item in _list_held(scope, None)]
     return []
 
 
-def _list_held(target: CheckScope, against: str | None) -> list[Diagnostic]:
+def _list_held(scope: CheckScope, against: str | None) -> list[Diagnostic]:
     """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer."""
     from gitops_ctl.cli.authority import list_held_documents  # noqa: PLC0415 - these load the cryptography
     from gitops_ctl.trust.checkout import open_checkout  # noqa: PLC0415
 
-    with open_checkout(target.root) as checkout:
+    with open_checkout(scope.root) as checkout:
         try:
             request = checkout.build_range_request(f"{against}..HEAD" if against else None)
         except NotFound:  # without a trust policy, no commit is accepted
             return []
         held = list_held_documents(checkout.store, request) if against or request.accepted else ()
-    prefix = _build_path_prefix(target.root)
-    return [replace(item, file=prefix + item.file) for item in held if target.shows(item.file)]
+    prefix = _build_path_prefix(scope.root)
+    return [replace(item, file=prefix + item.file) for item in held if scope.shows(item.file)]
 
 
 def _check_renders(
-    target: CheckScope, against: str | None, request: CheckRequest, sync_files: Sequence[str], crd_files: Sequence[str]
+    scope: CheckScope, against: str | None, request: CheckRequest, sync_files: Sequence[str], crd_files: Sequence[str]
 ) -> RenderReport:
     from gitops_ctl.cli.render.check import check_renders  # noqa: PLC0415 - few repositories need it
 
-    return check_renders(request, sync_files, crd_files, target=target, against=against)
+    return check_renders(request, sync_files, crd_files, scope=scope, against=against)
 
 
-def _find_problems(request: CheckRequest, target: CheckScope, *, use_cache: bool, runs_rules: bool) -> CheckResult:
+def _find_problems(request: CheckRequest, scope: CheckScope, *, use_cache: bool, runs_rules: bool) -> CheckResult:
     """Run the check and return its result, with paths relative to the current directory."""
-    cache = CheckCache(target.root, scope="\0".join(target.directories)) if use_cache else None
+    cache = CheckCache(scope.root, scope="\0".join(scope.directories)) if use_cache else None
     report = check_repository(request, cache=cache)
-    shown: Sequence[Diagnostic] = [problem for problem in report.problems if target.shows(problem.file)]
+    shown: Sequence[Diagnostic] = [problem for problem in report.problems if scope.shows(problem.file)]
     if report.render_problems:
         shown = sort_diagnostics([*shown, *report.render_problems])
     if not report.data_files:
-        report = replace(report, data_files=_list_upper_case_data(target))
+        report = replace(report, data_files=_list_upper_case_data(scope))
     if report.data_files or report.config_files:
-        from gitops_ctl.cli.check_nac import check_raw_data  # noqa: PLC0415
+        from gitops_ctl.app.checkout.check_nac import check_raw_data  # noqa: PLC0415
 
-        shown = sort_diagnostics([*shown, *check_raw_data(target, report, use_cache=use_cache)])
+        shown = sort_diagnostics([*shown, *check_raw_data(scope, report, use_cache=use_cache)])
     if runs_rules:
-        from gitops_ctl.cli.check_rules import check_rules  # noqa: PLC0415
+        from gitops_ctl.app.checkout.nac_validate import check_rules  # noqa: PLC0415
 
-        shown = sort_diagnostics([*shown, *check_rules(target)])
-    prefix = _build_path_prefix(target.root)
+        shown = sort_diagnostics([*shown, *check_rules(scope)])
+    prefix = _build_path_prefix(scope.root)
     return CheckResult(
         problems=tuple(replace(problem, file=prefix + problem.file) for problem in shown),
         files=report.files,
@@ -233,15 +234,15 @@ def _find_problems(request: CheckRequest, target: CheckScope, *, use_cache: bool
     )
 
 
-def _list_upper_case_data(target: CheckScope) -> tuple[str, ...]:
+def _list_upper_case_data(scope: CheckScope) -> tuple[str, ...]:
     """Return files such as `data/vlans.YAML`, which the resolver reads although they are not documents."""
-    files = (file for directory in target.directories for file in (target.root / directory).glob("data/**/*.[yY]*"))
+    files = (file for directory in scope.directories for file in (scope.root / directory).glob("data/**/*.[yY]*"))
     return tuple(
         name
         for file in sorted(files)
-        if not is_document_name(name := file.relative_to(target.root).as_posix())
+        if not is_document_name(name := file.relative_to(scope.root).as_posix())
         and file.suffix.lower() in (".yaml", ".yml")
-        and name not in target.excluded
+        and name not in scope.excluded
         and file.is_file()
         and is_data_file(name.lower(), file.read_bytes())
     )
@@ -290,7 +291,7 @@ Nodes = Mapping[str, Mapping[str, str]]
 def _read_nodes(file: Path | None) -> Nodes | None:
     if file is None:
         return None
-    from gitops_ctl.cli.scheduling.files import load_objects  # noqa: PLC0415
+    from gitops_ctl.documents.kubectl_output import load_objects  # noqa: PLC0415
 
     return _index_labels(load_objects(file, kind="Node"))
 

@@ -11,7 +11,7 @@ from typing import Final, Literal
 import click
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
-from gitops_ctl.cli.checkout_files import read_checkout_files, require_checkout
+from gitops_ctl.app.checkout.files import read_checkout_files, require_checkout
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.prepare_change import (
     EXIT_CHANGED,

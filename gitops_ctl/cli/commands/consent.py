@@ -27,7 +27,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_RECREATE,
     API_VERSION,
 )
-from gitops_ctl.cli.checkout_files import normalize_repository_path
+from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import (

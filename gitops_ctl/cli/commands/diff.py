@@ -13,13 +13,13 @@ import click
 
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.app.checkout.topology import live_findings
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.cluster_uid import fetch_cluster_uid
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace, run_with_client
 from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
-from gitops_ctl.cli.scheduling.findings import live_findings
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.codes import ErrorCode
@@ -55,7 +55,7 @@ from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 if TYPE_CHECKING:
     from gitops_ctl.cli.render.audit import CheckoutAudit
-    from gitops_ctl.cli.render.checkout import CheckoutRenderer
+    from gitops_ctl.sync.render.checkout import CheckoutRenderer
 
 _COLUMNS: Final = ("ACTION", "OBJECT", "PLACE", "REASON")
 
@@ -245,9 +245,9 @@ def build_checkout_render(directory: Path, *, revision: str, audit: "CheckoutAud
 
     @functools.cache
     def open_renderer() -> "CheckoutRenderer":
-        from gitops_ctl.cli.render.checkout import CheckoutRenderer  # noqa: PLC0415 - few checkouts need it
+        from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415 - few checkouts need it
 
-        return CheckoutRenderer(find_repository_root(directory))
+        return open_checkout_renderer(find_repository_root(directory))
 
     def load(requested: AcceptedRevision, sync: Sync) -> RenderedSet:
         rendered = sync.spec.render and open_renderer().render_with_inputs(sync, commit=requested.commit or revision)

@@ -352,9 +352,9 @@ def _describe_origin(
 def _load_documents(checkout: Checkout, commit: str, details: JsonObject) -> tuple[DocumentSet, Collection[str]]:
     """Return the Sync's documents at a commit, and the inputs if it renders them."""
     if sync := get_object(details, _RENDERING_SYNC):
-        from gitops_ctl.cli.render.checkout import CheckoutRenderer  # noqa: PLC0415 - few Syncs need it
+        from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415 - few Syncs need it
 
-        rendered = CheckoutRenderer(checkout.path).render_with_inputs(parse_sync(sync), commit=commit)
+        rendered = open_checkout_renderer(checkout.path).render_with_inputs(parse_sync(sync), commit=commit)
         return rendered.documents, rendered.inputs.files
     store, path = checkout.store, get_str(details, "path").removeprefix("(root)")
     return load_set(store, tree=store.links(commit).tree, path=path, cache=DocumentCache(), decrypts=True), ()

@@ -9,11 +9,11 @@ from typing import Final
 
 import click
 
+from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.app.follow.follower import CommitFollower, FollowRequest
 from gitops_ctl.app.follow.steps import FollowResult, FollowStep, decide_result, is_finished
 from gitops_ctl.app.projects.stale import find_stale_in_commit
 from gitops_ctl.app.status.manager import fetch_manager_hint
-from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.commit.branches import ProposedChange, is_own_proposal, list_waiting_proposals
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async

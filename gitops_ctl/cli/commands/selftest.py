@@ -14,8 +14,7 @@ from typing import Any, Final
 import click
 
 from gitops_ctl.cli.nac.device_access import split_jump_host
-from gitops_ctl.cli.onboard.access import prepare_access
-from gitops_ctl.cli.onboard.login_options import login_options, read_access_options
+from gitops_ctl.cli.onboard.access import login_options, prepare_access, read_access_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode

@@ -11,9 +11,9 @@ import click
 
 from gitops_ctl.api.names import MOVED_HOLDER, RESTORE_HOLDER
 from gitops_ctl.app.backup.installation import fetch_installation
+from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE
 from gitops_ctl.app.status.manager import describe_manager_absence
 from gitops_ctl.cli.connection import connect, run_async
-from gitops_ctl.cli.onboard.layout import DEFAULT_NAMESPACE
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
 from gitops_ctl.cli.system_options import DEFAULT_PORT, override_options, system_options, validate_optional_namespace
 from gitops_ctl.core.clock import SystemClock

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 import click
 
 from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, DRIVER_BY_CONFIG_KIND, RESOLVED_FILES_STALE
+from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.app.status.configs import is_config_pending
 from gitops_ctl.app.status.controllers import (
     format_controller_details,
@@ -20,7 +21,6 @@ from gitops_ctl.app.status.manager import fetch_manager_hint
 from gitops_ctl.app.status.migrations import is_acceptable, list_migration_summaries
 from gitops_ctl.app.status.objects import list_resume_words, summarize_object
 from gitops_ctl.app.status.scheduling import is_running, list_model_summaries, topology_summaries
-from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
 from gitops_ctl.cli.config_status import (
     format_config_details,
     format_enforcing,

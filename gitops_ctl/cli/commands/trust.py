@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.cli.checkout_files import normalize_repository_path
+from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.commands.trust_test import test
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result

@@ -10,7 +10,7 @@ from typing import get_args
 import click
 
 from gitops_ctl.api.gitops.trust_policy import RuleVerb
-from gitops_ctl.cli.checkout_files import normalize_repository_path
+from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.codes import ErrorCode

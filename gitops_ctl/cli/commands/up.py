@@ -11,7 +11,7 @@ from typing import Any
 
 import click
 
-from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
+from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.system_options import override_options, system_options, validate_optional_namespace
 from gitops_ctl.core.clock import SystemClock

@@ -10,7 +10,7 @@ from itertools import count
 from typing import Final
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.app.checkout_sources import reads_checkout
+from gitops_ctl.app.checkout.sources import reads_checkout
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.app.checkout_sources import reads_checkout
+from gitops_ctl.app.checkout.sources import reads_checkout
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
 from gitops_ctl.cli.authority import list_held_documents
 from gitops_ctl.cli.commit.branches import get_branch

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
-from gitops_ctl.app.checkout_sources import list_checkout_sources
+from gitops_ctl.app.checkout.sources import list_checkout_sources
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.errors import Forbidden, GitopsError

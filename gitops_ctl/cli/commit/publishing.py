@@ -2,12 +2,12 @@
 
 from collections.abc import Sequence
 
-from gitops_ctl.app.checkout_sources import describe_ref, reads_checkout
+from gitops_ctl.app.checkout.sources import describe_ref, reads_checkout
+from gitops_ctl.app.projects.on_disk import write_plan
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
 from gitops_ctl.cli.commit.branches import ReviewBranches, find_remote, get_branch
 from gitops_ctl.cli.commit.draft import Draft
 from gitops_ctl.cli.commit.signing import advance_head, write_files
-from gitops_ctl.cli.nac.output_files import write_plan
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str

@@ -13,12 +13,12 @@ from gitops_ctl.api.write_holds import Pause, get_owning_sync, parse_pauses
 from gitops_ctl.cli.connection import require_namespace
 from gitops_ctl.cli.device.change import DeclaredDevice
 from gitops_ctl.cli.kinds import SYNC
-from gitops_ctl.cli.onboard.credential_secrets import is_own_secret
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_objects, get_str
 from gitops_ctl.devices.config.objects import fetch_config
 from gitops_ctl.devices.model.jump_host import list_secret_names
+from gitops_ctl.devices.onboarding.cluster_objects import is_own_secret
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import DEVICE, SECRET

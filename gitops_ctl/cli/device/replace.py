@@ -33,10 +33,7 @@ from gitops_ctl.cli.device.change import DeclaredDevice, DeviceChange, device_co
 from gitops_ctl.cli.device.live import LiveDevice, fetch_live_devices, list_unused_logins, tie_logins
 from gitops_ctl.cli.nac.history_source import location_option, open_history
 from gitops_ctl.cli.nac.options import report_problems
-from gitops_ctl.cli.onboard.access import prepare_access
-from gitops_ctl.cli.onboard.credential_secrets import decode_secret, plan_login_secrets
-from gitops_ctl.cli.onboard.login_options import login_options, read_access_options
-from gitops_ctl.cli.onboard.report import list_missing_commands
+from gitops_ctl.cli.onboard.access import login_options, prepare_access, read_access_options
 from gitops_ctl.cli.output import Table, echo, format_table
 from gitops_ctl.cli.prepare_change import list_documents
 from gitops_ctl.core.codes import ErrorCode
@@ -49,10 +46,12 @@ from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.credentials import NETCONF_PORT, SshEndpoint
 from gitops_ctl.devices.config.model import get_rollback_advice
+from gitops_ctl.devices.onboarding.cluster_objects import decode_secret, plan_login_secrets
 from gitops_ctl.devices.onboarding.data_edit import build_device_tree
 from gitops_ctl.devices.onboarding.identity import choose_login_name, get_address
 from gitops_ctl.devices.onboarding.lists.model import build_device
 from gitops_ctl.devices.onboarding.model import AccessOptions, DeviceFacts, OnboardedDevice
+from gitops_ctl.devices.onboarding.prerequisites import list_missing_commands
 from gitops_ctl.devices.onboarding.reading import read_devices
 from gitops_ctl.devices.onboarding.replacement import (
     KeptSecret,

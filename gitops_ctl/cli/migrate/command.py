@@ -11,7 +11,7 @@ import click
 from gitops_ctl.api import patterns
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
-from gitops_ctl.cli.render.checkout import CheckoutRenderer, open_user_remotes
+from gitops_ctl.cli.render.checkout import open_checkout_renderer, open_user_remotes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
@@ -91,9 +91,9 @@ def migrate(  # noqa: PLR0913 - one parameter per option
 
 def build_tools(root: Path, remotes: RemoteStore) -> RenderTools:
     """Return the tools that render in a checkout, and in the scratch directories of a migration."""
-    renderer = CheckoutRenderer(root, remotes)
+    renderer = open_checkout_renderer(root, remotes)
     return RenderTools(
-        lambda place, sync: (renderer if place == root else CheckoutRenderer(place, remotes)).render(sync),
+        lambda place, sync: (renderer if place == root else open_checkout_renderer(place, remotes)).render(sync),
         renderer.find_missing_pins,
         remotes,
     )

@@ -6,11 +6,12 @@ from typing import Any, Final, TypeVar, cast
 
 import click
 
+from gitops_ctl.app.projects.revisions import load_commit, load_work_tree
 from gitops_ctl.app.projects.stale import StaleDirectory, find_stale_in_checkout, find_stale_in_commit
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import cluster_options, run_async
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
-from gitops_ctl.cli.nac.revisions import load_commit, load_work_tree
+from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound
@@ -19,7 +20,7 @@ from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
 from gitops_ctl.devices.config.explain.text import DiffForm
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.device import build_object_name
-from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.trust.checkout import Checkout, open_checkout
 
 EXIT_DIFFERENT: Final = 2
 _Item = TypeVar("_Item", DeviceSpec, DeviceDiff)
@@ -91,10 +92,17 @@ def compare_revisions(
     """Return the devices that differ between two revisions; by default between HEAD and the working tree."""
     with open_checkout(directory) as checkout:
         is_first_commit = old is None and checkout.repository.head_is_unborn
-        before = [] if is_first_commit else load_commit(checkout, old or "HEAD")
-        after = load_commit(checkout, new) if new else load_work_tree(checkout.path)
+        before = [] if is_first_commit else _load_revision(checkout, old or "HEAD")
+        after = _load_revision(checkout, new)
     selected = {id(spec) for spec in _select([*before, *after], device, namespace, where="either revision")}
     return compare_fleets(*([spec for spec in specs if id(spec) in selected] for specs in (before, after)))
+
+
+def _load_revision(checkout: Checkout, revision: str | None) -> list[DeviceSpec]:
+    """Return the devices of a commit, or else of the working tree. An error in its files ends the command."""
+    specs, errors = load_commit(checkout, revision) if revision else load_work_tree(checkout.path)
+    report_problems(errors, checkout.path)
+    return specs
 
 
 def _select(items: Sequence[_Item], device: str | None, namespace: str, *, where: str) -> list[_Item]:

@@ -9,7 +9,8 @@ from typing import Any, Final
 
 import click
 
-from gitops_ctl.cli.nac.options import find_checkout, load_project, path_argument, select_device, show_path
+from gitops_ctl.app.projects.on_disk import find_checkout
+from gitops_ctl.cli.nac.options import load_project, path_argument, select_device, show_path
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.driver import build_profile

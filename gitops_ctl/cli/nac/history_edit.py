@@ -6,10 +6,11 @@ from typing import Any, TypeVar
 
 import click
 
+from gitops_ctl.app.projects.on_disk import find_checkout, find_root
 from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.app.projects.trees import find_resolved_files, open_work_tree
 from gitops_ctl.cli.nac.history_source import history_options
-from gitops_ctl.cli.nac.options import find_checkout, find_root, report_problems, select_device, show_path
+from gitops_ctl.cli.nac.options import report_problems, select_device, show_path
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import replace_file
 from gitops_ctl.devices.config.history.data_edit import DataEdit, DataEditor, Files

@@ -12,7 +12,7 @@ from typing import Any, Final, TypeVar
 import click
 
 from gitops_ctl.api.object_names import validate_name, validate_namespace
-from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
+from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, kubeconfig_options, run_with_client
 from gitops_ctl.cli.installation import guess_system

@@ -3,36 +3,30 @@
 import os
 import sys
 import tempfile
-from dataclasses import replace
 from pathlib import Path
 from typing import Any, Final
 
 import click
 from click.core import ParameterSource
-from lxml import etree
 
-from gitops_ctl.cli.checkout_cluster import require_no_rehearsal
+from gitops_ctl.app.checkout.cluster import require_no_rehearsal
+from gitops_ctl.app.projects.secret_sources import fetch_origins, load_checkout_places
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.nac.render_command import override_profile, platform_option, release_option
-from gitops_ctl.cli.nac.secret_sources import fetch_origins, load_checkout_places
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Forbidden, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.core.unreadable_text import decode_xml
-from gitops_ctl.devices.access.netconf.reply import needs_huge_tree
-from gitops_ctl.devices.config.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
+from gitops_ctl.devices.config.explain.raw_data import format_raw_data, name_secret_keys
 from gitops_ctl.devices.config.secret_origins import SecretOrigins
-from gitops_ctl.devices.drivers.importing import DeviceRead, detect_driver, load_importer
+from gitops_ctl.devices.drivers.importing import DeviceRead
+from gitops_ctl.devices.onboarding.raw_import import convert_read, read_saved_xml
 from gitops_ctl.devices.yang.encoding.coverage import ImportCoverage
-from gitops_ctl.devices.yang.plan.changes import hide_referenced_keys
-from gitops_ctl.devices.yang.profile import DeviceProfile
 from gitops_ctl.devices.yang.tables.diagnostics import describe_pointer
 from gitops_ctl.devices.yang.tables.importer import ImportResult
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.model import KEPT_SECRET
 
-MAX_XML_BYTES: Final = 64 * 2**20
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _LOGIN_OPTIONS: Final = (
     "port",
@@ -43,7 +37,6 @@ _LOGIN_OPTIONS: Final = (
     "jump_host",
     "jump_private_key",
 )
-_XML_HINT: Final = "save the reply to a NETCONF get-config, or the output of `show running-config | format netconf-xml`"
 
 
 @click.command("import")
@@ -83,7 +76,7 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
         raise Refused("the file exists", code=ErrorCode.USAGE, subject=str(file), hint=hint)
     read = _read_source(device, source)
     profile = override_profile(read.profile, release, source["platform"])
-    imported, coverage = _import(read, profile, _find_origins(device, source), env_secrets=source["env_secrets"])
+    imported, coverage = convert_read(read, profile, _find_origins(device, source), env_secrets=source["env_secrets"])
     text, keys = format_raw_data(device, imported, profile), name_secret_keys(device, imported)
     if file is not None:
         _write_file(file, text)
@@ -130,20 +123,6 @@ async def _fetch_origins(device: str, target: ClusterTarget) -> SecretOrigins:
     return origins.get(device, SecretOrigins())
 
 
-def _import(
-    read: DeviceRead, profile: DeviceProfile, origins: SecretOrigins, *, env_secrets: bool
-) -> tuple[ImportResult, ImportCoverage]:
-    """Convert a read into data. Keys with the value of a Secret are left out, and their names do not show it."""
-    importer = load_importer(read.driver)
-    mask = origins.build_mask(b"", read.running, read.driver, profile) if origins.places else None
-    imported = import_resolvable(importer.parse(read.running, profile), profile, env_secrets=env_secrets, mask=mask)
-    if mask is not None and read.running is not None:
-        imported = replace(imported, unmapped=tuple(hide_referenced_keys(path, mask) for path in imported.unmapped))
-        for element in read.running.iter("*"):
-            element.text = element.text and mask.redact_referenced(element.text)
-    return imported, importer.measure_coverage(read.running, imported.unmapped, profile)
-
-
 def _read_source(device: str, source: dict[str, Any]) -> DeviceRead:
     places = {
         "--from-xml": source["from_xml"],
@@ -159,7 +138,7 @@ def _read_source(device: str, source: dict[str, Any]) -> DeviceRead:
     if not source["address"] and (stray := [f"--{name.replace('_', '-')}" for name in login if login[name]]):
         raise click.UsageError(f"{', '.join(stray)} can be given only with --address")
     if source["from_xml"]:
-        return _read_xml(source["from_xml"])
+        return read_saved_xml(source["from_xml"])
     # The SSH and Kubernetes libraries take longer to import than a file takes to convert.
     from gitops_ctl.cli.nac import device_access  # noqa: PLC0415
 
@@ -169,43 +148,6 @@ def _read_source(device: str, source: dict[str, Any]) -> DeviceRead:
         require_no_rehearsal(Path())
         endpoint = run_async(device_access.fetch_endpoint(device, source["target"]))
     return run_async(device_access.read_device(endpoint))
-
-
-def _read_xml(file: Path) -> DeviceRead:
-    def refuse(message: str, line: int = 0) -> Refused:
-        return Refused(message, code=ErrorCode.USAGE, subject=f"{file}:{line}" if line else str(file), hint=_XML_HINT)
-
-    with file.open("rb") as stream:
-        data = stream.read(MAX_XML_BYTES + 1)
-    if len(data) > MAX_XML_BYTES:
-        raise refuse(f"the file is larger than {MAX_XML_BYTES // 2**20} MiB")
-    try:
-        root = _parse_saved_xml(data)
-    except etree.XMLSyntaxError as error:
-        # The parser's message can quote the text, which holds secrets.
-        raise refuse("the file is not well-formed XML", error.lineno or 0) from None
-    if root.getroottree().docinfo.internalDTD is not None:
-        raise refuse("the file declares a document type, which NETCONF forbids")
-    driver = detect_driver(str(element.tag).lstrip("{") for element in root.iter("*"))
-    try:
-        return DeviceRead(driver, *load_importer(driver).read_saved(root))
-    except ValueError as error:
-        raise refuse(str(error)) from None
-
-
-def _parse_saved_xml(data: bytes) -> etree._Element:
-    parser = etree.XMLParser(
-        resolve_entities=False, no_network=True, remove_comments=True, remove_pis=True, huge_tree=needs_huge_tree(data)
-    )
-    if b"\0" in data:
-        return etree.fromstring(data, parser)  # UTF-16
-    # A reply that was copied from an SSH session ends with the framing of NETCONF 1.0.
-    data = data.lstrip().rstrip(b" \r\n").removesuffix(b"]]>]]>")
-    try:
-        return etree.fromstring(data, parser)
-    except etree.XMLSyntaxError:
-        # Only now, because a file may declare another encoding.
-        return etree.fromstring(decode_xml(data).encode(), parser)
 
 
 def _write_file(file: Path, text: str) -> None:

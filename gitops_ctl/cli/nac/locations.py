@@ -5,8 +5,8 @@ from pathlib import Path
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.app.projects.resolve import resolve_files
+from gitops_ctl.app.projects.revisions import load_documents
 from gitops_ctl.cli.nac.options import show_path
-from gitops_ctl.cli.nac.revisions import load_documents
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.export import find_source

@@ -10,10 +10,10 @@ from typing import Any, TextIO
 import click
 
 from gitops_ctl.api.names import WORKER_KEY_SECRET
+from gitops_ctl.app.projects.secret_sources import fetch_origins, select_places
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.nac.history_source import location_option, require_locations
-from gitops_ctl.cli.nac.secret_sources import fetch_origins, select_places
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused

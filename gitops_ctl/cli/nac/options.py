@@ -10,6 +10,7 @@ from typing import Final
 
 import click
 
+from gitops_ctl.app.projects.on_disk import find_checkout, find_root
 from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.cli.findings import render_diagnostic
 from gitops_ctl.cli.output import echo
@@ -17,7 +18,6 @@ from gitops_ctl.core.errors import NotFound
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
-from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject
 
@@ -31,18 +31,6 @@ product_option = click.option(
     show_default=True,
     help="The top-level key of the data.",
 )
-
-
-def find_checkout(path: Path) -> Path:
-    """Return the directory that the resolver may read: the repository, or outside of one, the project itself."""
-    checkout = find_repository_root(path)
-    return checkout.parent if checkout.name == "data" and not is_root(checkout) else checkout
-
-
-def find_root(path: Path) -> str:
-    """Return PATH relative to its checkout; empty for the checkout itself."""
-    root = path.resolve().relative_to(find_checkout(path)).as_posix()
-    return "" if root == "." else root
 
 
 def load_project(path: Path, *, validate: bool = True) -> ResolvedProject:

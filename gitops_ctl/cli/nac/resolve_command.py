@@ -11,16 +11,8 @@ from typing import Any, Final
 import click
 
 from gitops_ctl.api.cisco.network_checks import MAX_GROUP_MEMBERS
-from gitops_ctl.cli.nac.options import (
-    find_checkout,
-    find_root,
-    load_project,
-    path_argument,
-    report_problems,
-    select_device,
-    show_path,
-)
-from gitops_ctl.cli.nac.output_files import plan_resolved_files, write_plan
+from gitops_ctl.app.projects.on_disk import find_checkout, find_root, plan_resolved_files, write_plan
+from gitops_ctl.cli.nac.options import load_project, path_argument, report_problems, select_device, show_path
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_json, write_result
 from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.documents.files.nac_data import CONTROLLER_PRODUCTS, KIND_BY_PRODUCT, PRODUCTS

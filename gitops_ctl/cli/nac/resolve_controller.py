@@ -5,8 +5,8 @@ import sys
 from pathlib import Path
 
 from gitops_ctl.app.adapters import ADAPTERS
-from gitops_ctl.cli.nac.options import find_checkout, find_root, report_problems, show_path
-from gitops_ctl.cli.nac.output_files import OutputFiles
+from gitops_ctl.app.projects.on_disk import OutputFiles, find_checkout, find_root
+from gitops_ctl.cli.nac.options import report_problems, show_path
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, format_json, write_result
 from gitops_ctl.controllers.validation.project import UNSUPPORTED_HINT, ControllerProject, load_controller_project
 from gitops_ctl.core.codes import ErrorCode

@@ -1,17 +1,18 @@
 """Gives each listed device a verified host key and a login. No password goes to a server whose key is not trusted."""
 
 import sys
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import fields, replace
 from pathlib import Path
-from typing import Final
+from typing import Any, Final, TypeVar
 
 import click
 
 from gitops_ctl.cli.nac.device_access import JUMP_PASSWORD_VARIABLE, PASSWORD_VARIABLE, read_login, split_jump_host
-from gitops_ctl.cli.onboard.host_keys import JUMP_HOST, KnownHosts, PinnedKeys, confirm_host_keys, scan_host_keys
+from gitops_ctl.cli.output import Table, confirm, echo, format_table
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import GitopsError, Refused, Unavailable
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, Unavailable
 from gitops_ctl.core.host_key import HostKey
 from gitops_ctl.core.json_value import get_bool, get_str
 from gitops_ctl.core.progress import open_progress
@@ -19,13 +20,30 @@ from gitops_ctl.devices.access.credentials import Login, SshEndpoint, parse_logi
 from gitops_ctl.devices.access.netconf.session import NetconfLimits
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
 from gitops_ctl.devices.model.jump_host import get_jump_secret
+from gitops_ctl.devices.onboarding.cluster_objects import name_jump_secret
+from gitops_ctl.devices.onboarding.host_keys import STORED_LOGIN, KnownHosts, PinnedKeys, scan_host_keys
 from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice, StoredSecrets
-from gitops_ctl.documents.nac.device import build_object_name
 
 _PARALLEL: Final = 32
 _PARALLEL_THROUGH_JUMP_HOST: Final = 8
 """OpenSSH drops connections when more than ten logins are in progress."""
 _NO_LOGIN: Final = Login("")
+JUMP_HOST: Final = "the jump host"
+_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
+_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_OPTIONS: Final = (
+    click.option("-u", "--username", default="", help="User on the devices, unless a list of devices names one."),
+    click.option(
+        "--password-file",
+        type=click.Path(exists=True, dir_okay=False, allow_dash=True),
+        help="Read the password from this file, or from stdin for -. Default: GITOPS_CTL_DEVICE_PASSWORD, or a prompt.",
+    ),
+    click.option("--private-key", type=_FILE, help="Log in with this key. The password is then its passphrase."),
+    click.option("--known-hosts", type=_FILE, help="Trust only the host keys in this file. They replace stored ones."),
+    click.option("--allow-ssh-sha1", is_flag=True, help="Accept SHA-1 in SSH if a device has nothing better."),
+    click.option("--jump-host", default="", metavar="USER@HOST[:PORT]", help="Connect through this jump host."),
+    click.option("--jump-private-key", type=_FILE, help="Log in to the jump host with this key instead of a password."),
+)
 
 
 def get_parallel_sessions(options: AccessOptions) -> int:
@@ -161,6 +179,55 @@ def _read_password_file(name: str) -> str:
     return password
 
 
-def name_jump_secret(address: str) -> str:
-    """Return the name of the Secret that holds the login of a jump host."""
-    return f"jump-{build_object_name(address)}-login"
+def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]], options: AccessOptions) -> None:
+    """Show the keys that are not pinned, and ask whether to trust them.
+
+    Raises:
+        BlockedError: DEVICE_HOST_KEY_REFUSED, a server presents another key than the pinned one.
+    """
+    unknown = [(server, key, pinned) for server, key, pinned in servers if key not in pinned.keys]
+    if changed := [(server, key, pinned) for server, key, pinned in unknown if pinned.keys and pinned.is_binding]:
+        (server, key, pinned), others = changed[0], [server.name for server, _, _ in changed[1:]]
+        is_managed = pinned.source == STORED_LOGIN and server.name != JUMP_HOST
+        replaced = f"if the switch was replaced or erased, run `gitops-ctl device replace {server.name}`. Otherwise "
+        raise BlockedError(
+            f"the host key of {server.name} has changed: it presents {key.type} {key.fingerprint}, but "
+            f"{pinned.source} has {pinned.keys[0].type} {pinned.keys[0].fingerprint}"
+            + (f"\nthe keys of {format_list(others)} have changed too" if others else "")
+            + "\nno password was sent to it, and nothing was written",
+            code=ErrorCode.DEVICE_HOST_KEY_REFUSED,
+            subject=f"{server.address} port {server.port}",
+            hint=f"{replaced if is_managed else ''}check the key on the console with `show ip ssh`; if the new one is right, "
+            f"put the output of `ssh-keyscan -p {server.port} {server.address}` into a file, and pass that with --known-hosts",
+        )
+    if not unknown:
+        return
+    rows = tuple(
+        (server.name, server.address, str(server.port), key.type, key.fingerprint) for server, key, _ in unknown
+    )
+    table = format_table(Table(("NAME", "HOST", "PORT", "TYPE", "HOST KEY"), rows), wide=True, width=None)
+    echo("", *table.splitlines(), "", err=True)
+    if options.confirmed:
+        kept = ", and keeps them from now on" if options.keeps_host_keys else ""
+        echo(f"--yes trusts these host keys unchecked{kept}; --known-hosts pins them", err=True)
+        return
+    echo("Whoever holds these keys gets the password. `show ip ssh` on a console shows the right key.", err=True)
+    confirm("Trust these host keys?", hint="in a script, pin the keys with --known-hosts and pass --yes", err=True)
+
+
+def login_options(function: _FunctionT) -> _FunctionT:
+    """Add the options of `AccessOptions`. The command adds `--yes` itself, as `confirmed`."""
+    for option in reversed(_OPTIONS):
+        function = option(function)
+    return function
+
+
+def read_access_options(options: Mapping[str, Any]) -> AccessOptions:
+    """Return the values of these options; raises UsageError."""
+    if options["jump_private_key"] and not options["jump_host"]:
+        raise click.UsageError("--jump-private-key needs --jump-host")
+    if options["password_file"] == "-" and not options["confirmed"]:  # noqa: S105
+        raise click.UsageError("a password on stdin needs --yes, since nothing can be asked")
+    return AccessOptions(
+        **{field.name: options[field.name] for field in fields(AccessOptions) if field.name in options}
+    )

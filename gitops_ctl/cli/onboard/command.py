@@ -9,12 +9,12 @@ import click
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.object_names import validate_namespace
-from gitops_ctl.cli.checkout_cluster import require_no_rehearsal
+from gitops_ctl.app.checkout.cluster import require_no_rehearsal
+from gitops_ctl.app.onboarding.repository import open_draft
 from gitops_ctl.cli.commands.bootstrap import parse_image
-from gitops_ctl.cli.onboard.login_options import login_options, read_access_options
+from gitops_ctl.cli.onboard.access import login_options, read_access_options
 from gitops_ctl.cli.onboard.onboarding import Onboarding, OnboardRequest
 from gitops_ctl.cli.onboard.report import is_compared, write_report
-from gitops_ctl.cli.onboard.repository import open_draft
 from gitops_ctl.cli.output import OutputFormat, output_option
 from gitops_ctl.devices.onboarding.lists.arguments import read_arguments
 from gitops_ctl.devices.onboarding.lists.files import read_device_file

@@ -5,27 +5,23 @@ from collections.abc import Collection, Sequence
 from dataclasses import asdict
 from pathlib import Path
 
-from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE, CISCO_API_VERSION
+from gitops_ctl.app.onboarding.layout import RepositoryLayout
+from gitops_ctl.app.onboarding.repository import DraftRepository
+from gitops_ctl.app.projects.on_disk import write_resolved_files
 from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.cli.commit.signing import write_files
 from gitops_ctl.cli.nac.options import report_problems
-from gitops_ctl.cli.nac.output_files import write_resolved_files
-from gitops_ctl.cli.onboard.access import name_jump_secret
-from gitops_ctl.cli.onboard.layout import RepositoryLayout
-from gitops_ctl.cli.onboard.repository import DraftRepository
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import find_document
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
-from gitops_ctl.devices.access.credentials import NETCONF_PORT, SSH_PORT
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.config.plan.pace import DEFAULT_DEVICES_AT_ONCE
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.config.validation.project import validate_project
-from gitops_ctl.devices.model.names import MANAGED
+from gitops_ctl.devices.onboarding.cluster_objects import build_cisco_device
 from gitops_ctl.devices.onboarding.data_edit import FileEdits, ProjectEditor, build_device_tree
-from gitops_ctl.devices.onboarding.identity import choose_login_name
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
 from gitops_ctl.devices.yang.data.diff import diff_data, format_data_changes
 from gitops_ctl.documents.edit.editor import YamlEdit, splice
@@ -167,33 +163,6 @@ def _write_new(repository: DraftRepository, name: str, document: JsonObject) -> 
         message = f"this file is needed for a {document['kind']}, and holds something else"
         raise Refused(message, code=ErrorCode.USAGE, subject=name, hint="rename it, and commit that")
     repository.write(name, format_yaml(document))
-
-
-def build_cisco_device(device: OnboardedDevice, namespace: str) -> JsonObject:
-    """Build the CiscoDevice of a device that was read. The user name is in the Secret, with the password."""
-    assert device.endpoint is not None
-    assert device.facts is not None
-    name, endpoint = device.listed.object_name, device.endpoint
-    spec: dict[str, JsonValue] = {"driver": device.facts.driver, "address": endpoint.address}
-    if endpoint.port != NETCONF_PORT:
-        spec["netconfPort"] = endpoint.port
-    if device.facts.serial:
-        spec["physicalIdentity"] = device.facts.serial
-    spec["credentialSecretRef"] = {"name": device.login_name or choose_login_name(name, ())}
-    if endpoint.allow_sha1:
-        spec["allowSshSha1"] = True
-    if jump := endpoint.jump_host:
-        port: JsonObject = {} if jump.port == SSH_PORT else {"port": jump.port}
-        spec["jumpHost"] = {
-            "address": jump.address,
-            **port,
-            "credentialSecretRef": {"name": name_jump_secret(jump.address)},
-        }
-    metadata: JsonObject = {"name": name, "namespace": namespace, "labels": {MANAGED: "true"}}
-    shown = {ANNOTATION_SITE: device.listed.site, ANNOTATION_MODEL: device.facts.model}
-    if annotations := {key: value for key, value in shown.items() if value}:
-        metadata = {**metadata, "annotations": annotations}
-    return {"apiVersion": CISCO_API_VERSION, "kind": "CiscoDevice", "metadata": metadata, "spec": spec}
 
 
 def _is_enforced(repository: DraftRepository, config: Document) -> bool:

@@ -12,29 +12,29 @@ import click
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND, POLICY_PATH
 from gitops_ctl.app.bootstrap.install import Tenant, build_sync
-from gitops_ctl.cli.checkout_cluster import read_checkout_cluster, record_checkout_cluster
+from gitops_ctl.app.checkout.cluster import read_checkout_cluster, record_checkout_cluster
+from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE, choose_layout
+from gitops_ctl.app.onboarding.repository import DraftRepository
 from gitops_ctl.cli.commands.bootstrap import parse_tenant
 from gitops_ctl.cli.connection import connect, run_async
-from gitops_ctl.cli.onboard import installation
 from gitops_ctl.cli.onboard.access import get_parallel_sessions, prepare_access
 from gitops_ctl.cli.onboard.comparison import wait_for_comparisons
-from gitops_ctl.cli.onboard.credential_secrets import decode_secret, plan_login_secrets, plan_value_secrets
 from gitops_ctl.cli.onboard.device_files import (
     ignore_inventories,
     list_data_devices,
     stop_enforcing,
     write_device_files,
 )
-from gitops_ctl.cli.onboard.layout import DEFAULT_NAMESPACE, choose_layout
+from gitops_ctl.cli.onboard.installation import LiveState, follow_repository
 from gitops_ctl.cli.onboard.publishing import CommitPlan, push_branch
-from gitops_ctl.cli.onboard.repository import DraftRepository
-from gitops_ctl.cli.onboard.system import LiveState, choose_system
+from gitops_ctl.cli.onboard.system import choose_system, require_usable
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.url import parse_url
+from gitops_ctl.devices.onboarding.cluster_objects import decode_secret, plan_login_secrets, plan_value_secrets
 from gitops_ctl.devices.onboarding.identity import list_declared_devices, match_devices, require_distinct_chassis
 from gitops_ctl.devices.onboarding.leftovers import is_onboarded
 from gitops_ctl.devices.onboarding.lists.model import DeviceList, combine_lists
@@ -42,6 +42,7 @@ from gitops_ctl.devices.onboarding.lists.nac_project import read_project_hosts
 from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice
 from gitops_ctl.devices.onboarding.reading import read_devices
 from gitops_ctl.documents.nac.files import DirectoryFiles
+from gitops_ctl.server.cluster_install import install_product
 from gitops_ctl.trust.checkout import open_checkout
 
 _LOCAL_INTERVAL: Final = "5s"
@@ -168,7 +169,7 @@ class Onboarding:
             self._tenant = replace(self._tenant, url=followed)
         if not self._tenant.url:
             raise click.UsageError("a cluster needs --url, the address at which it reads this repository")
-        installation.require_usable(self._system, self._live, self._tenant, self.layout, self._request.image)
+        require_usable(self._system, self._live, self._tenant, self.layout, self._request.image)
 
     def _is_recorded(self) -> bool:
         return read_checkout_cluster(self._repository.checkout) == self._system.build_record(self.layout.namespace)
@@ -246,12 +247,8 @@ class Onboarding:
             with open_progress(sys.stderr) as progress, open_checkout(self._repository.checkout) as checkout:
                 progress.update("setting up the comparison")
                 if self._needs_installing():
-                    await installation.install_product(
-                        client, image=self._request.image, namespace=self.layout.namespace
-                    )
-                await installation.follow_repository(
-                    client, checkout, self._tenant, self._live, secrets, kinds=self._list_kinds()
-                )
+                    await install_product(client, image=self._request.image, namespace=self.layout.namespace)
+                await follow_repository(client, checkout, self._tenant, self._live, secrets, kinds=self._list_kinds())
                 limit_s = self._request.timeout_s
                 await wait_for_comparisons(client, self._tenant, devices, head=head, limit_s=limit_s, progress=progress)
 

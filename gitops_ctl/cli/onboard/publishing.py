@@ -8,12 +8,12 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, POLICY_PATH
+from gitops_ctl.app.onboarding.repository import DraftRepository
 from gitops_ctl.app.projects.trees import open_work_tree
 from gitops_ctl.cli.commit.branches import requires_review
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.commit.signing import commit_files
 from gitops_ctl.cli.connection import ClusterTarget
-from gitops_ctl.cli.onboard.repository import DraftRepository
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.policy_template import DEVICE_RULES, read_keys, render_initial_policy
 from gitops_ctl.cli.setup.policy_edits import add_kind, add_rule

@@ -7,14 +7,11 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, writ
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, group_by_cause
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects
-from gitops_ctl.devices.access.netconf.reply import NetconfRefused, SubsystemRejected
-from gitops_ctl.devices.drivers.registry import DEFAULT_DRIVER
-from gitops_ctl.devices.onboarding.model import DeviceFacts, OnboardedDevice
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.devices.onboarding.model import OnboardedDevice
+from gitops_ctl.devices.onboarding.prerequisites import AUTHORIZATION_COMMAND, CANDIDATE_COMMAND, list_missing_commands
 
 _COLUMNS: Final = ("DEVICE", "RELEASE", "SERIAL", "ROLLBACK", "IMPORTED", "COMPARISON", "MISSING ON THE DEVICE")
-_CANDIDATE: Final = "netconf-yang feature candidate-datastore"
-_AUTHORIZATION: Final = "aaa authorization exec default"
 _FAILURES: Final = {
     ErrorCode.NETCONF_UNAVAILABLE: ("unreachable", "check its address, routes and access lists, and `netconf-yang`"),
     ErrorCode.DEVICE_CREDENTIAL_REFUSED: ("no login", "onboard devices with different logins in separate runs"),
@@ -23,44 +20,10 @@ _FAILURES: Final = {
 }
 _REASONS: Final = {
     "netconf-yang": "turns NETCONF on",
-    _CANDIDATE: "lets a switch undo a change that cuts it off; without it, enforcing needs allowUnconfirmedWrites",
-    _AUTHORIZATION: "gives the login its privilege level, which NETCONF needs",
+    CANDIDATE_COMMAND: "lets a switch undo a change that cuts it off; without it, enforcing needs allowUnconfirmedWrites",
+    AUTHORIZATION_COMMAND: "gives the login its privilege level, which NETCONF needs",
 }
 T = TypeVar("T", bound=Hashable)
-
-
-def list_missing_commands(device: OnboardedDevice) -> list[str]:
-    """Return the commands that the switch needs, as far as its answer shows."""
-    if device.facts is not None:
-        if device.facts.driver != DEFAULT_DRIVER:
-            return []
-        return [*([] if device.facts.mode.has_rollback_timer else [_CANDIDATE]), *_list_missing_aaa(device.facts)]
-    causes = list(_list_causes(device.error))
-    if any(isinstance(cause, ConnectionRefusedError | SubsystemRejected) for cause in causes):
-        return ["netconf-yang"]
-    tags = (error.tag for cause in causes if isinstance(cause, NetconfRefused) for error in cause.errors)
-    return [f"{_AUTHORIZATION} local"] if "access-denied" in tags else []
-
-
-def _list_causes(error: BaseException | None) -> Iterator[BaseException]:
-    while error is not None:
-        yield error
-        error = error.__cause__
-
-
-def _list_missing_aaa(facts: DeviceFacts) -> Iterator[str]:
-    """The methods are those of the login, so that the command locks nobody out."""
-    aaa = get_object(facts.imported.configuration, "aaa")
-    is_unread = any(path.startswith("/aaa/authorization") for path in facts.imported.unmapped)
-    if not aaa.get("new_model") or is_unread or _find_default(aaa, "authorization", "execs"):
-        return
-    methods = map(str, get_list(_find_default(aaa, "authentication", "logins"), "methods"))
-    words = [word if word == "local" else f"group {word}" for word in methods if word not in ("enable", "line", "none")]
-    yield f"{_AUTHORIZATION} {' '.join(words) or 'local'}"
-
-
-def _find_default(aaa: JsonObject, *path: str) -> JsonObject:
-    return next((item for item in get_objects(aaa, *path) if item.get("name") == "default"), {})
 
 
 def is_compared(device: OnboardedDevice) -> bool:

@@ -4,16 +4,23 @@ KUBECONFIG and ~/.kube/config are never used, since they may name a cluster that
 """
 
 import sys
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from gitops_ctl.app.bootstrap.install import Tenant, fetch_installed_image
-from gitops_ctl.app.bootstrap.update import ExistingObjects, fetch_existing
-from gitops_ctl.cli.checkout_cluster import CheckoutCluster, read_checkout_cluster
+from gitops_ctl.app.bootstrap.install import (
+    Tenant,
+    fetch_installed_image,
+)
+from gitops_ctl.app.bootstrap.update import fetch_existing
+from gitops_ctl.app.checkout.cluster import CheckoutCluster, read_checkout_cluster
+from gitops_ctl.app.onboarding.layout import RepositoryLayout, is_within
 from gitops_ctl.cli.connection import ClusterTarget, connect, load_cluster_config
+from gitops_ctl.cli.onboard.installation import LiveState
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.kubeconfig import read_current_context
@@ -23,17 +30,6 @@ from gitops_ctl.server.state import SystemDirectory, SystemState, default_direct
 from gitops_ctl.server.system import Provider, bring_up, take_down
 
 _WORKERS_ROLE = "gitops-ctl-device-workers"
-
-
-@dataclass(frozen=True, slots=True)
-class LiveState:
-    """What a system has in the namespace of the devices. It is empty for one that is not running yet."""
-
-    host: str = ""
-    existing: ExistingObjects = field(default_factory=lambda: ExistingObjects(EMPTY, EMPTY, EMPTY))
-    secrets: Mapping[str, JsonObject] = field(default_factory=dict, repr=False)
-    has_device_workers: bool = False
-    has_manager_deployment: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,3 +112,33 @@ def choose_system(checkout: Path, *, kubeconfig: Path | None, context: str | Non
         # By name, so that switching the current context does not redirect later commands.
         return TargetSystem(file, context or read_current_context(file), None)
     return TargetSystem(recorded.require_kubeconfig(), recorded.context, None)
+
+
+def require_usable(system: TargetSystem, live: LiveState, tenant: Tenant, layout: RepositoryLayout, image: str) -> None:
+    """Refuse a system that follows something else under these names, or that cannot run device workers."""
+    source, sync = live.existing.source, live.existing.sync
+    followed = get_str(source, "spec", "url"), get_str(source, "spec", "ref", "branch")
+    if source and followed != (tenant.url, tenant.branch):
+        hint = "run the command in that checkout and branch; to start anew, " + (
+            f"delete all that it stores with `{system.local.format_command('down --purge')}`"
+            if system.local
+            else "choose another --namespace"
+        )
+        message = f"the system already follows the branch {followed[1]} of {followed[0]}"
+        raise Refused(message, code=ErrorCode.USAGE, subject=f"GitSource/{tenant.namespace}/{tenant.source}", hint=hint)
+    path = get_str(sync, "spec", "path")
+    if sync and (not is_within(layout.configs, path) or (path != layout.path and not layout.has_sync)):
+        subject, hint = f"Sync/{tenant.namespace}/{tenant.sync}", f"pass --path {path or '.'}"
+        raise Refused(
+            f"the system applies the directory {path or '.'}", code=ErrorCode.USAGE, subject=subject, hint=hint
+        )
+    if system.local is not None or live.has_device_workers:
+        return
+    if live.has_manager_deployment:
+        # Overwriting an installation would reset its settings.
+        values = f"managedTopology.enabled, .createFleetPolicy, and {tenant.namespace} in .namespaces"
+        message = f"gitops-ctl in this cluster runs no device workers for the namespace {tenant.namespace}"
+        raise Refused(message, code=ErrorCode.USAGE, subject=live.host, hint=f"set these values of its chart: {values}")
+    if not image:
+        hint = "pass the image that you built with --image, or install the chart with managedTopology"
+        raise Refused("gitops-ctl is not installed in this cluster", code=ErrorCode.USAGE, subject=live.host, hint=hint)

@@ -11,7 +11,7 @@ from typing import Any, Final, TypeVar
 import click
 from pygit2.enums import DiffOption
 
-from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
+from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.commit.branches import ProposedChange, ReviewBranches
 from gitops_ctl.cli.commit.proposing import hand_over, list_approvers

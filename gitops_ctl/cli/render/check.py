@@ -8,8 +8,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.cli.check_target import CheckScope
-from gitops_ctl.cli.render.checkout import CheckoutRenderer
+from gitops_ctl.app.checkout.scope import CheckScope
+from gitops_ctl.cli.render.checkout import open_checkout_renderer
 from gitops_ctl.documents.cel.policy_sandbox import PolicySandbox
 from gitops_ctl.documents.check.files import load_crds, load_policies, to_crd_document
 from gitops_ctl.documents.check.repository import CheckRequest, RenderReport
@@ -17,6 +17,7 @@ from gitops_ctl.documents.check.sync_paths import find_sync_paths
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.schemas.catalog import is_crd
+from gitops_ctl.sync.render.checkout import CheckoutRenderer
 from gitops_ctl.sync.render.checks import SyncOutput, check_outputs, list_rendered_files
 from gitops_ctl.sync.render.declared import DeclaredSync, list_declared_syncs
 
@@ -26,12 +27,12 @@ def check_renders(
     sync_files: Sequence[str],
     crd_files: Sequence[str],
     *,
-    target: CheckScope,
+    scope: CheckScope,
     against: str | None = None,
 ) -> RenderReport:
     """Render and validate the Syncs in these files. A diagnostic is shown if its Sync or one of its inputs is."""
     documents = [item for file in sync_files for item in load((request.root / file).read_bytes(), file=file).documents]
-    declared, renderer = list(list_declared_syncs(documents)), CheckoutRenderer(request.root)
+    declared, renderer = list(list_declared_syncs(documents)), open_checkout_renderer(request.root)
     syncs = [item for item in declared if item.sync.spec.render is not None]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         outputs = list(pool.map(renderer.render_declared, syncs))
@@ -41,10 +42,10 @@ def check_renders(
     policies = load_policies(request.policies)
     with PolicySandbox(policies, params=request.params) if policies else nullcontext() as sandbox:
         checked = check_outputs(outputs, crds=crds, policies=sandbox)
-        problems = [problem for output, problem in checked if _is_shown(problem, output, target)]
+        problems = [problem for output, problem in checked if _is_shown(problem, output, scope)]
     decrypting = [SyncOutput(item) for item in declared if item.sync.spec.decryption and not item.sync.spec.render]
     holds = _predict_holds(request.root, [*outputs, *decrypting], renderer, against)
-    problems += (problem for output, problem in holds if _is_shown(problem, output, target))
+    problems += (problem for output, problem in holds if _is_shown(problem, output, scope))
     inputs = (file for output in outputs if output.rendered for file in output.rendered.inputs.files)
     files = list_rendered_files(syncs, inputs)
     rendered = [document for output in outputs for document in output.documents]
@@ -72,8 +73,8 @@ def _list_invalid_paths(documents: Sequence[Document], valid: Sequence[DeclaredS
     return {path.directory for path in find_sync_paths(invalid) if path.renders and path.directory}
 
 
-def _is_shown(problem: Diagnostic, output: SyncOutput, target: CheckScope) -> bool:
+def _is_shown(problem: Diagnostic, output: SyncOutput, scope: CheckScope) -> bool:
     """The inputs of a failed render are not known, so any file may be the cause."""
     if output.rendered is None:
-        return problem.is_error or target.shows(problem.file)
-    return any(map(target.shows, (problem.file, *output.rendered.inputs.files)))
+        return problem.is_error or scope.shows(problem.file)
+    return any(map(scope.shows, (problem.file, *output.rendered.inputs.files)))

@@ -11,13 +11,14 @@ import yaml
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.cli.checkout_options import checkout_option
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.render.checkout import CheckoutRenderer
+from gitops_ctl.cli.render.checkout import open_checkout_renderer
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.redact import redact_object
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.loader import Document, load
+from gitops_ctl.sync.render.checkout import CheckoutRenderer
 from gitops_ctl.sync.render.declared import SYNC_MARKER, DeclaredSync, list_declared_syncs, require_no_nulls
 from gitops_ctl.sync.render.trees import FileTree, walk_documents
 
@@ -48,7 +49,7 @@ def render(*, name: str, directory: Path, revision: str, pin: bool, show_secrets
 
     Exit code: 1 if the render fails or holds an object, otherwise 0.
     """
-    renderer = CheckoutRenderer(find_repository_root(directory))
+    renderer = open_checkout_renderer(find_repository_root(directory))
     with renderer.open_tree(revision) as tree:
         sync = _select_sync(list(_find_rendering_syncs(tree)), name.removeprefix("gsync/").removeprefix("sync/"))
     if pin:

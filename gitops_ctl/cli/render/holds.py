@@ -13,7 +13,6 @@ from typing import Final
 
 from gitops_ctl.cli.authority import find_fork
 from gitops_ctl.cli.render.audit import CheckoutAudit
-from gitops_ctl.cli.render.checkout import CheckoutRenderer
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupKind, ObjectId
@@ -25,6 +24,7 @@ from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.documents.rules.hooks import parse_hook
 from gitops_ctl.sync.desired.rendered import was_deleted_from_git
 from gitops_ctl.sync.render.accepted import AuditedRender
+from gitops_ctl.sync.render.checkout import CheckoutRenderer
 from gitops_ctl.sync.render.checks import SyncOutput
 from gitops_ctl.sync.render.declared import DeclaredSync
 from gitops_ctl.trust.checkout import Checkout, open_checkout

@@ -12,7 +12,7 @@ from typing import Final
 import click
 
 from gitops_ctl.api.object_names import validate_name, validate_namespace
-from gitops_ctl.cli.checkout_files import require_checkout
+from gitops_ctl.app.checkout.files import require_checkout
 from gitops_ctl.cli.commands.consent import compute_blob_id, write_consent
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.output import echo
@@ -24,7 +24,13 @@ from gitops_ctl.cli.prepare_change import (
     shorten_path,
     write_document,
 )
-from gitops_ctl.cli.rollout.blocks import (
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
+from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_KIND, UPGRADE_KIND
+from gitops_ctl.devices.model.upgrade import decode_upgrade
+from gitops_ctl.devices.upgrades.explain.spec_blocks import (
     ACTIVATION,
     CONTROL,
     INVALIDATION,
@@ -37,12 +43,6 @@ from gitops_ctl.cli.rollout.blocks import (
     build_recovery,
     build_resume,
 )
-from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
-from gitops_ctl.core.timestamps import from_rfc3339
-from gitops_ctl.devices.model.names import CAMPAIGN_UID, ROLLOUT_KIND, UPGRADE_KIND
-from gitops_ctl.devices.model.upgrade import decode_upgrade
 from gitops_ctl.documents.edit.editor import ABSENT, YamlEdit, read_documents, splice
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY

@@ -7,7 +7,6 @@ import click
 
 from gitops_ctl.cli.connection import ClusterTarget, connect, kubeconfig_options, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
-from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.device import Device, decode_device
@@ -17,6 +16,7 @@ from gitops_ctl.devices.model.names import POLICY_KEY
 from gitops_ctl.devices.model.policy.evaluate import parse_policy
 from gitops_ctl.devices.upgrades.explain.preview_inputs import ClusterReader, require_one_policy
 from gitops_ctl.devices.upgrades.graph.compare import GraphReport, GraphSeverity, compare_graph
+from gitops_ctl.documents.kubectl_output import load_objects
 from gitops_ctl.kube.resources import DEVICE
 
 EXIT_UNKNOWN: Final = 1

@@ -18,15 +18,15 @@ from gitops_ctl.cli.connection import (
 )
 from gitops_ctl.cli.output import OutputFormat, echo, output_option, write_result
 from gitops_ctl.cli.rollout.forecast import forecast_result
-from gitops_ctl.cli.rollout.inputs import InputFiles, load_from_files
-from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.devices.model.names import ROLLOUT_KIND
 from gitops_ctl.devices.upgrades.explain.preview import format_forecast, preview_rollout
+from gitops_ctl.devices.upgrades.explain.preview_files import InputFiles, load_from_files
 from gitops_ctl.devices.upgrades.explain.preview_inputs import ClusterReader, PreviewInputs
+from gitops_ctl.documents.kubectl_output import load_objects
 from gitops_ctl.documents.single_upgrade import convert_upgrade
 
 EXIT_PLANNED: Final = 2

@@ -9,7 +9,6 @@ import click
 
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, require_namespace, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
-from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
@@ -23,6 +22,7 @@ from gitops_ctl.devices.upgrades.verify.hashes import (
     get_hash_input,
     verify_object,
 )
+from gitops_ctl.documents.kubectl_output import load_objects
 from gitops_ctl.kube.resources import CONFIG_MAP, DEVICE, NODE, ROLLOUT, UPGRADE
 
 if TYPE_CHECKING:

@@ -7,10 +7,10 @@ import click
 
 from gitops_ctl.cli.connection import ClusterTarget, connect, kubeconfig_options, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_option, write_result
-from gitops_ctl.cli.scheduling.inputs import NODES, kueue_path, read_live_cluster, read_manager_options
-from gitops_ctl.cli.scheduling.options import SchedulingOverrides, override_options
+from gitops_ctl.cli.scheduling.options import SchedulingOverrides, override_options, read_manager_options
 from gitops_ctl.clusters.scheduling.explain.context import node_lines, queue_lines
 from gitops_ctl.clusters.scheduling.explain.decisions import ExplanationLine
+from gitops_ctl.clusters.scheduling.explain.live_cluster import NODES, kueue_path, read_live_cluster
 from gitops_ctl.clusters.scheduling.queues.model import is_managed
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list

@@ -1,18 +1,14 @@
 """Format the forecast of `plan topology` as a table and as JSON."""
 
-from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping
 
 from gitops_ctl.cli.output import CommandResult, Table
+from gitops_ctl.clusters.scheduling.explain.checkout import UnmetLevel
 from gitops_ctl.clusters.scheduling.explain.forecast import DocumentChange, Forecast, SourceChange
 from gitops_ctl.clusters.scheduling.explain.preview import QueueChange, QueueOutcome
 from gitops_ctl.clusters.scheduling.queues.drain import ALLOW_DRAIN
-from gitops_ctl.clusters.scheduling.queues.workload import map_local_queues
-from gitops_ctl.clusters.scheduling.topologies.plan import profile_in_flavor_name
-from gitops_ctl.clusters.scheduling.validation.workloads import find_requirements, get_local_queue
 from gitops_ctl.core.conditions import format_list, pluralize
 from gitops_ctl.core.json_value import JsonObject, JsonValue
-from gitops_ctl.documents.loader import Document
 from gitops_ctl.kube.quantity import format_quantity
 
 _COLUMNS = ("KIND", "NAME", "CHANGE", "DETAIL")
@@ -20,37 +16,6 @@ _NO_PROFILE = "no profile"
 _NO_LABEL = "no label"
 _REMOVED_NOTE = "not declared below PATH, which is assumed to be the whole path of its Sync"
 _KEPT_NOTE = "not declared here and assumed to stay (unless --sync names its Sync)"
-
-
-@dataclass(frozen=True, slots=True)
-class UnmetLevel:
-    """A document that requires a level which no flavor of its queue would have."""
-
-    object: str
-    location: str
-    level: str
-    queue: str
-
-
-def unmet_levels(
-    documents: Iterable[Document], local_queues: Iterable[JsonObject], forecast: Forecast, *, namespace: str
-) -> tuple[UnmetLevel, ...]:
-    """Return the required levels that would be unavailable, for documents whose queue is known.
-
-    Args:
-        namespace: the default namespace of the documents.
-    """
-    cluster_queues = map_local_queues(local_queues)
-    changes = {change.queue: change for change in forecast.preview.queues}
-    return tuple(
-        UnmetLevel(
-            str(document.id), f"{document.file}:{document.where(requirement.pointer)[0]}", requirement.level, queue
-        )
-        for document in documents
-        if (queue := cluster_queues.get(_local_queue_key(document, namespace), "")) in changes
-        for requirement in find_requirements(document.tree)
-        if requirement.level not in _levels(changes[queue], forecast)
-    )
 
 
 def forecast_result(forecast: Forecast, unmet: tuple[UnmetLevel, ...]) -> CommandResult:
@@ -88,15 +53,6 @@ def format_summary(forecast: Forecast) -> str:
         f"{pluralize(len(forecast.evicted), 'Workload')} would be evicted",
     )
     return f"\n{'; '.join(parts)}."
-
-
-def _local_queue_key(document: Document, namespace: str) -> str:
-    name = get_local_queue(document.tree)
-    return f"{namespace}{name}" if name.startswith("/") else name
-
-
-def _levels(change: QueueChange, forecast: Forecast) -> set[str]:
-    return {level for name in change.after for level in forecast.preview.levels.get(profile_in_flavor_name(name), ())}
 
 
 def _source_rows(forecast: Forecast) -> Iterator[tuple[str, ...]]:

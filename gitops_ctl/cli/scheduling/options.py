@@ -8,17 +8,26 @@ import functools
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import click
 
+from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.patterns import LABEL, MESSAGES
+from gitops_ctl.cli.output import echo
 from gitops_ctl.clusters.scheduling.deployments.names import JOINT_CHECK
 from gitops_ctl.clusters.scheduling.names import WORKER_NAMESPACE
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.json_value import get_list, get_objects
 
 R = TypeVar("R")
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+MANAGER: Final = "gitops-ctl-manager"
 
 
 class _Duration(click.ParamType[Any]):
@@ -221,3 +230,21 @@ _NAMES: Final = (
 _FLAG_NAMES: Final = frozenset(
     {*_NAMES, "reference_defaults", "drain_warn_after", "admission_checks", "model_namespaces"}
 )
+
+
+async def read_manager_options(client: "KubeClient", overrides: SchedulingOverrides) -> SchedulingOptions:
+    """Return the options of the cluster's manager, overridden by the command's flags.
+
+    They are read from the arguments of the manager's Deployment. If it is missing or unreadable, print a note and use
+    the defaults.
+    """
+    path = f"/apis/apps/v1/namespaces/{SYSTEM_NAMESPACE}/deployments/{MANAGER}"
+    try:
+        deployment = await client.get(path)
+        containers = get_objects(deployment, "spec", "template", "spec", "containers")
+        return overrides.resolve(
+            [item for each in containers for item in get_list(each, "args") if isinstance(item, str)]
+        )
+    except (BlockedError, click.UsageError) as error:
+        echo(f"note: cannot read the manager's options, using the defaults: {error.message}", err=True)
+        return overrides.resolve()

@@ -14,17 +14,17 @@ import click
 from gitops_ctl.cli.connection import ClusterTarget, connect, kubeconfig_options, run_async, suggest_offline_option
 from gitops_ctl.cli.output import OutputFormat, echo, output_option, write_result
 from gitops_ctl.cli.rollout.plan_command import rollout
-from gitops_ctl.cli.scheduling.checkout import CheckoutDocuments, load_checkout_documents
-from gitops_ctl.cli.scheduling.files import load_objects
-from gitops_ctl.cli.scheduling.forecast import forecast_result, format_summary, unmet_levels
-from gitops_ctl.cli.scheduling.inputs import by_name, read_live_cluster, read_manager_options
-from gitops_ctl.cli.scheduling.options import SchedulingOverrides, override_options
+from gitops_ctl.cli.scheduling.forecast import forecast_result, format_summary
+from gitops_ctl.cli.scheduling.options import SchedulingOverrides, override_options, read_manager_options
+from gitops_ctl.clusters.scheduling.explain.checkout import CheckoutDocuments, load_checkout_documents, unmet_levels
 from gitops_ctl.clusters.scheduling.explain.forecast import Key, LiveCluster, forecast
+from gitops_ctl.clusters.scheduling.explain.live_cluster import by_name, read_live_cluster
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.documents.kubectl_output import load_objects
 
 _DIFFERS = 2
 _FILES = ("nodes", "flavors", "queues", "workloads", "sources", "features", "configmaps")

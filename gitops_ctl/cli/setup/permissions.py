@@ -73,9 +73,9 @@ def _load_documents(store: ObjectStore, tree: str, cache: DocumentCache, sync: S
     try:
         if spec.render is None:
             return load_set(store, tree=tree, path=spec.path, cache=cache, decrypts=spec.decryption is not None)
-        from gitops_ctl.cli.render.checkout import CheckoutRenderer  # noqa: PLC0415 - few repositories need it
+        from gitops_ctl.cli.render.checkout import open_checkout_renderer  # noqa: PLC0415 - few repositories need it
 
-        return CheckoutRenderer(Path()).render_tree(sync, GitTree(store, tree))
+        return open_checkout_renderer(Path()).render_tree(sync, GitTree(store, tree))
     except GitopsError as error:
         _warn(sync, f"its objects are not known here, so they are left to `gitops-ctl rights`: {error.message}")
         return DocumentSet(tree, spec.path, (), ())

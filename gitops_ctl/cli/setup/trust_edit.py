@@ -13,7 +13,7 @@ import click
 from gitops_ctl.api.gitops.trust_policy import RuleVerb
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.schemas.crd import get_custom_kind
-from gitops_ctl.cli.checkout_files import normalize_repository_path
+from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.policy_template import NamedKey, read_keys

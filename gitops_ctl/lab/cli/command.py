@@ -6,9 +6,9 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.app.onboarding.repository import open_draft, read_contents
 from gitops_ctl.cli.connection import run_async
 from gitops_ctl.cli.default_group import DefaultGroup
-from gitops_ctl.cli.onboard.repository import open_draft, read_contents
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode

@@ -18,9 +18,6 @@ from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE, fetch_endpoint
 from gitops_ctl.cli.nac.import_command import command
 from gitops_ctl.cli.onboard.access import prepare_access
-from gitops_ctl.cli.onboard.credential_secrets import decode_secret, plan_login_secrets
-from gitops_ctl.cli.onboard.device_files import build_cisco_device
-from gitops_ctl.cli.onboard.host_keys import scan_host_keys
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, ReplyLost, Unavailable
 from gitops_ctl.core.system.ports import pick_ports
@@ -28,6 +25,8 @@ from gitops_ctl.devices.access.credentials import parse_device_endpoint
 from gitops_ctl.devices.access.netconf import ssh
 from gitops_ctl.devices.access.netconf.client import NetconfClient, SshEndpoint
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
+from gitops_ctl.devices.onboarding.cluster_objects import build_cisco_device, decode_secret, plan_login_secrets
+from gitops_ctl.devices.onboarding.host_keys import scan_host_keys
 from gitops_ctl.devices.onboarding.lists.model import ListedDevice
 from gitops_ctl.devices.onboarding.model import AccessOptions, OnboardedDevice
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer

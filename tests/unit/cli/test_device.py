@@ -10,8 +10,8 @@ from gitops_ctl.api.base import digest_spec
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.write_holds import Pause, encode_pauses, parse_pauses
 from gitops_ctl.cli.device import entries
-from gitops_ctl.cli.onboard.credential_secrets import decode_secret
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.devices.onboarding.cluster_objects import decode_secret
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, SECRET, SYNC
 from gitops_ctl.lab.simulators.iosxe.management import ManagementPath
 from gitops_ctl.lab.simulators.iosxe.switch import WRITABLE_RUNNING, SimulatedSwitch

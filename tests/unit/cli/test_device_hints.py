@@ -12,11 +12,11 @@ from gitops_ctl.cli import connection
 from gitops_ctl.cli.commands import doctor
 from gitops_ctl.cli.device import live, replace
 from gitops_ctl.cli.device.login import rotation
-from gitops_ctl.cli.onboard.credential_secrets import decode_secret
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.devices.onboarding.cluster_objects import decode_secret
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, SECRET, SYNC
 from gitops_ctl.lab.simulators.iosxe.console import enter_commands
 from gitops_ctl.lab.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING

@@ -6,7 +6,6 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.api.cisco import device_operation, iosxe_config, iosxe_config_status, network_checks
-from gitops_ctl.cli.nac.import_command import MAX_XML_BYTES
 from gitops_ctl.devices.access import rate_limiter
 from gitops_ctl.devices.access.netconf import ssh
 from gitops_ctl.devices.access.netconf.session import NetconfLimits
@@ -18,6 +17,7 @@ from gitops_ctl.devices.config.worker.transaction.model import TransactionOption
 from gitops_ctl.devices.drivers.iosxe import session as iosxe
 from gitops_ctl.devices.drivers.iosxr import session as iosxr
 from gitops_ctl.devices.drivers.message_masking import MAX_SHOWN_CHARACTERS
+from gitops_ctl.devices.onboarding.raw_import import MAX_XML_BYTES
 
 DOCS = Path(__file__).parents[3] / "docs"
 LIMITS, MARGIN_S = NetconfLimits(), TransactionOptions().margin_s

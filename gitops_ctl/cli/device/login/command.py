@@ -9,7 +9,7 @@ from typing import Any, BinaryIO, Final
 
 import click
 
-from gitops_ctl.cli.checkout_cluster import require_no_rehearsal
+from gitops_ctl.app.checkout.cluster import require_no_rehearsal
 from gitops_ctl.cli.commit.command import commit_options, unconfirmed_option
 from gitops_ctl.cli.commit.flow import CommitRequest
 from gitops_ctl.cli.connection import ClusterTarget, require_namespace, run_with_client

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE
-from gitops_ctl.app.checkout_sources import list_checkout_sources, reads_checkout
+from gitops_ctl.app.checkout.sources import list_checkout_sources, reads_checkout
 from gitops_ctl.app.pause.scope import list_owners
 from gitops_ctl.app.projects.trees import find_resolved_files, open_work_tree
 from gitops_ctl.cli.commands.secret import store_value

@@ -14,7 +14,7 @@ from typing import Final
 import yaml
 
 from gitops_ctl.api.names import PRODUCT_MANAGER
-from gitops_ctl.cli.scheduling.inputs import SOURCES, kueue_path
+from gitops_ctl.clusters.scheduling.explain.live_cluster import SOURCES, kueue_path
 from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_API_VERSION, NODE_NAME
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
 from gitops_ctl.core.codes import ErrorCode

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
-from gitops_ctl.cli.scheduling.inputs import kueue_path
+from gitops_ctl.clusters.scheduling.explain.live_cluster import kueue_path
 from gitops_ctl.clusters.scheduling.queues.migration import CONDITION
 from gitops_ctl.clusters.scheduling.queues.model import PHASE, ManagedQueue, flavor_quotas
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION

@@ -16,8 +16,9 @@ from gitops_ctl.cli.commands import control, explain, secret, status
 from gitops_ctl.cli.commit import flow
 from gitops_ctl.cli.commit.cluster import ClusterView
 from gitops_ctl.cli.nac import observed
+from gitops_ctl.cli.onboard.installation import LiveState
 from gitops_ctl.cli.onboard.onboarding import Onboarding
-from gitops_ctl.cli.onboard.system import LiveState, TargetSystem
+from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.kube.resources import DEVICE, GIT_SOURCE, IOSXE_CONFIG, IOSXR_CONFIG, SECRET, SYNC

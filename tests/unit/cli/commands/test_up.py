@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.cli.checkout_cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.app.checkout.cluster import CheckoutCluster, record_checkout_cluster
 from gitops_ctl.cli.commands.status import build_worker_hint
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.main import run

@@ -6,15 +6,16 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.app.bootstrap.install import Tenant, build_git_source
-from gitops_ctl.cli.onboard.credential_secrets import decode_secret, plan_login_secrets, plan_value_secrets
-from gitops_ctl.cli.onboard.installation import build_manager_objects, require_usable
-from gitops_ctl.cli.onboard.layout import RepositoryLayout
-from gitops_ctl.cli.onboard.system import LiveState, TargetSystem
+from gitops_ctl.app.onboarding.layout import RepositoryLayout
+from gitops_ctl.cli.onboard.installation import LiveState
+from gitops_ctl.cli.onboard.system import TargetSystem, require_usable
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.host_key import HostKey
 from gitops_ctl.devices.access.credentials import Login, SshEndpoint
+from gitops_ctl.devices.onboarding.cluster_objects import decode_secret, plan_login_secrets, plan_value_secrets
 from gitops_ctl.devices.onboarding.lists.model import ListedDevice
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
+from gitops_ctl.server.cluster_install import build_manager_objects
 from gitops_ctl.server.managed_topology import QUARANTINE_VALUES
 from tools.render_install import chart_objects
 

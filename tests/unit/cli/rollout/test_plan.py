@@ -9,13 +9,13 @@ import pytest
 import yaml
 
 from gitops_ctl.cli.main import run
-from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.devices.model.encoding import compact_json
 from gitops_ctl.devices.upgrades.explain.preview import apply_defaults
 from gitops_ctl.devices.upgrades.plan.field_order import order_plan
 from gitops_ctl.devices.upgrades.plan.freeze import freeze
+from gitops_ctl.documents.kubectl_output import load_objects
 from tests.support.devices.upgrades.cluster import rollout_server, stored, talking_to
 from tests.support.devices.upgrades.planning import (
     NOW,

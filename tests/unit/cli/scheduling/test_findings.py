@@ -4,8 +4,8 @@ from datetime import UTC, datetime
 
 import pytest
 
+from gitops_ctl.app.checkout.topology import evaluate_sources
 from gitops_ctl.cli.commands.diff import build_diff_result, format_details
-from gitops_ctl.cli.scheduling.findings import evaluate_sources
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.sources.node_features import feature_name
 from gitops_ctl.core.ids import NamespacedName, ObjectId

@@ -4,11 +4,11 @@ from collections.abc import Callable
 
 import pytest
 
-from gitops_ctl.cli.rollout.blocks import LiveRollout, build_cancel
 from gitops_ctl.devices.model.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.devices.upgrades.blockers import Blocker
 from gitops_ctl.devices.upgrades.explain.reader import RolloutReader
 from gitops_ctl.devices.upgrades.explain.rollout import explain_rollout
+from gitops_ctl.devices.upgrades.explain.spec_blocks import LiveRollout, build_cancel
 from gitops_ctl.devices.upgrades.steps.admission import AdmittedTarget, admit
 from gitops_ctl.devices.upgrades.worker.reconciler import find_queue_head
 from tests.support.devices.upgrades.admission_harness import DEVICES, LEAVES, AdmissionHarness

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import yaml
 
-from gitops_ctl.cli.scheduling.checkout import load_checkout_documents
+from gitops_ctl.clusters.scheduling.explain.checkout import load_checkout_documents
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.lab.demo.topology.environment import build_stopped_workload

@@ -10,7 +10,6 @@ import yaml
 from lxml import etree
 
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
-from gitops_ctl.cli.onboard.host_keys import scan_host_keys
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.progress import LineProgress
 from gitops_ctl.devices.access.netconf.client import NetconfClient, NetconfLimits, UnusableResponse
@@ -18,6 +17,7 @@ from gitops_ctl.devices.access.netconf.framing import MAX_REPLY_BYTES
 from gitops_ctl.devices.access.netconf.reply import MAX_DEPTH, parse_reply
 from gitops_ctl.devices.access.rate_limiter import SSH_SPACER, ConnectionSpacer
 from gitops_ctl.devices.drivers.iosxe.config.driver import CONFIG_DRIVER
+from gitops_ctl.devices.onboarding.host_keys import scan_host_keys
 from gitops_ctl.lab.simulators.iosxe.server import SwitchServer
 from gitops_ctl.lab.simulators.iosxr.router import SimulatedRouter
 from tests.support.kube.clocks import JumpingClock

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.cli import checkout_files
-from gitops_ctl.cli.checkout_files import read_checkout_files
+from gitops_ctl.app.checkout import files
+from gitops_ctl.app.checkout.files import read_checkout_files
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import Refused
 
@@ -25,7 +25,7 @@ def test_a_directory_with_too_many_entries_is_rejected_before_one_is_read(
     for number in range(6):
         (tmp_path / f"folder{number}").mkdir()
     (tmp_path / "file").touch(mode=0o000)
-    monkeypatch.setattr(checkout_files, "MAX_ENTRIES", 5)
+    monkeypatch.setattr(files, "MAX_ENTRIES", 5)
     monkeypatch.chdir(tmp_path)
     for command in (["cni", "values", str(tmp_path)], ["cni", "kube-proxy", "replaced"]):
         assert run(command) == 1
@@ -37,6 +37,6 @@ def test_a_directory_with_too_many_entries_is_rejected_before_one_is_read(
 def test_more_bytes_than_a_search_reads_are_rejected(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "a").write_text("12345")
     (tmp_path / "b").write_text("12345")
-    monkeypatch.setattr(checkout_files, "MAX_BYTES", 9)
+    monkeypatch.setattr(files, "MAX_BYTES", 9)
     with pytest.raises(Refused, match="more than 0 MiB of files"):
         read_checkout_files(tmp_path)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.api import patterns
-from gitops_ctl.cli.onboard.repository import RepositoryContents
+from gitops_ctl.app.onboarding.repository import RepositoryContents
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused

@@ -6,19 +6,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.cli.output import Table, confirm, echo, format_table
-from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import BlockedError, GitopsError, TerminalError
+from gitops_ctl.core.errors import GitopsError, TerminalError
 from gitops_ctl.core.host_key import KEY_TYPES, HostKey, find_pinned_keys
 from gitops_ctl.core.progress import ProgressDisplay
 from gitops_ctl.devices.access.credentials import SSH_PORT, SshEndpoint
 from gitops_ctl.devices.access.netconf.session import NetconfLimits, silence_library_logs
 from gitops_ctl.devices.access.netconf.ssh import SshConnection
-from gitops_ctl.devices.onboarding.model import AccessOptions
 
-JUMP_HOST: Final = "the jump host"
-_STORED: Final = "the stored login"
+STORED_LOGIN: Final = "the stored login"
 _ANY_KEY: Final = tuple(HostKey(kind, b"") for kind in KEY_TYPES)
 _PATTERN_MARKS: Final = ("|1|", "*", "?")
 
@@ -43,7 +38,7 @@ class KnownHosts:
     def find(self, host: str, port: int, *, stored: str = "") -> PinnedKeys:
         """`stored` is the known_hosts text of the server's Secret, if it has one."""
         if not self._is_explicit and (keys := find_pinned_keys(stored, host=host, port=port, required=False)):
-            return PinnedKeys(keys, _STORED)
+            return PinnedKeys(keys, STORED_LOGIN)
         # Other lines are blanked: parsing all of them for every device would take quadratic time.
         marks = (host.lower(), *_PATTERN_MARKS)
         text = "\n".join(line if any(mark in line.lower() for mark in marks) else "" for line in self._lines)
@@ -84,39 +79,3 @@ def _scan(server: SshEndpoint) -> HostKey | GitopsError:
         return error
     finally:
         connection.abort()
-
-
-def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]], options: AccessOptions) -> None:
-    """Show the keys that are not pinned, and ask whether to trust them.
-
-    Raises:
-        BlockedError: DEVICE_HOST_KEY_REFUSED, a server presents another key than the pinned one.
-    """
-    unknown = [(server, key, pinned) for server, key, pinned in servers if key not in pinned.keys]
-    if changed := [(server, key, pinned) for server, key, pinned in unknown if pinned.keys and pinned.is_binding]:
-        (server, key, pinned), others = changed[0], [server.name for server, _, _ in changed[1:]]
-        is_managed = pinned.source == _STORED and server.name != JUMP_HOST
-        replaced = f"if the switch was replaced or erased, run `gitops-ctl device replace {server.name}`. Otherwise "
-        raise BlockedError(
-            f"the host key of {server.name} has changed: it presents {key.type} {key.fingerprint}, but "
-            f"{pinned.source} has {pinned.keys[0].type} {pinned.keys[0].fingerprint}"
-            + (f"\nthe keys of {format_list(others)} have changed too" if others else "")
-            + "\nno password was sent to it, and nothing was written",
-            code=ErrorCode.DEVICE_HOST_KEY_REFUSED,
-            subject=f"{server.address} port {server.port}",
-            hint=f"{replaced if is_managed else ''}check the key on the console with `show ip ssh`; if the new one is right, "
-            f"put the output of `ssh-keyscan -p {server.port} {server.address}` into a file, and pass that with --known-hosts",
-        )
-    if not unknown:
-        return
-    rows = tuple(
-        (server.name, server.address, str(server.port), key.type, key.fingerprint) for server, key, _ in unknown
-    )
-    table = format_table(Table(("NAME", "HOST", "PORT", "TYPE", "HOST KEY"), rows), wide=True, width=None)
-    echo("", *table.splitlines(), "", err=True)
-    if options.confirmed:
-        kept = ", and keeps them from now on" if options.keeps_host_keys else ""
-        echo(f"--yes trusts these host keys unchecked{kept}; --known-hosts pins them", err=True)
-        return
-    echo("Whoever holds these keys gets the password. `show ip ssh` on a console shows the right key.", err=True)
-    confirm("Trust these host keys?", hint="in a script, pin the keys with --known-hosts and pass --yes", err=True)

@@ -4,12 +4,19 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
-from gitops_ctl.clusters.scheduling.explain.forecast import ProposedDocuments
+from gitops_ctl.clusters.scheduling.explain.forecast import Forecast, ProposedDocuments
+from gitops_ctl.clusters.scheduling.explain.preview import QueueChange
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
+from gitops_ctl.clusters.scheduling.queues.workload import map_local_queues
 from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems
+from gitops_ctl.clusters.scheduling.topologies.plan import profile_in_flavor_name
 from gitops_ctl.clusters.scheduling.validation.queues import check_queue, is_managed_queue
 from gitops_ctl.clusters.scheduling.validation.snapshots import CONFIG_MAP, SOURCE, snapshot_problems
-from gitops_ctl.clusters.scheduling.validation.workloads import check_required_levels, find_requirements
+from gitops_ctl.clusters.scheduling.validation.workloads import (
+    check_required_levels,
+    find_requirements,
+    get_local_queue,
+)
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind
@@ -88,3 +95,43 @@ def _require_valid(problems: Iterable[Diagnostic]) -> None:
     message = f"{first.message}{more}: the document would be held, so its effect is unknown"
     subject = f"{first.file}:{first.line}" if first.line else first.file
     raise Refused(message, code=first.code, subject=subject, hint=f"{first.advice}; {_CHECK}")
+
+
+@dataclass(frozen=True, slots=True)
+class UnmetLevel:
+    """A document that requires a level which no flavor of its queue would have."""
+
+    object: str
+    location: str
+    level: str
+    queue: str
+
+
+def unmet_levels(
+    documents: Iterable[Document], local_queues: Iterable[JsonObject], forecast: Forecast, *, namespace: str
+) -> tuple[UnmetLevel, ...]:
+    """Return the required levels that would be unavailable, for documents whose queue is known.
+
+    Args:
+        namespace: the default namespace of the documents.
+    """
+    cluster_queues = map_local_queues(local_queues)
+    changes = {change.queue: change for change in forecast.preview.queues}
+    return tuple(
+        UnmetLevel(
+            str(document.id), f"{document.file}:{document.where(requirement.pointer)[0]}", requirement.level, queue
+        )
+        for document in documents
+        if (queue := cluster_queues.get(_local_queue_key(document, namespace), "")) in changes
+        for requirement in find_requirements(document.tree)
+        if requirement.level not in _levels(changes[queue], forecast)
+    )
+
+
+def _local_queue_key(document: Document, namespace: str) -> str:
+    name = get_local_queue(document.tree)
+    return f"{namespace}{name}" if name.startswith("/") else name
+
+
+def _levels(change: QueueChange, forecast: Forecast) -> set[str]:
+    return {level for name in change.after for level in forecast.preview.levels.get(profile_in_flavor_name(name), ())}

@@ -7,7 +7,6 @@ from pathlib import Path
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.app.projects.resolve import resolve_files
-from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.core.repository.git_cli import list_git_ignored
 from gitops_ctl.core.repository.tree import walk_tree
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, apply_raw_data, read_device_specs
@@ -24,16 +23,15 @@ from gitops_ctl.documents.revision_cache import load_per_sync
 from gitops_ctl.trust.checkout import Checkout
 
 
-def load_commit(checkout: Checkout, revision: str) -> list[DeviceSpec]:
-    """Load the resolved files of a commit. Its raw data is used only if it has none."""
+def load_commit(checkout: Checkout, revision: str) -> tuple[list[DeviceSpec], list[Diagnostic]]:
+    """Return the devices of a commit, and its errors. Its raw data is used only if it has no resolved files."""
     store = checkout.store
     tree = store.links(checkout.commit(revision)).tree
     documents = load_per_sync(store, tree=tree, root="")
     blobs = {file.path: file.id for file in walk_tree(store, tree) if stat.S_ISREG(file.mode)}
     files = ListedFiles(blobs, lambda path: store.blob(blobs[path]))
     specs, problems = _read_specs(documents, files, prefers_resolved=True)
-    report_problems([replace(item, message=f"in {revision}: {item.message}") for item in problems], checkout.path)
-    return specs
+    return specs, [replace(item, message=f"in {revision}: {item.message}") for item in problems]
 
 
 def load_documents(root: Path) -> DocumentSet:
@@ -47,11 +45,9 @@ def load_documents(root: Path) -> DocumentSet:
     )
 
 
-def load_work_tree(root: Path) -> list[DeviceSpec]:
-    """Load the working tree as it would be after `nac resolve`."""
-    specs, problems = _read_specs(load_documents(root), DirectoryFiles(root), prefers_resolved=False)
-    report_problems(problems, root)
-    return specs
+def load_work_tree(root: Path) -> tuple[list[DeviceSpec], list[Diagnostic]]:
+    """Return the devices of the working tree as it would be after `nac resolve`, and its errors."""
+    return _read_specs(load_documents(root), DirectoryFiles(root), prefers_resolved=False)
 
 
 def _read_specs(

@@ -3,24 +3,18 @@
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Final
 
-import click
-
-from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.scheduling.options import SchedulingOverrides
 from gitops_ctl.clusters.scheduling.explain.forecast import Key, LiveCluster
 from gitops_ctl.clusters.scheduling.names import WORKER_API_VERSION
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.sources.node_features import NODE_FEATURE_API_VERSION
 from gitops_ctl.clusters.scheduling.sources.triggers import get_references
 from gitops_ctl.clusters.scheduling.topologies.plan import KUEUE_API_VERSION
-from gitops_ctl.core.errors import BlockedError, NotFound
-from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
+from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.json_value import JsonObject, get_str
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-MANAGER: Final = "gitops-ctl-manager"
 NODES: Final = "/api/v1/nodes"
 SOURCES: Final = f"/apis/{WORKER_API_VERSION}/topologysources"
 _KUEUE: Final = f"/apis/{KUEUE_API_VERSION}"
@@ -29,24 +23,6 @@ _KUEUE: Final = f"/apis/{KUEUE_API_VERSION}"
 def kueue_path(plural: str) -> str:
     """Return the API path of a Kueue resource."""
     return f"{_KUEUE}/{plural}"
-
-
-async def read_manager_options(client: "KubeClient", overrides: SchedulingOverrides) -> SchedulingOptions:
-    """Return the options of the cluster's manager, overridden by the command's flags.
-
-    They are read from the arguments of the manager's Deployment. If it is missing or unreadable, print a note and use
-    the defaults.
-    """
-    path = f"/apis/apps/v1/namespaces/{SYSTEM_NAMESPACE}/deployments/{MANAGER}"
-    try:
-        deployment = await client.get(path)
-        containers = get_objects(deployment, "spec", "template", "spec", "containers")
-        return overrides.resolve(
-            [item for each in containers for item in get_list(each, "args") if isinstance(item, str)]
-        )
-    except (BlockedError, click.UsageError) as error:
-        echo(f"note: cannot read the manager's options, using the defaults: {error.message}", err=True)
-        return overrides.resolve()
 
 
 async def read_live_cluster(

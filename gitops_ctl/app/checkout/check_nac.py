@@ -4,13 +4,17 @@ It is imported only for repositories that have such data. Resolving a fleet take
 together with a digest of every file system read.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, TypeVar
 
-from gitops_ctl.cli.check_target import CheckScope
-from gitops_ctl.cli.nac.kept_types import check_kept_types
+from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
+from gitops_ctl.app.checkout.scope import CheckScope
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.documents.check.cache import CheckCache, compute_program_key, digest_file
 from gitops_ctl.documents.check.file_report import ProblemRow, decode_problem, encode_problem
 from gitops_ctl.documents.check.repository import CheckReport
@@ -19,7 +23,7 @@ from gitops_ctl.documents.files.nac_data import CABLING_WORDS, RESOLVED_KINDS, i
 from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY, select_files
 from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
 from gitops_ctl.documents.nac.files import DirectoryFiles
-from gitops_ctl.documents.nac.model import NacError, ProjectReport
+from gitops_ctl.documents.nac.model import KEPT_SECRET, NacError, ProjectReport
 
 _T = TypeVar("_T")
 _FAILED: Final = "failed"
@@ -78,11 +82,11 @@ class _RecordingFiles:
         return True
 
 
-def find_nac_files(target: CheckScope) -> tuple[list[str], list[str]]:
+def find_nac_files(scope: CheckScope) -> tuple[list[str], list[str]]:
     """Return the raw data files of the whole repository, and those that may be resolved from them or have their cabling."""
-    root = target.root
+    root = scope.root
     chosen = select_files(
-        scan_worktree(root, excluded=target.excluded), path="", read=lambda entry: read_entry(entry, root=root)
+        scan_worktree(root, excluded=scope.excluded), path="", read=lambda entry: read_entry(entry, root=root)
     )
     data_files, config_files = [], []
     for entry in chosen.files:
@@ -94,29 +98,29 @@ def find_nac_files(target: CheckScope) -> tuple[list[str], list[str]]:
     return data_files, config_files
 
 
-def check_raw_data(target: CheckScope, report: CheckReport, *, use_cache: bool) -> list[Diagnostic]:
+def check_raw_data(scope: CheckScope, report: CheckReport, *, use_cache: bool) -> list[Diagnostic]:
     """Return all diagnostics of every project that has at least one file in scope."""
     data_files, config_files = list(report.data_files), sorted({*report.config_files, *report.cabling_files})
-    if "" not in target.directories:
+    if "" not in scope.directories:
         # Raw data and its resolved files are in different directories.
-        more_data, more_configs = find_nac_files(target)
+        more_data, more_configs = find_nac_files(scope)
         data_files, config_files = sorted({*data_files, *more_data}), sorted({*config_files, *more_configs})
-    is_managed = report.documents > 0 or (target.root / CONTROL_DIRECTORY).is_dir()
+    is_managed = report.documents > 0 or (scope.root / CONTROL_DIRECTORY).is_dir()
     key = digest_file(repr((compute_program_key(), data_files, config_files, is_managed)).encode())
-    cache = CheckCache(target.root, scope="\0nac") if use_cache else None
+    cache = CheckCache(scope.root, scope="\0nac") if use_cache else None
     stored = cache.load_as(_StoredProjects) if cache else None
-    if stored is None or stored.key != key or not _RecordingFiles(target.root).is_unchanged(stored.answers):
-        stored = _check_projects(target.root, key, data_files, config_files, is_managed=is_managed)
+    if stored is None or stored.key != key or not _RecordingFiles(scope.root).is_unchanged(stored.answers):
+        stored = _check_projects(scope.root, key, data_files, config_files, is_managed=is_managed)
         if cache:
             cache.save(stored)
     problems = [
         decode_problem(file, row)
         for files, rows in stored.projects
-        if any(map(target.shows, (*files, *(file for file, _ in rows))))
-        or any(not (target.root / file).exists() for file in target.shown_files)
+        if any(map(scope.shows, (*files, *(file for file, _ in rows))))
+        or any(not (scope.root / file).exists() for file in scope.shown_files)
         for file, row in rows
     ]
-    return [*problems, *check_kept_types(target.root, list(filter(target.shows, config_files)))]
+    return [*problems, *_check_kept_types(scope.root, list(filter(scope.shows, config_files)))]
 
 
 def _check_projects(
@@ -140,3 +144,38 @@ def _check_projects(
             for report in reports
         ],
     )
+
+
+def _check_kept_types(root: Path, config_files: Collection[str]) -> Iterator[Diagnostic]:
+    """Yield a warning for each such change that is not pushed yet; without an upstream branch, not committed yet."""
+    base, changed = _list_files_with_changed_types(root) if config_files else ("", [])
+    for path in sorted(set(changed).intersection(config_files)):
+        if KEPT_SECRET.encode() in (content := (root / path).read_bytes()):
+            yield from _compare_types(path, run_git("show", f"{base}:./{path}", directory=root).encode(), content)
+
+
+def _list_files_with_changed_types(root: Path) -> tuple[str, list[str]]:
+    """Return the commit to compare with, and the files in which a line about a type differs from it."""
+    for revision in ("@{upstream}", "HEAD") if (root / ".git").exists() else ():
+        with suppress(Refused):  # there is no upstream branch, or no commit yet
+            base = run_git("merge-base", revision, "HEAD", directory=root)
+            options = ("--name-only", "-z", "--no-textconv", "--diff-filter=M", "-Gencryption|type")
+            return base, run_git("-c", "core.fsmonitor=", "diff", *options, base, "--", directory=root).split("\0")
+    return "", []
+
+
+def _compare_types(path: str, before: bytes, after: bytes) -> Iterator[Diagnostic]:
+    # The mapping tables take longer to import than a cached run takes.
+    from gitops_ctl.devices.config.explain.device_diff import find_ignored_types  # noqa: PLC0415
+    from gitops_ctl.devices.config.explain.device_spec import read_device_spec  # noqa: PLC0415
+    from gitops_ctl.documents.loader import load  # noqa: PLC0415
+    from gitops_ctl.documents.shape import ObjectDiagnostic  # noqa: PLC0415
+
+    earlier = {document.id: document.tree for document in load(before, file=path).documents}
+    for document in load(after, file=path).documents:
+        if document.id.kind in DRIVER_BY_CONFIG_KIND and document.id in earlier:
+            for found in find_ignored_types(read_device_spec(earlier[document.id]), read_device_spec(document.tree)):
+                pointer = f"/spec/source/inline{found.pointer}"
+                yield document.to_diagnostic(
+                    ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, found.message, pointer, found.hint, "warning")
+                )

@@ -4,9 +4,9 @@ import os
 import tempfile
 from pathlib import Path
 
-from gitops_ctl.cli.nac.options import find_checkout
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.documents.nac.export import ExportOptions, ExportPlan, plan_export
 from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.model import ResolvedProject
@@ -72,3 +72,15 @@ def _write_files(directory: Path, contents: dict[str, bytes]) -> None:
             Path(staging, name).write_bytes(data)
         for name in contents:
             Path(staging, name).replace(directory / name)
+
+
+def find_checkout(path: Path) -> Path:
+    """Return the directory that the resolver may read: the repository, or outside of one, the project itself."""
+    checkout = find_repository_root(path)
+    return checkout.parent if checkout.name == "data" and not is_root(checkout) else checkout
+
+
+def find_root(path: Path) -> str:
+    """Return PATH relative to its checkout; empty for the checkout itself."""
+    root = path.resolve().relative_to(find_checkout(path)).as_posix()
+    return "" if root == "." else root

@@ -12,8 +12,8 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.cli.check_nac import find_nac_files
-from gitops_ctl.cli.check_target import CheckScope
+from gitops_ctl.app.checkout.check_nac import find_nac_files
+from gitops_ctl.app.checkout.scope import CheckScope
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import Refused
@@ -31,7 +31,7 @@ _INSTALL: Final = "install version 2 or later, for example with `pipx install na
 _MAX_MESSAGE_LENGTH: Final = 1000
 
 
-def check_rules(target: CheckScope) -> list[Diagnostic]:
+def check_rules(scope: CheckScope) -> list[Diagnostic]:
     """Return what nac-validate finds in each project that has rules and a data file in scope.
 
     Raises:
@@ -39,19 +39,19 @@ def check_rules(target: CheckScope) -> list[Diagnostic]:
     """
     if (program := shutil.which(_PROGRAM)) is None:
         raise Refused(f"{_PROGRAM} is not on PATH", code=ErrorCode.USAGE, hint=_INSTALL)
-    data_files, projects = find_nac_files(target)[0], defaultdict(list)
+    data_files, projects = find_nac_files(scope)[0], defaultdict(list)
     directories = {posixpath.dirname(path) for path in data_files}
     for path in data_files:
-        if (home := _find_home(target.root, path)) is not None:
-            projects[guess_root(DirectoryFiles(target.root), path, directories), home].append(path)
+        if (home := _find_home(scope.root, path)) is not None:
+            projects[guess_root(DirectoryFiles(scope.root), path, directories), home].append(path)
     if not projects:
         hint = f"put {' or '.join(_DEFAULTS)} beside the data directory, or set {' or '.join(_VARIABLES)}"
         raise Refused("no Network as Code data has nac-validate rules or a schema", code=ErrorCode.USAGE, hint=hint)
     return [
         problem
         for (_, home), files in projects.items()
-        if any(map(target.shows, files))
-        for problem in _list_problems(_run(program, home, [target.root / path for path in files]), target.root, files)
+        if any(map(scope.shows, files))
+        for problem in _list_problems(_run(program, home, [scope.root / path for path in files]), scope.root, files)
     ]
 
 

@@ -7,7 +7,7 @@ independently of Git. `diff` reports them instead.
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
-from gitops_ctl.cli.scheduling.inputs import NODES, SOURCES, by_name, list_objects
+from gitops_ctl.clusters.scheduling.explain.live_cluster import NODES, SOURCES, by_name, list_objects
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.selectors import get_labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
-from gitops_ctl.cli.nac.revisions import load_documents
+from gitops_ctl.app.projects.revisions import load_documents
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec, read_device_specs
 from gitops_ctl.devices.config.objects import list_configs

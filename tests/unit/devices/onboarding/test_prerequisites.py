@@ -2,10 +2,10 @@
 
 import pytest
 
-from gitops_ctl.cli.onboard.report import list_missing_commands
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.devices.access.netconf.reply import NetconfRefused, RpcError, SubsystemRejected
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
+from gitops_ctl.devices.onboarding.prerequisites import list_missing_commands
 
 
 @pytest.mark.parametrize(

@@ -6,12 +6,21 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
-from gitops_ctl.cli.onboard.device_files import build_cisco_device
+from gitops_ctl.api.names import ANNOTATION_MODEL, ANNOTATION_SITE, CISCO_API_VERSION
 from gitops_ctl.core.host_key import format_known_hosts_line
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
-from gitops_ctl.devices.access.credentials import NEXT_PASSWORD_KEY, NEXT_USERNAME_KEY, SshEndpoint
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.devices.access.credentials import (
+    NETCONF_PORT,
+    NEXT_PASSWORD_KEY,
+    NEXT_USERNAME_KEY,
+    SSH_PORT,
+    SshEndpoint,
+)
 from gitops_ctl.devices.model.jump_host import get_jump_secret
+from gitops_ctl.devices.model.names import MANAGED
+from gitops_ctl.devices.onboarding.identity import choose_login_name
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
+from gitops_ctl.documents.nac.device import build_object_name
 
 _OWNER: Final = ("app.kubernetes.io/managed-by", "gitops-ctl-onboard")
 
@@ -99,3 +108,35 @@ def _build_secret(namespace: str, name: str, data: Mapping[str, bytes], kind: st
         "type": kind,
         "data": {key: b64encode(value).decode() for key, value in data.items()},
     }
+
+
+def name_jump_secret(address: str) -> str:
+    """Return the name of the Secret that holds the login of a jump host."""
+    return f"jump-{build_object_name(address)}-login"
+
+
+def build_cisco_device(device: OnboardedDevice, namespace: str) -> JsonObject:
+    """Build the CiscoDevice of a device that was read. The user name is in the Secret, with the password."""
+    assert device.endpoint is not None
+    assert device.facts is not None
+    name, endpoint = device.listed.object_name, device.endpoint
+    spec: dict[str, JsonValue] = {"driver": device.facts.driver, "address": endpoint.address}
+    if endpoint.port != NETCONF_PORT:
+        spec["netconfPort"] = endpoint.port
+    if device.facts.serial:
+        spec["physicalIdentity"] = device.facts.serial
+    spec["credentialSecretRef"] = {"name": device.login_name or choose_login_name(name, ())}
+    if endpoint.allow_sha1:
+        spec["allowSshSha1"] = True
+    if jump := endpoint.jump_host:
+        port: JsonObject = {} if jump.port == SSH_PORT else {"port": jump.port}
+        spec["jumpHost"] = {
+            "address": jump.address,
+            **port,
+            "credentialSecretRef": {"name": name_jump_secret(jump.address)},
+        }
+    metadata: JsonObject = {"name": name, "namespace": namespace, "labels": {MANAGED: "true"}}
+    shown = {ANNOTATION_SITE: device.listed.site, ANNOTATION_MODEL: device.facts.model}
+    if annotations := {key: value for key, value in shown.items() if value}:
+        metadata = {**metadata, "annotations": annotations}
+    return {"apiVersion": CISCO_API_VERSION, "kind": "CiscoDevice", "metadata": metadata, "spec": spec}

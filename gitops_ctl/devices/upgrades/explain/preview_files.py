@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.model.names import DEVICE_KIND
 from gitops_ctl.devices.upgrades.explain.preview_inputs import (
@@ -16,6 +15,7 @@ from gitops_ctl.devices.upgrades.explain.preview_inputs import (
 )
 from gitops_ctl.documents.document_set import load_directory
 from gitops_ctl.documents.files.worktree import find_repository_root
+from gitops_ctl.documents.kubectl_output import load_objects
 
 
 @dataclass(frozen=True, slots=True)

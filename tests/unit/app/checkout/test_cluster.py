@@ -5,7 +5,7 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from gitops_ctl.cli.checkout_cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.app.checkout.cluster import CheckoutCluster, record_checkout_cluster
 from gitops_ctl.cli.connection import cluster_options, load_cluster_config, run_async
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.repository.git_cli import run_git
