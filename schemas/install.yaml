@@ -7767,7 +7767,7 @@ spec:
                     type: string
                     description: SHA-256 of `tls.crt` followed by `ca.crt`, which a consent names.
                   request:
-                    description: An install of the certificate that may have been sent.
+                    description: Record that the worker may have sent a request to install the gNOI certificate.
                     properties:
                       consent:
                         description: The consent that it used. Nothing is sent again while the annotation has this value.
@@ -11946,7 +11946,7 @@ spec:
                   expect:
                     description: What must be up after a write, even if it was not before.
                     items:
-                      description: Something that must be up after a write.
+                      description: A neighbor, interface, route or ping that must work after a write.
                       properties:
                         type:
                           description: The protocol of a neighbor, `Interface`, `Route`, or `Ping` for an address that must
@@ -12525,8 +12525,8 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               plan:
-                description: The changes that the worker would make, as of its last read of the device. It is the same under
-                  `report`.
+                description: The changes that the worker would make, as of its last read of the device. Also published in
+                  `report` mode.
                 properties:
                   generation:
                     description: Generation of the spec that the plan was computed for.
@@ -12602,7 +12602,7 @@ spec:
                     description: The write ends with a save of the whole running configuration to the startup configuration.
                   blockers:
                     items:
-                      description: Something that keeps a plan from being written, whatever the grant says.
+                      description: A reason why a plan cannot be written to the device, even with a grant.
                       properties:
                         reason:
                           description: The reason that the condition Ready has for it under `revert`.
@@ -12914,7 +12914,7 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               undo:
-                description: The answer to the request to take back a change whose commit broke the network at another device.
+                description: Result of undoing this device's change, after the same commit broke the network at another device.
                 properties:
                   generation:
                     description: Generation of the spec that was to be taken back.
@@ -13175,7 +13175,7 @@ spec:
                   expect:
                     description: What must be up after a write, even if it was not before.
                     items:
-                      description: Something that must be up after a write.
+                      description: A neighbor, interface, route or ping that must work after a write.
                       properties:
                         type:
                           description: The protocol of a neighbor, `Interface`, `Route`, or `Ping` for an address that must
@@ -13754,8 +13754,8 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               plan:
-                description: The changes that the worker would make, as of its last read of the device. It is the same under
-                  `report`.
+                description: The changes that the worker would make, as of its last read of the device. Also published in
+                  `report` mode.
                 properties:
                   generation:
                     description: Generation of the spec that the plan was computed for.
@@ -13831,7 +13831,7 @@ spec:
                     description: The write ends with a save of the whole running configuration to the startup configuration.
                   blockers:
                     items:
-                      description: Something that keeps a plan from being written, whatever the grant says.
+                      description: A reason why a plan cannot be written to the device, even with a grant.
                       properties:
                         reason:
                           description: The reason that the condition Ready has for it under `revert`.
@@ -14143,7 +14143,7 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               undo:
-                description: The answer to the request to take back a change whose commit broke the network at another device.
+                description: Result of undoing this device's change, after the same commit broke the network at another device.
                 properties:
                   generation:
                     description: Generation of the spec that was to be taken back.
@@ -14400,7 +14400,7 @@ spec:
                   expect:
                     description: What must be up after a write, even if it was not before.
                     items:
-                      description: Something that must be up after a write.
+                      description: A neighbor, interface, route or ping that must work after a write.
                       properties:
                         type:
                           description: The protocol of a neighbor, `Interface`, `Route`, or `Ping` for an address that must
@@ -14988,8 +14988,8 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               plan:
-                description: The changes that the worker would make, as of its last read of the device. It is the same under
-                  `report`.
+                description: The changes that the worker would make, as of its last read of the device. Also published in
+                  `report` mode.
                 properties:
                   generation:
                     description: Generation of the spec that the plan was computed for.
@@ -15065,7 +15065,7 @@ spec:
                     description: The write ends with a save of the whole running configuration to the startup configuration.
                   blockers:
                     items:
-                      description: Something that keeps a plan from being written, whatever the grant says.
+                      description: A reason why a plan cannot be written to the device, even with a grant.
                       properties:
                         reason:
                           description: The reason that the condition Ready has for it under `revert`.
@@ -15377,7 +15377,7 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               undo:
-                description: The answer to the request to take back a change whose commit broke the network at another device.
+                description: Result of undoing this device's change, after the same commit broke the network at another device.
                 properties:
                   generation:
                     description: Generation of the spec that was to be taken back.
@@ -16629,7 +16629,7 @@ spec:
                 - name
                 type: object
               operation:
-                description: What to run.
+                description: The read-only command to run on the device.
                 properties:
                   kind:
                     description: 'Kind of the operation. `ShowCommand` also covers ping and traceroute. `Transcript` returns

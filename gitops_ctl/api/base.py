@@ -185,8 +185,11 @@ def digest_spec(model: type[K], obj: JsonObject) -> str:
 
 
 def _encode_without_nulls(obj: JsonObject) -> bytes:
-    """Most objects have no null, and encoding one is much faster than walking it."""
-    with suppress(TypeError):  # a mapping that is no dict
+    """Return the canonical JSON of an object without its null fields.
+
+    Most objects have no null, so the object is encoded first, and walked only if the result has one.
+    """
+    with suppress(TypeError):  # raised for a mapping that is not a dict
         if b"null" not in (text := canonical_json(obj)):
             return text
     return canonical_json(_without_nulls(obj))
@@ -233,7 +236,7 @@ def _format_message(problem: ErrorDetails) -> str:
 
 
 def _describe_non_text(value: object, location: tuple[int | str, ...]) -> str:
-    """Say what stands in the place of a text. The value itself may be a secret."""
+    """Return the error message for a value that should be text. It names the type, since the value may be a secret."""
     if isinstance(value, (bool, int, float)):
         return "must be text; put it in quotes"
     if not isinstance(value, Mapping):

@@ -27,7 +27,7 @@ CONFIG_GROUP: Final = "config.cisco.vk"
 """Group of IOSXEConfig and IOSXRConfig."""
 CONFIG_API_VERSION: Final = f"{CONFIG_GROUP}/v1alpha1"
 DRIVER_BY_CONFIG_KIND: Final = {"IOSXEConfig": "XE", "IOSXRConfig": "XR", "DeviceConfig": ""}
-"""The kinds that hold the configuration of a device, and share their names. The last names its driver in its spec."""
+"""The driver of each kind of device config. These kinds share their names. DeviceConfig has its driver in its spec."""
 
 OWN_GROUPS: Final = frozenset({GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP})
 """Groups of all kinds that gitops-ctl defines."""
@@ -210,7 +210,7 @@ MANAGER_LEASE: Final = "gitops-ctl-manager"
 POLICY_PATH: Final = ".gitops-ctl/trust.yaml"
 """Default path of the trust policy in a repository."""
 
-# Here and not with the model, so that `check` reads `spec.cni.helm` without importing pydantic.
+# These are defined here and not with the model, so that `check` reads `spec.cni.helm` without importing pydantic.
 CILIUM_DEFAULT_REPOSITORY: Final = "https://helm.cilium.io"
 CILIUM_DEFAULT_RELEASE: Final = "cilium"
 

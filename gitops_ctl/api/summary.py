@@ -97,7 +97,7 @@ def summarize(obj: JsonObject) -> ObjectSummary:
 
 
 def _parse_condition(obj: JsonObject) -> Condition:
-    """Types and reasons are interned, because a whole fleet shares a few."""
+    """Parse a status condition. Its type and reason are interned, because a whole fleet shares a few of them."""
     # A status that this process built can hold members of a StrEnum, which cannot be interned.
     kind, reason, message = (str(get_str(obj, name)) for name in ("type", "reason", "message"))
     return Condition(intern(kind), _STATUSES.get(get_str(obj, "status"), "Unknown"), intern(reason), message)

@@ -62,7 +62,7 @@ def _build_view_class(model: type[Model]) -> type[_JsonView]:
     for base in reversed(model.__mro__[: model.__mro__.index(Model)]):
         members |= {name: member for name, member in vars(base).items() if isinstance(member, property)}
     if any(isinstance(field.annotation, ForwardRef) for field in model.model_fields.values()):
-        model.model_rebuild()  # it names a model that is defined after it
+        model.model_rebuild()  # the model refers to one that is defined after it
     members |= {name: _build_property(field.alias or name, field) for name, field in model.model_fields.items()}
     return type(f"{model.__name__}View", (_JsonView,), members)
 

@@ -60,7 +60,7 @@ _UNREADABLE: Final = Pause(by="unknown", reason=f"the annotation {ANNOTATION_PAU
 
 
 class WriteHold(NamedTuple):
-    """Why nothing may be written, with the command that ends it."""
+    """The reason why writes are blocked, and a message with the command that resumes them."""
 
     reason: str
     message: str
@@ -68,7 +68,7 @@ class WriteHold(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class SyncHolds:
-    """The holds of one Sync. `suspended` is its name if it is suspended."""
+    """What blocks the writes under one Sync: its pauses, and its name in `suspended` if it is suspended."""
 
     suspended: NamespacedName | None = None
     pauses: tuple[Pause, ...] = ()
@@ -78,7 +78,7 @@ class SyncHolds:
         return cls(NamespacedName.from_object(sync) if get_bool(sync, "spec", "suspend") else None, parse_pauses(sync))
 
     def find(self, target: NamespacedName, now: datetime) -> WriteHold | None:
-        """Return what holds the writes to a device, a controller or a cluster."""
+        """Return the suspension or pause that blocks writes to a device, controller or cluster now, or None."""
         if self.suspended is not None:
             namespace, name = self.suspended
             message = f"the Sync {name} is suspended; to go on, run `gitops-ctl resume gsync/{name} -n {namespace}`"
@@ -107,7 +107,10 @@ def encode_pauses(pauses: Iterable[Pause]) -> str | None:
 
 
 def get_owning_sync(obj: JsonObject) -> NamespacedName | None:
-    """Return the Sync that an object names as its owner. This proves nothing, so use it only to hold a write."""
+    """Return the Sync in an object's owner annotation, or None.
+
+    The annotation proves nothing, so use the result only to block a write, never to allow one.
+    """
     return parse_owning_sync(get_str(obj, "metadata", "annotations", ANNOTATION_OWNER_ID))
 
 

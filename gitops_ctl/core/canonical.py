@@ -17,7 +17,7 @@ MAX_SAFE_INTEGER = 2**53
 
 _encode = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode
 _INTEGRAL_FLOAT = re.compile(r"\.0(?:[,\]}]|\Z)")
-"""How every safe integer ends that was encoded as a float. Few values have one, and only those are walked in Python."""
+"""Matches the `.0` of an integral float in encoded JSON. Only the few values that have one are walked in Python."""
 
 
 def canonical_json(value: JsonValue) -> bytes:

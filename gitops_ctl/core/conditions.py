@@ -108,7 +108,7 @@ def format_causes(items: Sequence[tuple[str, str]], *, limit: int = LIST_LIMIT) 
 
 
 def get_ready_condition(obj: JsonObject) -> JsonObject:
-    """Return the Ready condition. True is reported as Unknown if it is for an older generation."""
+    """Return an object's Ready condition. A status of True counts as Unknown if it is for an older generation."""
     status, generation = get_object(obj, "status"), get_int(obj, "metadata", "generation")
     ready = get_condition(status, "Ready") or EMPTY
     observed = get_int(status, "observedGeneration", default=generation)

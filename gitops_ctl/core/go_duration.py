@@ -17,7 +17,7 @@ _PART: Final = re.compile(r"([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(ns|us|\u00b5s|\u03bcs
 _DURATION: Final = re.compile(rf"[+-]?(?:0|(?:{_PART.pattern})+)")
 _MAX_NANOSECONDS: Final = 2**63 - 1
 _MAX_LENGTH: Final = 64
-"""Longer input would only waste time in exact arithmetic."""
+"""Maximum length of a duration. Longer input would only waste time in exact arithmetic."""
 
 
 def parse_nanoseconds(text: str) -> int:

@@ -95,7 +95,10 @@ async def prevent_replay(request: aiohttp.ClientRequest, handler: aiohttp.Client
 
 
 class _NoContentSplitter:
-    """Accepts a 204 with a body. aiohttp loses the status if both arrive together, and a delivery would be repeated."""
+    """Wraps aiohttp's protocol, and passes it the head and the body of a 204 response separately.
+
+    A 204 must not have a body. If both arrive together, aiohttp loses the status, and a delivery would be repeated.
+    """
 
     def __init__(self, protocol: asyncio.Protocol) -> None:
         self._protocol = protocol

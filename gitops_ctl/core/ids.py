@@ -27,7 +27,7 @@ class GroupKind(NamedTuple):
 
 
 _group_kind: Final = lru_cache(maxsize=1024)(GroupKind)
-"""A reconcile reads the kind of 10,000 objects several times; a cache hit takes a third of the time."""
+"""A cached `GroupKind` constructor. A reconcile calls it for 10,000 objects, and a hit takes a third of the time."""
 
 
 class GroupVersionKind(NamedTuple):

@@ -1,4 +1,4 @@
-"""Something that a person can do next, with its command.
+"""Suggested next steps for a user, each with the command to run.
 
 A user pastes these commands into a shell. So they are built from single values and quoted here, and never copied out of
 a status message, which can repeat text from Git or from a device.
@@ -46,7 +46,10 @@ class NextStep:
         return f"{text} `{self.format_command()}`" if self.words else text.removesuffix(".")
 
     def with_file(self, file: str) -> Self:
-        """Put in the path of the document, if it is known and is that of a real file. A rendered document has none."""
+        """Return the step with the `FILE` placeholder in its command replaced by the path `file`.
+
+        The placeholder stays if the path is empty or unprintable, or stands for a rendered document, which has no file.
+        """
         if not file or file.endswith("(rendered)") or not file.isprintable():
             return self
         path = f"./{file}" if file.startswith("-") else file

@@ -14,7 +14,7 @@ from gitops_ctl.core.errors import BlockedError, Unavailable
 ALWAYS_DIRECT: Final = ("localhost", "127.0.0.0/8", "::1")
 _DEFAULT_PORTS: Final = {"http": 80, "socks5": 1080, "socks5h": 1080}
 _VARIABLES: Final = {"http": ("HTTP_PROXY",), "https": ("HTTPS_PROXY",), "ssh": ("ALL_PROXY", "HTTPS_PROXY")}
-"""By the server's scheme; the first that is set counts. Many HTTP proxies refuse port 22, so SSH can have its own."""
+"""The proxy variables by scheme; the first that is set counts. SSH has its own, as many proxies refuse port 22."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +98,7 @@ def bypasses_proxy(host: str, port: int | None, *, no_proxy: str) -> bool:
 
 
 def build_proxy_error(proxy: Proxy, *, server: str, response: str) -> Unavailable:
-    """Return the error for a tunnel that did not come about. `response` starts with the proxy's status, if it sent one."""
+    """Return the error for a proxy that opened no tunnel. `response` starts with its HTTP status, if it sent one."""
     status = response[:3]
     if not status.isdecimal():
         problem = f"gives no connection to {server}"

@@ -16,7 +16,7 @@ PYTHON_FLAGS: Final = (
 )
 """What the running Python adds by default: certificates must follow RFC 5280, and a trusted CA need not be a root."""
 CLUSTER_FLAGS: Final = PYTHON_FLAGS & ~ssl.VERIFY_X509_STRICT
-"""The CAs of clusters often lack the extensions that RFC 5280 requires."""
+"""The verification flags for clusters: not strict, because their CAs often lack extensions that RFC 5280 requires."""
 
 
 def build_client_context(ca: bytes | Path | None, *, flags: ssl.VerifyFlags = _NO_FLAGS) -> ssl.SSLContext:

@@ -125,7 +125,7 @@ _KINDS: Final[tuple[tuple[AddressKind, Callable[[Address], bool]], ...]] = (
     (AddressKind.MULTICAST, lambda address: address.is_multicast),
     (AddressKind.PRIVATE, lambda address: _is_within(address, _PRIVATE_NETWORKS)),
 )
-"""The first match wins."""
+"""Each kind of address with its test. The first match wins."""
 
 
 def classify_address(address: Address) -> AddressKind:
@@ -248,5 +248,5 @@ def _reject_extra_parts(parts: SplitResult, url: str) -> None:
 
 
 def _build_url_error(detail: str) -> Refused:
-    """The message leaves out the URL, which may contain a password."""
+    """Return the error for an invalid image URL. It omits the URL, which may contain a password."""
     return Refused(f"invalid image URL: {detail}", code=ErrorCode.IMAGE_URL_REFUSED)

@@ -84,12 +84,12 @@ class DocumentSet:
 
 
 def get_rendered_file(path: str) -> str:
-    """Return the name that stands for the output of a Sync's render where a file is expected."""
+    """Return `<path>/(rendered)`, the file name that stands for the rendered output of the Sync at `path`."""
     return f"{path}/(rendered)".removeprefix("/")
 
 
 def is_rendered_file(file: str) -> bool:
-    """Return True for such a name. No document file has one, because it lacks a suffix."""
+    """Return True for a name from `get_rendered_file`. No document file has such a name, which lacks a suffix."""
     return file.endswith("(rendered)")
 
 

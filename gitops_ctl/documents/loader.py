@@ -426,7 +426,10 @@ class _FileLoader:
 
 
 def _add_remarks(document: Document, remarks: list[Diagnostic]) -> Document:
-    """Give every item of a List the first error, wherever it is, because an alias may have copied it there."""
+    """Return the document with those of the parser's remarks that concern it.
+
+    Every item of a List also gets the first error, wherever it is, because an alias may have copied the faulty value.
+    """
     inside = [remark for remark in remarks if remark.pointer.startswith(f"{document.base}/") or not document.base]
     chosen = dict.fromkeys([*inside, *[remark for remark in remarks if remark.is_error][:1]])
     return replace(document, remarks=tuple(replace(item, object=document.id) for item in chosen))

@@ -13,7 +13,7 @@ _KINDS: Final = ("Secret", "SecretList")
 _VALUES: Final = ("data", "stringData")
 _CONFIG_KINDS: Final = (*DRIVER_BY_CONFIG_KIND, "NetworkControllerConfig")
 _DEVICE_CONFIGURATION: Final = ("/spec/source/inline/", "/spec/cli/")
-"""Device secrets have names such as `key` and `name`, which only the mapping tables can tell from other fields."""
+"""Pointers below which every value counts as secret. Only the mapping tables know which device fields really are."""
 
 CompareSpecs: TypeAlias = Callable[[JsonObject, JsonObject], Iterable[tuple[str, JsonValue, JsonValue]]]
 """Maps two versions of an object to (pointer, old value, new value) tuples, with secrets redacted."""

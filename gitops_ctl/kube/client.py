@@ -42,7 +42,7 @@ METADATA_ONLY: Final = "application/json;as=PartialObjectMetadata{};g=meta.k8s.i
 LIST_PAGE_S: Final = 60.0
 LIST_LIMIT_BYTES: Final = 64 * 1024 * 1024
 IDLE_S: Final = 75.0
-"""Bookmarks arrive every 60 s, so a watch that is silent for longer is half-open."""
+"""The idle timeout of a watch. Bookmarks arrive every 60 s, so a watch that is silent for longer is half-open."""
 
 
 T = TypeVar("T")
@@ -107,7 +107,7 @@ class KubeClient:
         random_fn: Callable[[], float] | None = None,
         require_leader: Callable[[], None] = lambda: None,
     ) -> None:
-        """`component` appears in the user agent for audit logs. `require_leader` can veto each write attempt."""
+        """Create the client. `component` goes into the user agent. `require_leader` can veto each write attempt."""
         self._config = config
         self._status_guard = StatusWriteGuard()
         self._transport = HttpTransport(
@@ -160,7 +160,7 @@ class KubeClient:
         )
 
     async def get_text(self, path: str, *, query: str = "") -> str:
-        """Get what is not an object, such as the log of a Pod."""
+        """Get a response that is plain text rather than JSON, such as the log of a Pod."""
         request = ApiRequest("get", "GET", path, query=query, accept="*/*", limit_bytes=LIST_LIMIT_BYTES)
         return (await self._transport.perform(request)).decode(errors="replace")
 

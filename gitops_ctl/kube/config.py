@@ -168,7 +168,10 @@ async def load_remote_cluster(kubeconfig: bytes) -> ClusterConfig:
 
 
 async def _load_user_config(context_config: KubeContext, *, allow_exec: bool, clock: Clock) -> ClusterConfig:
-    """Handle exec plugins and token files here; the library's loader sees neither."""
+    """Build the cluster settings for a context of a user's kubeconfig.
+
+    Exec plugins and token files are handled here, and never passed to the client library.
+    """
     user = dict(context_config.user)
     plugin: JsonObject | None = user.pop("exec", None)
     if not allow_exec and "auth-provider" in user:
@@ -299,7 +302,10 @@ def _build_tls_config(cluster: Section, user: Section) -> ClusterConfig:
 
 
 def _reject_encrypted_key() -> str:
-    """Without this callback, OpenSSL prompts on the terminal and blocks the event loop."""
+    """Raise the error for an encrypted client key. OpenSSL calls this to get a passphrase.
+
+    Without this callback, OpenSSL prompts on the terminal and blocks the event loop.
+    """
     raise kubeconfig_error("the client key is encrypted", hint="use a key without a passphrase")
 
 

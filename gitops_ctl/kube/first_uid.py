@@ -9,6 +9,9 @@ CLUSTER_ID_PATH = NAMESPACE.path(name="kube-system")
 
 
 async def fetch_cluster_id(client: KubeClient) -> str:
-    """Return the cluster's part of an owner ID. A restored site keeps it, and so still owns objects in other clusters."""
+    """Return the cluster's ID for owner annotations: the UID that kube-system had before any restore.
+
+    A restored cluster thus keeps its ID, and still owns its objects in other clusters.
+    """
     system = await client.get(CLUSTER_ID_PATH)
     return get_str(system, "metadata", "annotations", ANNOTATION_FIRST_UID) or get_str(system, "metadata", "uid")

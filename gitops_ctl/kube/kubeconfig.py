@@ -47,7 +47,7 @@ _STRING_FIELDS: Final = (
 )
 _IMPERSONATION: Final = ("as", "as-uid", "as-groups", "as-user-extra")
 _PROVIDERS: Final = ("oidc", "gcp")
-"""The library silently ignores other providers and would use any other credential in the section."""
+"""The supported auth providers. The library silently ignores others and would use any other credential."""
 
 Section = dict[str, Any]
 

@@ -26,17 +26,17 @@ from gitops_ctl.kube.request import APPLY, JSON_PATCH, MERGE_PATCH, ApiRequest, 
 from gitops_ctl.kube.resources import UPGRADE
 
 STATUS_LIMIT_BYTES: Final = 512 * 1024
-"""An applied status above this size has an unbounded list."""
+"""Maximum size of an applied status. A larger one has an unbounded list."""
 
 REPORT_GAP_S: Final = 2.0
-"""Two writers of one object could otherwise set and clear the condition without a pause."""
+"""Minimum time between reports on one object. Two writers could otherwise set and clear the condition nonstop."""
 
 _REASON: Final = ErrorCode.STATUS_REFUSED.reason
 _OWN_PREFIXES: Final = tuple(
     f"/apis/{group}/" for group in (GROUP, CISCO_GROUP, CONFIG_GROUP, OPS_GROUP, ICHOR_GROUP, WORKER_GROUP)
 )
 _WITHDRAWN_PHASES: Final = {"InSync": "Pending", "Ready": "Error"}
-"""These phases only summarize conditions. Those of rollouts, upgrades, migrations and proposals are state, and stay."""
+"""The phases to replace after a refusal. They only summarize conditions; other phases are state, and stay."""
 
 log = structlog.get_logger(__name__)
 
@@ -94,7 +94,7 @@ def _require_bounded(request: ApiRequest) -> None:
 
 
 async def _report(transport: HttpTransport, request: ApiRequest, error: GitopsError, *, manager: str) -> None:
-    """Set the condition if it is this writer's to set, and emit an Event."""
+    """Report a refused status write on its object: emit an Event, and set Ready if this writer owns the conditions."""
     sent = _decode(request.body or b"")
     live = _decode(await transport.perform(ApiRequest("get", "GET", request.path.removesuffix("/status"))))
     uid, now = get_str(live, "metadata", "uid"), transport.clock.wall()
@@ -132,7 +132,10 @@ def _plan_fallback(live: JsonObject, message: str, *, now: datetime) -> JsonObje
 
 
 def _build_request(refused: ApiRequest, live: JsonObject, change: JsonObject, *, owned: JsonObject) -> ApiRequest:
-    """Return a write of the same field manager and operation, which its next status therefore replaces."""
+    """Build the status write that stores `change` in place of the refused write.
+
+    It has the same field manager and operation, so the writer's next accepted status replaces it.
+    """
     names = ("name", "namespace", "uid", "resourceVersion")
     metadata = {name: value for name in names if (value := get_str(live, "metadata", name))}
     if refused.content_type != APPLY:

@@ -30,7 +30,7 @@ CONNECT_S: Final = 5.0
 CONCURRENCY: Final = 64
 """Maximum number of concurrent requests per client, not counting watches and Events."""
 FLEET_CONCURRENCY: Final = 8
-"""For a process that can keep the API server busy for minutes.
+"""The limit on concurrent requests for a process that can keep the API server busy for minutes.
 
 The server shares its CPU equally among all requests and the one task that fills each watch cache. With more requests
 that cache falls behind, watches expire, and the lists that replace them add to the load.
@@ -142,7 +142,7 @@ class HttpTransport:
         limits: KubeClientLimits,
         require_leader: Callable[[], None] = lambda: None,
     ) -> None:
-        """`require_leader` is called before each attempt of a write and raises if writing is not allowed."""
+        """Create the transport. `require_leader` is called before each attempt of a write, and raises to veto it."""
         self._require_leader = require_leader
         self.config = config
         self.clock = clock

@@ -13,7 +13,7 @@ _METRICS_PORT: Final = 8080
 _SILENCE_S: Final = 300
 
 GRACE_PERIOD_S: Final = 40
-"""After SIGTERM, a worker gives its running requests up to 25 seconds, and then records their state."""
+"""A worker Pod's grace period. After SIGTERM, it gives running requests up to 25 s, then records their state."""
 ADDRESS_ARGS: Final = (f"--health-address=:{_HEALTH_PORT}", f"--metrics-address=:{_METRICS_PORT}")
 
 

@@ -1,4 +1,4 @@
-"""Read the hold of a Sync from the API server, as a worker does just before a write."""
+"""Read from the API server whether a Sync is suspended or paused, as a worker does just before a write."""
 
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
@@ -18,9 +18,10 @@ log = structlog.get_logger(__name__)
 
 
 async def fetch_hold(client: "KubeClient", target: NamespacedName, *syncs: NamespacedName | None) -> WriteHold | None:
-    """Return what holds the writes to `target`. `syncs` own it, and the object that writes to it.
+    """Return the suspension or pause that blocks writes to `target`, or None.
 
-    A worker with the role of an earlier release may not read Syncs. It then relies on the manager's grants alone.
+    `syncs` are the Syncs that own `target` and the object that writes to it. A worker with the role of an earlier
+    release may not read Syncs. It then relies on the manager's grants alone.
 
     Raises:
         GitopsError: a Sync cannot be read now, so nothing may be written.

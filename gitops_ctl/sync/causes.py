@@ -15,7 +15,7 @@ _NAMED_REFUSAL: Final = re.compile(r' "([^"]+)"(?= is (?:forbidden|invalid): )')
 
 
 def unify_causes(items: Sequence[tuple[str, str]]) -> list[tuple[str, str]]:
-    """Return `(object, cause)` pairs in which refusals that differ only in the object's own name are equal."""
+    """Return the `(object, cause)` pairs, with one shared text for causes that differ only in the object's name."""
     unnamed = [_drop_own_name(subject, cause) for subject, cause in items]
     counts = Counter(unnamed)
     pairs = zip(items, unnamed, strict=True)

@@ -52,7 +52,7 @@ class ReconcileRequest:
 
 
 def get_window_state(sync: Sync, *, now: datetime) -> WindowState:
-    """Return whether `spec.windows` lets a Sync write."""
+    """Evaluate `spec.windows`: whether the Sync may write now, and when that changes."""
     return evaluate_windows([window.to_dict() for window in sync.spec.windows], now=now)
 
 

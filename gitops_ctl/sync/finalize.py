@@ -43,7 +43,10 @@ SUSPENDED = (
 async def finalize(
     deps: SyncDependencies, sync: Sync, sync_state: SyncState, *, obj: JsonObject
 ) -> tuple[SyncOutcome | None, float | None]:
-    """Run one finalization step. The outcome is None when the finalizer can be removed."""
+    """Advance the deletion of a Sync by one step, and return the outcome to report and the seconds until the next.
+
+    The outcome is None when the finalizer can be removed.
+    """
     if sync_state.store is None:
         raise RuntimeError("the Sync has no inventory store")
     if sync_state.inventory is None:

@@ -65,7 +65,11 @@ def _needs_no_action(item: ObjectId, inputs: SyncPlanInputs, sync_state: SyncSta
 
 
 def record_outcome(sync: Sync, revision: AcceptedRevision, sync_state: SyncState, outcome: SyncOutcome) -> None:
-    """Keep the result of the pipeline if it says only that everything is applied, and nothing else was consulted."""
+    """Store the outcome in `sync_state.settled` if `carry_outcome` may reuse it for a later commit, else clear that.
+
+    It may be reused if it only says that everything is applied, and depends on no window, render, remote cluster or
+    other Sync.
+    """
     plain = SyncOutcome(
         revision=revision.commit,
         complete=True,
@@ -100,7 +104,7 @@ async def carry_outcome(
         return None
     if find_outdated_field(sync, await deps.index.find_awaited_document(sync, discovery=discovery)):
         return None
-    # Last, because an object can change while the steps above wait.
+    # This check comes last, because an object can change while the steps above wait.
     if not is_up_to_date(deps, sync, earlier, sync_state):
         return None
     outcome = replace(outcome, revision=revision.commit)

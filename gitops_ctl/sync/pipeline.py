@@ -142,7 +142,7 @@ async def _load(deps: SyncDependencies, request: ReconcileRequest) -> ReconcileC
 
 
 def _split_hooks(sync_state: SyncState, state: DesiredState) -> DesiredState:
-    """Split each state once, because that reads every object."""
+    """Return the desired state with its hooks split off. The result is cached, because the split reads every object."""
     if sync_state.desired is None or sync_state.unsplit is not state:
         sync_state.unsplit, sync_state.desired = state, split_hooks(state)
     return sync_state.desired
@@ -257,7 +257,7 @@ def _postpone_repair(context: ReconcileContext, action: ApplyAction) -> bool:
 
 
 async def _apply(context: ReconcileContext, applying: ApplyContext, planned: SyncPlan) -> HealthResult | None:
-    """Apply and run the hooks. Return the health of the Sync if the hooks have settled it."""
+    """Make the planned applies and run the hooks. Return the health if the hooks decide it, or None to evaluate it."""
     request = context.request
     if len(planned.applies) > PROGRESS_THRESHOLD:
         text = f"applying {request.revision.commit}"

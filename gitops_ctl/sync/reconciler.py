@@ -73,7 +73,7 @@ class SyncReconciler:
             return None
 
     async def _report_pending(self, key: NamespacedName, pending: RenderPending) -> None:
-        """Report the wait for a new commit or spec. A retry leaves the last result in place."""
+        """Write to the status that the render of a new commit or spec is in progress. A retry keeps the last status."""
         obj, sync = self._deps.syncs.get_raw(key), self._deps.syncs.get(key)
         if obj is None or sync is None or sync.metadata.deletion_timestamp:
             return

@@ -1388,7 +1388,7 @@ spec:
                     type: string
                     description: SHA-256 of `tls.crt` followed by `ca.crt`, which a consent names.
                   request:
-                    description: An install of the certificate that may have been sent.
+                    description: Record that the worker may have sent a request to install the gNOI certificate.
                     properties:
                       consent:
                         description: The consent that it used. Nothing is sent again while the annotation has this value.

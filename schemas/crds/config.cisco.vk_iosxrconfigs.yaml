@@ -212,7 +212,7 @@ spec:
                   expect:
                     description: What must be up after a write, even if it was not before.
                     items:
-                      description: Something that must be up after a write.
+                      description: A neighbor, interface, route or ping that must work after a write.
                       properties:
                         type:
                           description: The protocol of a neighbor, `Interface`, `Route`, or `Ping` for an address that must
@@ -791,8 +791,8 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               plan:
-                description: The changes that the worker would make, as of its last read of the device. It is the same under
-                  `report`.
+                description: The changes that the worker would make, as of its last read of the device. Also published in
+                  `report` mode.
                 properties:
                   generation:
                     description: Generation of the spec that the plan was computed for.
@@ -868,7 +868,7 @@ spec:
                     description: The write ends with a save of the whole running configuration to the startup configuration.
                   blockers:
                     items:
-                      description: Something that keeps a plan from being written, whatever the grant says.
+                      description: A reason why a plan cannot be written to the device, even with a grant.
                       properties:
                         reason:
                           description: The reason that the condition Ready has for it under `revert`.
@@ -1180,7 +1180,7 @@ spec:
                 type: object
                 x-kubernetes-map-type: atomic
               undo:
-                description: The answer to the request to take back a change whose commit broke the network at another device.
+                description: Result of undoing this device's change, after the same commit broke the network at another device.
                 properties:
                   generation:
                     description: Generation of the spec that was to be taken back.

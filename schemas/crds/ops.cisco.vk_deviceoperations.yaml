@@ -71,7 +71,7 @@ spec:
                 - name
                 type: object
               operation:
-                description: What to run.
+                description: The read-only command to run on the device.
                 properties:
                   kind:
                     description: 'Kind of the operation. `ShowCommand` also covers ping and traceroute. `Transcript` returns

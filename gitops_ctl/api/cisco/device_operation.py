@@ -42,7 +42,7 @@ OperationPhase = Literal["Pending", "Running", "Succeeded", "Failed"]
 
 
 class HistoryQuery(Model):
-    """A question about the configuration history. The answer is encoded, for gitops-ctl to read."""
+    """A query of the device's configuration history. The result is encoded, for gitops-ctl to read."""
 
     read: Literal["Changes", "Search", "Branch", "Part"]
     """What to return: the entries of a period, matching lines, all entries with their content, or more of an answer."""
@@ -63,7 +63,7 @@ class HistoryQuery(Model):
 
 
 class OperationRequest(Model):
-    """What to run."""
+    """The read-only command to run on the device."""
 
     kind: Literal["ShowCommand", "Transcript", "History"]
     """Kind of the operation. `ShowCommand` also covers ping and traceroute. `Transcript` returns the device's last failed

@@ -229,7 +229,7 @@ class WorkerReport(CiscoModel):
 
 
 class CertificateRequest(CiscoModel):
-    """An install of the certificate that may have been sent."""
+    """Record that the worker may have sent a request to install the gNOI certificate."""
 
     consent: Digest
     """The consent that it used. Nothing is sent again while the annotation has this value."""

@@ -96,7 +96,7 @@ class ChangeCounts(Model):
 
 
 class PlanBlocker(Model):
-    """Something that keeps a plan from being written, whatever the grant says."""
+    """A reason why a plan cannot be written to the device, even with a grant."""
 
     reason: Reason
     """The reason that the condition Ready has for it under `revert`."""
@@ -105,7 +105,7 @@ class PlanBlocker(Model):
 
 
 class PublishedPlan(Model):
-    """The changes that the worker would make, as of its last read of the device. It is the same under `report`."""
+    """The changes that the worker would make, as of its last read of the device. Also published in `report` mode."""
 
     generation: Generation
     """Generation of the spec that the plan was computed for."""
@@ -140,7 +140,7 @@ class GrantedConsent(Model):
 
 
 class Halt(Model):
-    """A failed write that stops the other devices of its commit."""
+    """A failed write to one device, which stops the commit's change on the other devices."""
 
     digest: Digest
     """Identifies this failure. The consent to go on refers to it."""
@@ -206,7 +206,11 @@ class Grant(Model):
         return self.state == "Granted" and self.generation == generation
 
     def lacks_slot(self, plan: PublishedPlan, *, is_settled: bool = False) -> bool:
-        """Return True if the worker must ask for a slot first. `is_settled`: the device has had the plan's generation."""
+        """Return True if the plan has changes, and the worker must ask the manager for a slot before it writes them.
+
+        A slot is a place among the devices that may be changed at the same time. `is_settled` means that the device has
+        already had the plan's generation, so the write would be a repair.
+        """
         has_none = self.needs_slot or (self.single_use and is_settled)
         return bool(plan.counts.total and (has_none or (self.harmless_only and not plan.harmless)))
 

@@ -23,7 +23,7 @@ _Finding = Annotated[str, Field(max_length=MAX_FINDING_LENGTH)]
 
 
 class Expectation(Model):
-    """Something that must be up after a write."""
+    """A neighbor, interface, route or ping that must work after a write."""
 
     type: EntryType
     """The protocol of a neighbor, `Interface`, `Route`, or `Ping` for an address that must answer the device."""
@@ -62,7 +62,7 @@ class NetworkChecks(Model):
 
 
 class UndoStatus(Model):
-    """The answer to the request to take back a change whose commit broke the network at another device."""
+    """Result of undoing this device's change, after the same commit broke the network at another device."""
 
     generation: Generation
     """Generation of the spec that was to be taken back."""

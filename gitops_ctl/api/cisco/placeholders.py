@@ -1,4 +1,7 @@
-"""Values with a special meaning in a plan. They are apart from the models, so that the loader need not import those."""
+"""Placeholder values with a special meaning in a rollout plan.
+
+They are kept apart from the models, so that the loader need not import the models.
+"""
 
 from typing import Final
 

@@ -178,7 +178,10 @@ def _convert_exclusive_bound(keyword: str, limit: float, *, integral: bool) -> d
 
 
 def _convert_default(value: JsonValue, node: JsonObject, root: JsonObject) -> dict[str, JsonValue]:
-    """Drop null and empty defaults. A nested object defaults to `{}`, so that its fields' defaults apply."""
+    """Return the `default` keyword of a CRD field, or an empty mapping if the default is null or empty.
+
+    A nested object defaults to `{}`, so that the defaults of its fields apply.
+    """
     if value is None or value in ("", []):
         return {}
     nested = get_object(node, "properties") or get_object(

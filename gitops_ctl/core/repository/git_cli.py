@@ -64,7 +64,7 @@ def run_git_unattended(*arguments: str, directory: Path, hint: str = "") -> str:
 
 
 def run_git_on_index(*arguments: str, directory: Path, index: Path, data: bytes = b"") -> bytes:
-    """Like `run_git`, with another index file, `data` as input, and the output as it is."""
+    """Like `run_git`, but use the index file `index`, send `data` to stdin, and return the output as bytes."""
     return _run_git(arguments, directory, "", env={**os.environ, "GIT_INDEX_FILE": str(index)}, input=data)
 
 

@@ -124,9 +124,10 @@ def list_commits_between(store: ObjectStore, old: str, new: str) -> tuple[str, .
 
 
 def _list_linear_range(store: ObjectStore, old: str, new: str) -> tuple[str, ...]:
-    """Return the range, oldest first, if it has no merges (the common case); otherwise nothing.
+    """Return the commits after `old` up to `new`, oldest first, if none is a merge; otherwise an empty tuple.
 
-    It also gives up when committer times suggest that `old` was bypassed, which keeps the walk short.
+    This is the common case. It also gives up when committer times suggest that `old` was bypassed, which keeps the walk
+    short.
     """
     line: list[str] = []
     oldest = _get_time(store, old)
@@ -239,7 +240,10 @@ def _find_links(store: ObjectStore, commit: str) -> CommitLinks | None:
 
 
 def _get_time(store: ObjectStore, commit: str) -> int:
-    """Return the sort time. Missing commits go last, since another commit may make them irrelevant."""
+    """Return the committer time that orders the walk, or -1 for a commit that is not in the clone.
+
+    Missing commits thus go last, since another commit may make them irrelevant.
+    """
     links = _find_links(store, commit)
     return max(links.time, 0) if links else -1
 

@@ -71,7 +71,7 @@ class Child:
             if self.process.returncode is None:
                 with suppress(ProcessLookupError):
                     os.killpg(self.process.pid, signal.SIGKILL)
-                # Shielded, so that no child outlives a cancelled call.
+                # The wait is shielded, so that no child outlives a cancelled call.
                 await asyncio.shield(self.process.wait())
         finally:
             shutil.rmtree(self.home, ignore_errors=True)

@@ -63,7 +63,10 @@ def run_commands(
 
 
 def _check_disk(root: Path, limit: int) -> None:
-    """A full volume would get the manager's Pod evicted. A directory that cannot be listed may hold anything."""
+    """Raise DiskLimitError if the files under `root` take more than `limit` bytes.
+
+    A full volume would get the manager's Pod evicted. A directory that cannot be listed counts as too large.
+    """
     pending, used = [str(root)], 0
     while pending:
         try:

@@ -24,7 +24,7 @@ _SCOPED_VERSION, _SCOPE_SOCKETS_AND_SIGNALS = 6, 3
 _RIGHTS_BY_VERSION: Final = {1: 13, 2: 14}
 """The number of file access rights that a Landlock version knows. Later versions have at least 15."""
 _LOADERS: Final = (Path("/lib64/ld-linux-x86-64.so.2"), Path("/lib/ld-linux-aarch64.so.1"))
-"""A position-independent Go program needs the loader, but no library."""
+"""The dynamic loaders that may be executed. A position-independent Go program needs one, but no library."""
 _SYSTEM: Final = (
     "/usr /bin /sbin /lib /lib64 /etc/ld.so.cache /etc/passwd /etc/group /dev/urandom /dev/random /dev/zero"
 )
@@ -38,11 +38,14 @@ _LOAD, _JUMP_IF_EQUAL, _JUMP_IF_AT_LEAST, _JUMP_IF_ANY_BIT, _RETURN = 0x20, 0x15
 _ALLOW, _SKIP = 0x7FFF0000, 0x00050000
 _DENY, _UNKNOWN = _SKIP | errno.EPERM, _SKIP | errno.ENOSYS
 _FIRST_UNKNOWN_CALL: Final = 453
-"""Later calls, and those of the x32 ABI, look as on an older kernel, so that none gets around a rule."""
+"""System calls from this number on, and x32 calls, fail as on an older kernel, so that none gets around a rule."""
 
 
 class _Rule(NamedTuple):
-    """The result of some system calls, by their numbers. With `bits`, only if that argument has one of them."""
+    """A seccomp rule: the `result` that the kernel gives for some system calls, listed by number per architecture.
+
+    If `bits` is set, the rule applies only to calls whose argument number `argument` has one of those bits.
+    """
 
     result: int
     x86_64: tuple[int, ...]

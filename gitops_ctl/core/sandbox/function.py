@@ -28,7 +28,10 @@ class Sandbox:
     """A child process that starts on the first call and handles one call at a time."""
 
     def __init__(self, factory: HandlerFactory, argument: object, *, deadline_s: float) -> None:
-        """`factory` must be a module-level function. It is called with `argument` in the child."""
+        """Create the sandbox without starting its process.
+
+        `factory` must be a module-level function. The child calls it with `argument` to build the request handler.
+        """
         self.deadline_s = deadline_s
         self._factory, self._argument = factory, argument
         self._pipe: Connection | None = None

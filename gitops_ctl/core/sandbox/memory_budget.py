@@ -21,7 +21,7 @@ _MAX_LINE: Final = 32
 
 
 class BudgetExceededError(Exception):
-    """A program has to give way to the others. It may succeed with priority."""
+    """The programs together exceed the budget, and this one must stop. A retry with priority may succeed."""
 
 
 class MemoryBudget:
@@ -34,9 +34,10 @@ class MemoryBudget:
 
     @contextmanager
     def enter(self, *, has_priority: bool = False) -> Iterator[Callable[[int], None]]:
-        """Yield the function to which one program's present use is reported. It raises BudgetExceededError.
+        """Count one program against the budget during the block, and yield a function to report its memory in bytes.
 
-        A program with priority never gives way, so it waits until no other has priority.
+        That function raises BudgetExceededError if the budget is exceeded and this is the largest program without
+        priority. Only one program has priority at a time, so another that asks for it waits.
         """
         key = object()
 
@@ -55,7 +56,10 @@ class MemoryBudget:
                     self._used.pop(key, None)
 
     def connect(self) -> socket.socket:
-        """Return the socket for a `RemoteBudget`. What that uses is released when all copies of the socket are closed."""
+        """Return a socket through which a `RemoteBudget` in another process uses this budget.
+
+        The memory that it reported is released when all copies of the socket are closed.
+        """
         ours, theirs = socket.socketpair()
         Thread(target=self._serve, args=(ours,), name="memory budget", daemon=True).start()
         return theirs

@@ -93,7 +93,10 @@ def run_unconfined(
 
 
 def _apply_limits(pid: int, limits: ProgramLimits) -> None:
-    """The CPU limit also ends a program whose parent was killed."""
+    """Limit the memory and CPU time of a running process, and disable its core dumps. Linux only.
+
+    The CPU limit also ends a program whose parent was killed.
+    """
     if sys.platform != "linux":
         return
     # If several programs together reach the container's limit, the kernel must choose one of them and not the manager.

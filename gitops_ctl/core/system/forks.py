@@ -20,7 +20,11 @@ Result = TypeVar("Result")
 
 
 def count_processes(limit: int) -> int:
-    """Return how many processes may work now, up to `limit`. On macOS, system libraries may crash in a fork."""
+    """Return how many processes to spread work over: one per core, up to `limit`, or 1 if a fork is unsafe.
+
+    A fork is unsafe with other threads, an event loop or resource limits, and outside Linux: on macOS, system libraries
+    may crash in one.
+    """
     if limit < 2 or sys.platform != "linux":
         return 1
     if any(resource.getrlimit(kind)[0] != resource.RLIM_INFINITY for kind in (resource.RLIMIT_AS, resource.RLIMIT_CPU)):

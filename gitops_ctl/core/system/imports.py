@@ -5,9 +5,9 @@ from importlib import import_module
 
 
 def import_without(name: str, optional: str) -> None:
-    """Import a module without one that it loads whenever that is installed, which stays importable for others.
+    """Import the module `name` while hiding its optional dependency `optional`, so that it is not loaded.
 
-    Call it before anything else imports `name`.
+    `optional` stays importable afterwards. Call this before anything else imports `name`.
     """
     if optional in sys.modules:
         return
@@ -19,7 +19,7 @@ def import_without(name: str, optional: str) -> None:
 
 
 class DeferredModule:
-    """Stands for a module, and imports it at the first use of an attribute."""
+    """A proxy that imports its module when an attribute is first used."""
 
     def __init__(self, name: str) -> None:
         self._name = name

@@ -12,7 +12,7 @@ from contextlib import ExitStack
 LOOPBACK = "127.0.0.1"
 
 PORT_RANGE = range(15_000, 30_000)
-"""Below the ephemeral range, where an outgoing connection could take a port before its server starts."""
+"""The ports to pick from. They lie below the ephemeral range, where an outgoing connection could take one first."""
 
 _TRIES = 20
 

@@ -19,7 +19,7 @@ def make_replica_identity(name: str | None) -> str:
 
 
 async def wait_for_start(clock: Clock) -> None:
-    """Wait until the file exists that `START_AFTER_VARIABLE` names, if any. A supervisor sets it."""
+    """If a supervisor has set `START_AFTER_VARIABLE` in the environment, wait until the file that it names exists."""
     while (file := os.environ.get(START_AFTER_VARIABLE)) and not os.access(file, os.F_OK):
         await clock.sleep(_START_POLL_S)
 

@@ -18,7 +18,7 @@ class HealthSandbox:
     """A thread-safe CEL sandbox that evaluates one request at a time. Close it when done."""
 
     def __init__(self, *, deadline_s: float = DEADLINE_S) -> None:
-        """`deadline_s` applies to all conditions of one request together."""
+        """Create the sandbox. `deadline_s` is the time limit for all conditions of one request together."""
         self._sandbox = Sandbox(_make_evaluator, None, deadline_s=deadline_s)
         self._lock = Lock()
 

@@ -65,7 +65,10 @@ def needs_server(match: JsonObject) -> bool:
 
 
 def matches(match: JsonObject, *, subject: AdmissionSubject) -> bool:
-    """Return True if the subject matches. No resource rules match everything, as does an unknown scope or namespace."""
+    """Return True if the `MatchResources` of a policy or binding select the subject.
+
+    An empty list of resource rules selects every kind. An unknown scope or namespace counts as a match.
+    """
     rules = list(get_objects(match, "resourceRules"))
     if rules and not any(_rule_matches(rule, subject, unknown=True) for rule in rules):
         return False
@@ -82,7 +85,11 @@ def matches(match: JsonObject, *, subject: AdmissionSubject) -> bool:
 
 
 def _rule_matches(rule: JsonObject, subject: AdmissionSubject, *, unknown: bool) -> bool:
-    """Subresources are ignored, because Git never writes them. `unknown` is the result for an unknown scope."""
+    """Return True if one resource rule of a policy selects the subject.
+
+    If the rule names a scope and that of the subject is not known, `unknown` decides whether the scope matches.
+    Subresources are ignored, because Git never writes them.
+    """
     names = get_list(rule, "resourceNames")
     namespaced = True if get_str(subject.obj, "metadata", "namespace") else subject.namespaced
     desired = {"Namespaced": True, "Cluster": False}.get(get_str(rule, "scope"))

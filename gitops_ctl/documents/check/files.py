@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from gitops_ctl.documents.cel.policy_sandbox import PolicySandbox
 
 _TRUST_REPORT_TTL_S: Final = 3600
-"""Keys expire while a trust policy's content stays the same, but validating it on every run would dominate."""
+"""How long a trust policy's report is cached. Its keys can expire, but validating it on every run would be slow."""
 
 _MIN_FILES_FOR_POOL: Final = 400
 _CHUNKS_PER_PROCESS: Final = 4
@@ -82,7 +82,7 @@ def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | N
 
 
 def _count_processes() -> int:
-    """Only Linux gets a pool: on macOS, system libraries may crash in a forked child."""
+    """Return the number of usable cores on Linux, and 1 elsewhere: on macOS, system libraries may crash in a fork."""
     return len(os.sched_getaffinity(0)) if sys.platform == "linux" else 1
 
 

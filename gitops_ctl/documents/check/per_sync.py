@@ -66,7 +66,10 @@ class PerSyncChecker:
         return problems
 
     def _check_cel_rules(self, document: Document, catalog: SchemaCatalog) -> list[ObjectDiagnostic]:
-        """Skip own kinds, whose models already enforce their rules."""
+        """Return the document's violations of the CEL rules in its CRD.
+
+        The kinds of gitops-ctl are skipped, because their models already enforce their rules.
+        """
         schema = None if document.gvk.group in OWN_GROUPS else catalog.get_schema(document.gvk)
         if schema is None or schema.defaults is None or not schema.has_cel_rules:
             return []
@@ -82,7 +85,7 @@ class PerSyncChecker:
         return diagnostics
 
     def _get_checker(self, sync_path: str) -> DocumentChecker:
-        """Share one checker among Syncs with the same CRDs, because schemas are slow to compile."""
+        """Return the checker for a Sync's documents. Syncs with the same CRDs share one: schemas compile slowly."""
         if sync_path not in self._by_sync:
             crds = (self._fallback | {crd.id: crd for crd in reversed(self._own.get(sync_path, []))}).values()
             digests = tuple(crd.digest for crd in crds)

@@ -218,7 +218,7 @@ def _build_report(
 
 
 def _add_sync_hint(problem: Diagnostic, sync_paths: SyncPathIndex) -> Diagnostic:
-    """Explain why a file is checked although an ignore file in a parent directory lists it."""
+    """Extend the hint of a diagnostic whose file is checked only because a Sync reads it despite an ignore file."""
     if (directory := sync_paths.unignored.get(problem.file)) is None:
         return problem
     return replace(

@@ -93,7 +93,10 @@ class RenderedFiles:
         return is_read and not file.startswith(f"{CONTROL_DIRECTORY}/") and not plain.list_readers(file)
 
     def explains(self, problem: Diagnostic, plain: SyncPathIndex) -> bool:
-        """Return True for a diagnostic that does not apply to renderer input, also if no Sync renders it yet."""
+        """Return True if a diagnostic does not apply, because its file is only input for a renderer.
+
+        That includes the error "this is renderer input" for a file that no Sync reads yet.
+        """
         is_claim = problem.code is ErrorCode.NOT_RESOLVED and not problem.line and not plain.list_readers(problem.file)
         return is_claim or self.has(problem.file, plain)
 
@@ -184,7 +187,7 @@ class OldVersions:
     def __init__(
         self, documents: Iterable["Document"], *, sync_paths: SyncPathIndex, exists: Callable[[str], bool]
     ) -> None:
-        """`exists` reports whether a file still exists at a path."""
+        """Index the documents of the base revision. `exists` reports whether a file still exists at a path."""
         self._sync_paths = sync_paths
         self._by_id: dict[ObjectId, list[tuple[str, JsonObject]]] = {}
         for document in documents:

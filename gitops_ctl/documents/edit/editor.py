@@ -297,7 +297,10 @@ def _require_same_others(before: YamlLevel, after: YamlLevel, document: int) -> 
 
 
 def _has_expected_value(level: YamlLevel, document: int, planned: _PlannedEdit) -> bool:
-    """An added field must have exactly the requested value. A replaced one may keep the old value's quoting."""
+    """Return True if the edited field has the value that the edit asked for.
+
+    An added field must have exactly that value. A replaced one may keep the old value's quoting.
+    """
     current, desired = _read(level, document, planned.step.path), planned.edit.after
     if isinstance(current, Absent) or isinstance(desired, Absent):
         return False

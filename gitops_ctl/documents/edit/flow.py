@@ -79,7 +79,7 @@ def _remove_and_compare(text: bytes, edit: YamlEdit) -> bytes:
 
 
 def _cut_from_flow(level: YamlLevel, parent: YamlNode, position: int) -> list[LineChange]:
-    """Cut a child and one comma. A child that has its lines to itself takes them along."""
+    """Return the line changes that remove one child and one comma from a flow collection. An emptied line goes too."""
     _, key, value = parent.children[position]
     start, end, lines = (key or value).start, value.end, level.text.lines
     head, tail = lines[start.line][: start.column], lines[end.line][end.column :]

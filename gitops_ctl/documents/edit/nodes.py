@@ -130,7 +130,7 @@ def read_nodes(text: str, *, line_offset: int = 0, read_only: bool = False) -> t
 
 
 def get_shape(node: YamlNode) -> Shape:
-    """Return the shape of a node and its descendants."""
+    """Return a node and its descendants as nested tuples without positions, for comparing two texts."""
     children = tuple((None if key is None else get_shape(key), get_shape(value)) for _, key, value in node.children)
     return (*_get_attributes(node), children)
 

@@ -50,7 +50,11 @@ class _Pattern:
     only_directories: bool
 
     def enter(self, names: list[str]) -> set[int] | None:
-        """Return the segments that a name in this directory can match, or None if it or a parent already matches."""
+        """Match the pattern against the directory with the path segments `names`.
+
+        Return the indexes of the pattern segments that an entry of it can match next, or None if the pattern already
+        matches the directory or one of its parents.
+        """
         reached = self._expand_wildcards({0})
         for name in names:
             reached = self._expand_wildcards(self._advance(name, reached))
@@ -127,7 +131,7 @@ def parse_ignore(data: bytes, *, directory: str) -> IgnoreRules:
 
 @lru_cache(maxsize=4096)
 def _compile_segment(text: str) -> _Segment:
-    """Raise ValueError for an invalid character class."""
+    """Compile the glob of one path segment. Raise ValueError for an invalid character class."""
     pieces: list[str] = [""]
     lengths = [0]
     index = 0

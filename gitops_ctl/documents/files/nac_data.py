@@ -107,6 +107,6 @@ def _remove_indent(content: bytes) -> bytes:
 
 
 def describes_cabling(document: ObjectId) -> bool:
-    """Return True for a CiscoDevice or a fleet policy."""
+    """Return True for a document that tells how devices are cabled: a CiscoDevice or a fleet policy."""
     kind, policy = CABLING_WORDS
     return document.kind == kind or (document.kind == "ConfigMap" and document.name.endswith(policy))

@@ -26,7 +26,7 @@ _FLOAT: Final = re.compile(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0
 _NOT_FINITE: Final = re.compile(r"[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN)")
 _BASES: Final = {"0b": 2, "0o": 8, "0x": 16}
 _MAX_NUMBER_LENGTH: Final = 400
-"""Python parses long digit strings in quadratic time, and longer ones are out of range anyway."""
+"""Maximum length of a number. Python parses digits in quadratic time, and longer numbers are out of range anyway."""
 
 
 class NotJsonError(ValueError):

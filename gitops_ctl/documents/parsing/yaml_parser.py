@@ -409,7 +409,7 @@ class _Converter:
 
 
 def _are_equal(first: JsonValue, other: JsonValue) -> bool:
-    """Compare as JSON does; in Python, 1 equals True."""
+    """Return True if two values are equal as JSON. Unlike in Python, 1 does not equal True."""
     return first is other or (first == other and canonical_json(first) == canonical_json(other))
 
 

@@ -19,7 +19,7 @@ _FOREIGN_ANNOTATIONS: Final[Mapping[str, str]] = {
     "config.kubernetes.io/local-config": "Kustomize or kpt configuration that is not meant for a cluster",
 }
 _HARMLESS: Final = ("", "false", "crd-install")
-"""`crd-install` is a Helm 2 hook that only applied a CRD first."""
+"""Annotation values that need no error. `crd-install` is a Helm 2 hook that only applied a CRD first."""
 _HOW_TO_APPLY: Final = (
     f"remove the object; to apply it like any other, remove this annotation or add {ANNOTATION_APPLY}: Override"
 )
@@ -47,7 +47,10 @@ def check_foreign(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def _is_ytt_template(document: Document) -> bool:
-    """Ignore templates inside strings, which are indented and leave no field without a value."""
+    """Return True if the document has ytt directives (`#@`).
+
+    Directives inside strings do not count. They are indented, and leave no field without a value.
+    """
     if document.base or b"#@" not in document.text:
         return False
     return bool(_YTT_STATEMENT.search(document.text) or (document.nulls and _YTT_VALUE.search(document.text)))

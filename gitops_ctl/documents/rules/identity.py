@@ -123,7 +123,10 @@ def fill_identity(
 
 
 def check_historic(obj: JsonObject, *, live: JsonObject | None) -> ObjectDiagnostic | None:
-    """Return a HISTORIC_ROLLOUT diagnostic if an object that does not exist must not be created."""
+    """Return a HISTORIC_ROLLOUT diagnostic for a document that answers a request although no live object exists.
+
+    Such a document, for example an approved rollout, is a record of the past and must not be created again.
+    """
     spec = _IDENTITIES.get(GroupVersionKind.from_object(obj).group_kind)
     pointers = [pointer for pointer in spec.historic if _get_mapping(obj, pointer) is not None] if spec else []
     if live is not None or not pointers:

@@ -26,7 +26,7 @@ def carries_authority(item: ObjectId) -> bool:
 
 
 def select_rules(rules: Iterable[JsonObject], item: ObjectId) -> tuple[JsonObject, ...]:
-    """Return the rules that apply to an object. None applies to a kind that carries authority."""
+    """Return the ignore rules that select an object. There are none for a kind that can authorize changes."""
     if carries_authority(item):
         return ()
     identity = {"group": item.group, "kind": item.kind, "namespace": item.namespace, "name": item.name}

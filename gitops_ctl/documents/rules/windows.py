@@ -43,7 +43,7 @@ class _Window:
     zone: ZoneInfo
 
     def find_start(self, moment: datetime, *, before: bool = False) -> datetime | None:
-        """Return the first start after a moment, or the last one before it."""
+        """Return the window's first start after `moment`, or with `before` its last start before it; None if none."""
         from cronsim import CronSim  # noqa: PLC0415 - only Syncs with windows need it
 
         start = next(CronSim(self.schedule, moment.astimezone(self.zone), reverse=before), None)
@@ -79,7 +79,10 @@ def evaluate_windows(windows: Sequence[JsonObject], *, now: datetime) -> WindowS
 
 
 def find_closing(windows: Sequence[JsonObject], start: datetime, end: datetime) -> datetime | None:
-    """Return the first time between two others at which the windows are closed. One window may continue another."""
+    """Return the first time from `start` until `end` at which the Sync's windows forbid writes, or None.
+
+    Windows that follow each other without a gap count as one.
+    """
     moment: datetime | None = start
     while moment is not None and moment < end:
         if (state := evaluate_windows(windows, now=moment)).closed:

@@ -43,7 +43,7 @@ _FORMAT_CAUSES: Final = {pattern: f"is not in {name} format" for name, pattern i
     IPV4: "is not an IPv4 address"
 }
 _SAFEGUARDS: Final = ("/spec/windows/", "/spec/checks/")
-"""Here a part of a value that is dropped, such as WED of `{schedule: 0 0 * * TUE,WED}`, lets a write through."""
+"""Fields in which a dropped part of a value, such as WED of `{schedule: 0 0 * * TUE,WED}`, would let a write through."""
 _VERSION_DEPENDENT_ERRORS: Final = (Kind.AdditionalProperties, Kind.Enum, Kind.Required)
 """Errors in built-in kinds that a newer server might accept."""
 
@@ -156,7 +156,7 @@ class KindSchema:
                     ErrorCode.NOT_A_STRING, f"{_format_path(steps)} has no value, expected a string", pointer, hint
                 )
             elif not node and parent.get("additionalProperties") is False and self.gvk.group in OWN_GROUPS:
-                # Elsewhere a warning, because a Sync must still apply the commits that it has accepted.
+                # Elsewhere this is a warning, because a Sync must still apply the commits that it has accepted.
                 severity: Severity = "error" if pointer.startswith(_SAFEGUARDS) else "warning"
                 hint = "in {…}, quote a value that has a comma, and write a space after each colon"
                 yield ObjectDiagnostic(
@@ -192,7 +192,10 @@ def resolve_ref(node: JsonObject, root: JsonObject) -> JsonObject:
 
 
 def _apply_defaults(value: JsonValue, node: JsonObject, steps: Iterator[int]) -> JsonValue:
-    """Raise SchemaRefusedError when `steps` is exhausted."""
+    """Return `value` with the defaults of the schema `node` filled in, recursively.
+
+    Each visited value takes one item of `steps`. SchemaRefusedError is raised when none is left.
+    """
     if not next(steps, 0):
         raise SchemaRefusedError("the object is too large after defaulting")
     if value is None and node.get("nullable") is not True:

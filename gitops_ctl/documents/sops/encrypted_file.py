@@ -96,7 +96,10 @@ def _parse_yaml(text: str) -> Iterator[Any]:
 
 
 def _convert(node: Any, visited: set[int]) -> Any:
-    """Unlike the loader, keep nulls: they are part of a decrypted file."""
+    """Convert a YAML node to plain values. Raise ValueError for an alias.
+
+    Unlike the loader, this keeps nulls: they are part of a decrypted file.
+    """
     if id(node) in visited:
         raise ValueError("SOPS writes no aliases")
     visited.add(id(node))

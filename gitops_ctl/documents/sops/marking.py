@@ -20,9 +20,10 @@ from gitops_ctl.documents.sops.secret import EncryptedValue, list_encrypted_valu
 
 
 def add_encrypted_secrets(loaded: Loaded, read: Callable[[], bytes]) -> Loaded:
-    """Return a plain file as a Sync that decrypts reads it. `read` is called only if it has an encrypted document.
+    """Return a loaded file with its SOPS-encrypted Secrets as documents instead of errors, for a Sync that decrypts.
 
-    The verifier has not seen these documents. So only a Secret with encrypted data is added, and no error names an object.
+    `read` returns the file's content, and is called only if the file has an encrypted document. The verifier has not
+    seen these documents. So only a Secret with encrypted data is added, and no error names an object.
     """
     errors = {item.line: item for item in loaded.problems if item.code is ErrorCode.ENCRYPTED}
     if not errors:
@@ -88,7 +89,10 @@ def _find_refusal(
 
 
 def _mark(document: Document, values: Sequence[EncryptedValue]) -> Document:
-    """The tree keeps the ciphertexts, so that its digest changes with them, but in a form that a schema accepts."""
+    """Return the document without SOPS metadata, and with `values` recorded as the entries to decrypt.
+
+    The tree keeps the ciphertexts, so that its digest changes with them, but in a form that a schema accepts.
+    """
     tree = _drop_metadata(document.tree)
     if encoded := {value.key: _encode(value.ciphertext) for value in values if value.holds == "base64"}:
         tree = {**tree, "data": {**get_object(tree, "data"), **encoded}}
@@ -96,7 +100,7 @@ def _mark(document: Document, values: Sequence[EncryptedValue]) -> Document:
 
 
 def _drop_metadata(secret: JsonObject) -> JsonObject:
-    """Drop what SOPS added: its key, and the variables that a generator read from a dotenv file."""
+    """Return the Secret without SOPS metadata: the `sops` field, and the entries that a dotenv file added to `data`."""
     tree = {key: part for key, part in secret.items() if key != "sops"}
     if f"{DOTENV_PREFIX}mac" in (data := get_object(tree, "data")):
         tree["data"] = {key: text for key, text in data.items() if not key.startswith(DOTENV_PREFIX)}

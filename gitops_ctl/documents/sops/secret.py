@@ -44,7 +44,7 @@ def list_encrypted_values(secret: JsonObject, files: Iterable[EncryptedFile]) ->
 
 
 def _read_entries(secret: JsonObject) -> Mapping[str, tuple[str, bool]]:
-    """Return the text of each entry, and whether it stands for base64."""
+    """Return the text of each entry of a Secret, and True for a ciphertext in `data`, which decrypts to base64."""
     entries = {}
     for key, value in get_object(secret, "data").items():
         text = str(value)

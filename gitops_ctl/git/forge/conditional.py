@@ -13,7 +13,7 @@ from urllib.parse import parse_qs, urlsplit
 from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpClient, HttpRequestLimits, HttpResponse
 
 CACHE_BYTES: Final = 16 * 2**20
-"""A pull request takes about 20 KiB, and its reviews a few more."""
+"""The size of the response cache. A pull request takes about 20 KiB, and its reviews a few more."""
 
 _ENTRY_BYTES: Final = 512
 _KEPT_HEADERS: Final = ("etag", "link", "content-type")

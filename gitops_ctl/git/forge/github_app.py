@@ -35,7 +35,7 @@ _TOKEN_LIFETIME_S: Final = 3600.0
 _MIN_USE_S: Final = 60.0
 _JWT_BACKDATE_S: Final = 60
 _JWT_LIFETIME_S: Final = 540
-"""GitHub rejects a JWT that was issued in its future or expires in more than ten minutes. Both allow for skew."""
+"""How long a JWT is valid. GitHub rejects more than ten minutes, and the rest allows for clock skew."""
 _PERMISSION: Final = "an installation of the App that includes the repository"
 
 
@@ -89,7 +89,7 @@ class GithubAppTokens:
             return token.value
 
     def discard(self, rejected: str) -> None:
-        """Forget a token that the forge rejected before its time, as it does when the App is suspended."""
+        """Forget a token that the forge rejected before it expired, as it does when the App is suspended."""
         self._tokens = {name: token for name, token in self._tokens.items() if token.value != rejected}
 
     async def _create(self, login: AppLogin) -> _Token:

@@ -23,7 +23,7 @@ from gitops_ctl.git.forge.comments import escape_quick_actions
 from gitops_ctl.git.forge.file_edits import EditedFiles, FileEdit, ProposedChange, Revert
 
 MAX_BODY: Final = 60_000
-"""In characters. Forges truncate or reject longer bodies."""
+"""Maximum characters in a pull request body. Forges truncate or reject longer ones."""
 
 TITLE_START: Final = "gitops-ctl: "
 MAX_TITLE: Final = 120
@@ -31,7 +31,7 @@ MAX_DIFF: Final = 1200
 MAX_VALUE: Final = 200
 MAX_LINE: Final = 500
 MAX_EXPLANATION_LINES: Final = 200
-"""A rollout plan in the explanation can list up to 100 devices."""
+"""Maximum lines of the explanation in a body. A rollout plan in it can list up to 100 devices."""
 
 MAX_SHOWN: Final = 40
 """Maximum number of changes or notes that a body lists before "and N more"."""

@@ -64,7 +64,7 @@ def is_watched(proposal: JsonObject) -> bool:
 
 
 def has_change(proposal: JsonObject) -> bool:
-    """Return False if a Proposal is withdrawn."""
+    """Return True if a Proposal has changes or a revert. One that has neither is withdrawn."""
     return bool(get_objects(proposal, "spec", "changes") or get_str(proposal, "spec", "revert"))
 
 

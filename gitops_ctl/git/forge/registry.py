@@ -23,7 +23,7 @@ _GITHUB_HOSTS = ("github.com", "www.github.com", "api.github.com")
 
 MAX_ADAPTERS: Final = 128
 ADAPTER_TTL_S: Final = 600.0
-"""Adapters expire because they cache the account's login, which finds comments and can be renamed."""
+"""How long an adapter is reused. It caches the account's login, which finds comments and can be renamed."""
 
 AdapterFactory = Callable[[GitSource, str, bytes | None], ForgeAdapter | None]
 
@@ -90,7 +90,7 @@ def _require_project(provider: str, project: str) -> None:
 
 
 def build_adapter_factory(http: HttpClient, clock: Clock) -> AdapterFactory:
-    """Return a factory for the adapter of a GitSource, which gives None for plain Git.
+    """Return a function that gives the forge adapter of a GitSource, or None for plain Git.
 
     Adapters are cached, because each must first query the dialect and the account. Those for GitHub share a cache of
     responses, because it does not count a conditional request against the rate limit.

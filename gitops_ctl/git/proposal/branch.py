@@ -76,7 +76,7 @@ class ProposalBranch:
         push_credentials: Credentials | None,
         tenant: str,
     ) -> None:
-        """`request` gives the base branch and fetch settings. Its `repository` is replaced."""
+        """Prepare Git access with the base branch and fetch settings of `request`, in the clone of `tenant`."""
         self._git = git
         self._clones = clones
         self._push_credentials = push_credentials

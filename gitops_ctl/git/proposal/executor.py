@@ -82,7 +82,7 @@ class ProposalExecutor:
         persist: RecordCallback,
         clock: Clock,
     ) -> None:
-        """`forge` is None for plain Git. `persist` stores the record, and raises if leadership is lost."""
+        """Create the executor. `forge` is None for plain Git. `persist` stores the record or raises LeadershipLost."""
         self.record = previous
         self._request = request
         self._branch = branch
@@ -205,7 +205,7 @@ class ProposalExecutor:
         return await self._is_reproducible(branch, commit, view)
 
     async def _is_reproducible(self, branch: str, commit: str, view: BaseView | None) -> bool:
-        """Return True if it is the commit that would be made now, up to a nondeterministic signature."""
+        """Return True if `commit` is the one that would be made now, apart from a nondeterministic signature."""
         if view is None or not view.edited.changed:
             return False
         created = await self._branch.commit(
@@ -380,7 +380,7 @@ class ProposalExecutor:
         return add_suffix(first, parse_suffix(branch, first=first) + 1)
 
     async def _push(self, observed: _Observation) -> str:
-        """Ensure that the branch has the commit, pushing only if it does not."""
+        """Push the proposal commit unless the branch already has it, and return its ID."""
         inputs, view = observed.inputs, observed.view
         assert view is not None
         if inputs.tip is not None and inputs.tip.is_current:

@@ -150,7 +150,10 @@ def _decide_open(inputs: ProposalInputs, pull: ObservedPull) -> ProposalDecision
 
 
 def _decide_rebuild(inputs: ProposalInputs, tip: BranchTip, otherwise: ProposalAction) -> ProposalDecision:
-    """Push if the change differs, or if the base moved and the refresh policy or a user requires it."""
+    """Decide to push a new commit if the branch is out of date, or else take the action `otherwise`.
+
+    It is out of date if the change differs, or if the base moved and the refresh policy or a user requires a rebuild.
+    """
     if tip.is_current:
         stale = False
     elif tip.same_edit:

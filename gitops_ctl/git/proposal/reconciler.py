@@ -82,7 +82,7 @@ class ProposalReconciler:
         all_proposals: Callable[[], Iterable[JsonObject]],
         allow_file: bool = False,
     ) -> None:
-        """`lookup` and `source` read the informer caches. `allow_file` permits `file://` URLs."""
+        """Create the reconciler. `lookup` and `source` read the informer caches; `allow_file` permits `file://`."""
         self._deps = deps
         self._lookup = lookup
         self._lookup_source = source
@@ -223,7 +223,7 @@ class ProposalReconciler:
     async def _close_former(
         self, proposal: Proposal, *, request: ProposalRequest, before: ProposalRecord, state: ProposalState
     ) -> str:
-        """Withdraw the change from the previous repository. Return why that was abandoned, if it was."""
+        """Withdraw the change from the previous repository. Return why that was given up, or an empty string."""
         if not (before.pushing or (before.head and before.phase in ("Pending", "Open"))):
             return ""
         ended = replace(request, inputs=replace(request.inputs, edits=()), ended="withdrawn", reopen="")
@@ -430,7 +430,7 @@ class ProposalReconciler:
         return state.stored
 
     async def _release(self, obj: JsonObject, error: GitopsError | None) -> float | None:
-        """Remove the finalizer. After a transient error, keep it until the deletion timeout."""
+        """Remove the finalizer. Before the deletion timeout, re-raise a transient `error` instead."""
         since = from_rfc3339(get_str(obj, "metadata", "deletionTimestamp"))
         waited_s = (self._deps.clock.wall() - since).total_seconds()
         if isinstance(error, TransientError | Conflict) and waited_s < DELETION_TIMEOUT_S:

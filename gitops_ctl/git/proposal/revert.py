@@ -45,7 +45,7 @@ def revert_commit(store: ObjectStore, tree: str, commit: str) -> EditedFiles:
 def merge_file(
     store: ObjectStore, path: str, *, ancestor: _File, ours: _File, theirs: _File
 ) -> tuple[bool, bytes | None]:
-    """Return whether two changes of a file go together, and if so its content. None stands for no file."""
+    """Merge a file three ways. Return whether it merges without conflict, and its content or None for no file."""
     base, left, right = (side[1] if side else None for side in (ancestor, ours, theirs))
     if base in (left, right) or left == right:
         return True, right if base == left else left

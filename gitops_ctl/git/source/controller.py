@@ -69,7 +69,7 @@ class GitSourceController(ManagedController):
         http: HttpClient,
         options: GitSourceOptions | None = None,
     ) -> None:
-        """`http` is used to read reviews from forges."""
+        """Create the controller. `http` is used to read reviews from forges."""
         self._options = options or GitSourceOptions()
         self._clones = clones
         self._clones_changed = asyncio.Event()

@@ -70,7 +70,7 @@ class FollowerHooks:
 
 @dataclass(slots=True)
 class _Followed:
-    """The records that were last published and last given up on, and the caches in between."""
+    """The state of one followed source: its caches, and the inputs that were last published or given up on."""
 
     state: GitSourceState | None = None
     published: RevisionInputs | None = None
@@ -106,13 +106,16 @@ class SourceFollower(ManagedController):
             self.queue.add(key)
 
     def pin(self, key: NamespacedName) -> bool:
-        """Follow a source whenever another replica holds it. Return True if what is published here is current."""
+        """Follow a source from now on whenever another replica holds it.
+
+        Return True if this replica holds the source, or has published its current revision.
+        """
         self._pinned.add(key)
         self.follow(key)
         return self._hooks.holds(key) or self._followed[key].published == self._get_record(key)
 
     def is_read(self, key: NamespacedName) -> bool:
-        """Return True if the current revision is published, or if there is no point in waiting for it."""
+        """Return True if the source's current revision was published here, or the follower has given up on it."""
         followed = self._followed.get(key)
         return followed is not None and self._get_record(key) in (followed.published, followed.abandoned)
 
@@ -132,7 +135,10 @@ class SourceFollower(ManagedController):
     def _withdraw(
         self, key: NamespacedName, followed: _Followed, *, reason: str = "", record: RevisionInputs | None = None
     ) -> None:
-        """Withdraw the revision. `record` is that of a source which is known to have none, for `reason`."""
+        """Withdraw the source's published revision, and release its clone.
+
+        Pass `record` and `reason` if the source is known to have no revision, so that it counts as read.
+        """
         state, followed.state, followed.published = followed.state, None, record
         self._deps.revisions.withdraw(key, reason=reason)
         self._hooks.on_dropped(key)
@@ -184,7 +190,10 @@ class SourceFollower(ManagedController):
     def _record_failure(
         self, key: NamespacedName, followed: _Followed, record: RevisionInputs, error: GitopsError
     ) -> float:
-        """Return the seconds until the next attempt."""
+        """Count a failure to read a source, and return the seconds until the next attempt.
+
+        After a permanent error or too many attempts, also withdraw its revision and emit an Event.
+        """
         followed.failures += 1
         log.warning("source not followed", source=str(key), code=error.code.label, error=format_error(error))
         is_final = not isinstance(error, TransientError) or followed.failures >= PATIENT_ATTEMPTS

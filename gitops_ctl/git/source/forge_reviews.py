@@ -119,7 +119,7 @@ async def read_reviews(adapter: ForgeAdapter, *, merge: str, now: datetime) -> R
 
 
 def convert_reviews(reviews: Iterable[PullReview]) -> tuple[Review, ...]:
-    """Return the reviews that decide something, as evidence."""
+    """Convert forge reviews to evidence for the verifier, without comments and pending reviews."""
     return tuple(_convert_review(review) for review in reviews if review.state not in ("commented", "pending"))
 
 
@@ -170,7 +170,10 @@ class PullEvidenceReader:
         return ReviewReading(evidence, adapter.name, request.now)
 
     async def _read_reviews(self, pull: PullRequest, *, project: ForgeRepository) -> tuple[Review, ...]:
-        """Return the reviews. A forge shows them as a diff against the base, so the base must be ours throughout."""
+        """Return the reviews of a merged pull request, with an objection on each that was given for another base.
+
+        A forge shows reviewers the diff against the base, so only a review against our base counts.
+        """
         reviews = convert_reviews(select_as_of_merge(await self.adapter.list_reviews(pull), at=pull.merged_at))
         ref = self.remote.ref
         if pull.base.branch != project.default_branch and (ref.kind, ref.name) != ("branch", pull.base.branch):
@@ -198,7 +201,10 @@ class PullEvidenceReader:
 
 
 def select_as_of_merge(reviews: Iterable[PullReview], *, at: datetime | None) -> tuple[PullReview, ...]:
-    """Drop what an account said after the merge, if its approval stood then. A missing approval can still be added."""
+    """Return the deciding reviews by time, without those that an approver added after the merge at `at`.
+
+    An approval that stood at the merge thus cannot be withdrawn, but a missing one can still be added.
+    """
     ordered = sorted((item for item in reviews if item.state not in ("commented", "pending")), key=lambda item: item.at)
     if at is None:
         return tuple(ordered)
@@ -220,7 +226,10 @@ def _inspect(repository: Path, pull: MergedPull, *, merge: str, request: RangeRe
 
 
 def _read_policy(store: ObjectStore, pull: MergedPull, *, merge: str, request: RangeRequest) -> TrustPolicy:
-    """Return the policy that names the authors. The base of a recovery is a rejected commit, whose policy is void."""
+    """Return the trust policy that identifies a pull request's authors: normally that of its base commit.
+
+    A recovery is merged onto a rejected commit, whose policy is void, so the recovery's own base is used instead.
+    """
     recovery = find_recovery(store, merge, root=request.root.commit)
     policies = PolicyReader(store, path=request.policy_path, cache=LruCache(1))
     return policies.get(recovery.base if recovery else pull.base)

@@ -94,7 +94,7 @@ class GitSourceReconciler:
         documents: DocumentCache,
         allow_file: bool = False,
     ) -> None:
-        """`lookup` and `sources` read the informer cache. `documents` is shared with the Syncs."""
+        """Create the reconciler. `lookup` and `sources` read the informer cache; the Syncs share `documents`."""
         self._deps = deps
         self._lookup = lookup
         self._sources = sources

@@ -34,7 +34,10 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class StaleRequest:
-    """A commit in a clone. `cache` is that of the source's last report, so that only changed devices are resolved."""
+    """A request to find the stale resolved files of a commit in a clone.
+
+    `cache` comes from the source's last report, so that only changed devices are resolved.
+    """
 
     repository: str
     commit: str
@@ -165,7 +168,7 @@ def _build_condition(commit: str, report: StaleReport | None) -> Condition:
 
 
 def _restore_condition(status: JsonObject, commit: str) -> Condition | None:
-    """Return the stored result if it is about `commit`. A status has that of its accepted revision."""
+    """Return the stored ResolvedFilesStale condition if `commit` is the status's accepted revision, or None."""
     view = view_as(GitSourceStatus, status)
     stored = find_condition(view.conditions, RESOLVED_FILES_STALE)
     if (

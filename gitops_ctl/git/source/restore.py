@@ -68,7 +68,7 @@ def parse_snapshot(status: GitSourceStatus, *, trusted: bool) -> GitSourceSnapsh
     if not trusted or rejected is None:
         return snapshot
     stored_message = next((item.message for item in status.conditions if item.type == "Verified"), "")
-    # The next status appends the ending again.
+    # The message's suffix is dropped here, because the next status appends it again.
     message = stored_message.removesuffix(f"; {NOTHING_IN_FORCE}")
     if snapshot.accepted is not None:
         message = message.removesuffix(f"; {format_in_force(snapshot.accepted.revision)}")
@@ -173,7 +173,10 @@ def evidence_to_json(reading: ReviewReading, *, counted: Iterable[tuple[str, Rev
 
 
 def trim_evidence(entries: Sequence[JsonObject], *, needed: Collection[str] | None) -> tuple[JsonObject, ...]:
-    """Return the entries to store: the newest, and older inspected ones that are `needed`, or may be if that is None."""
+    """Return the review evidence to keep in the status, within its size limits.
+
+    That is the newest entries, and older ones with an inspection whose merge is in `needed`. None means all merges.
+    """
     older = [
         entry
         for entry in entries[:-MAX_EVIDENCE]

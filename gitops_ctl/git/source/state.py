@@ -25,7 +25,7 @@ from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.verify.reviews import ReviewEvidence
 
 SLOW_S: Final = 5.0
-"""A reconcile that takes this long to fail has blocked a worker, and probably will again."""
+"""A failed reconcile counts as slow after this long. It has blocked a worker, and probably will again."""
 
 MAX_SLOW_TOTAL: Final = 6
 MAX_SLOW_PER_NAMESPACE: Final = 2

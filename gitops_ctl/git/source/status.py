@@ -21,7 +21,7 @@ from gitops_ctl.git.source.plan import get_stale_threshold_s
 from gitops_ctl.kube.runtime.events import EventRecorder
 
 IN_FORCE = "InForce"
-"""A condition and not a field, so that the CRD of an earlier release stores it too."""
+"""The condition that says whether the accepted revision still applies. Unlike a new field, older CRDs store it."""
 NOTHING_IN_FORCE = "no accepted revision is in force: nothing is applied, and nothing is rolled back"
 _HINT_LIMIT = 1000
 _PATH_LIMIT = 4096

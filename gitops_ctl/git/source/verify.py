@@ -123,7 +123,10 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
 
 
 def _build_pending_verdict(verdict: RangeVerdict, error: CommitRefused) -> RangeVerdict:
-    """Return a pending verdict without effects: provenance that lacks an introducer would withdraw its approvals."""
+    """Return the verdict as pending and without effects, because `error` asks for review evidence.
+
+    Provenance without that evidence would lack an introducer, and so withdraw that person's approvals.
+    """
     message = f"{error.message}; {error.hint}"
     refused = RefusedCommit(error.commit, error.reason, "", "", "", error.hint, message, merge=error.details.merge)
     return replace(verdict, verdict=error.reason, refused=refused, pending=True, effects_allowed=False, message=message)

@@ -84,9 +84,10 @@ async def verify_with_reviews(
 
 
 def select_retained(before: Mapping[str, ReviewEvidence], result: ReviewedResult) -> dict[str, ReviewEvidence]:
-    """Return the evidence to keep in memory, where the status may have no room for it.
+    """Return the review evidence to keep in memory, by merge, because the status may have no room for it.
 
-    That is what the provenance rests on. While the accepted history is still being verified, it is all that was read.
+    That is the evidence on which the provenance rests. While the accepted history is still being verified, it is all
+    that was read.
     """
     verified, reviews = result.verified, result.request.reviews
     read = {**before, **{reading.evidence.merge: reading.evidence for reading in result.readings}}

@@ -28,7 +28,7 @@ MAX_NAMESPACE_LENGTH: Final = 63
 MAX_NAME_LENGTH: Final = 253
 
 SECRET_TTL_S: Final = 5.0
-"""Secrets are cached so that a flood of unsigned deliveries barely affects the API server."""
+"""How long a secret is cached, so that a flood of unsigned deliveries barely affects the API server."""
 
 SecretLookup = Callable[[NamespacedName], Awaitable[bytes | None]]
 """Returns a source's webhook secret, or None if the source is unknown or has no webhook."""

@@ -65,7 +65,7 @@ class Controller(Generic[K]):
         workers: int = 4,
         intervals: RetryIntervals | None = None,
     ) -> None:
-        """`workers` should match the worker count from which the queue computes its per-tenant limit."""
+        """Create the pool. `workers` should match the count from which the queue computes its per-tenant limit."""
         self.name = name
         self.queue = queue
         self._reconcile = reconcile

@@ -79,7 +79,7 @@ class EventRecorder:
         controller: str = CONTROLLER,
         require_leader: Callable[[], None] = lambda: None,
     ) -> None:
-        """`instance` identifies the process, such as by its pod name. `require_leader` raises if it may not write."""
+        """Create the recorder. `instance` names the process. `require_leader` raises if it may not write."""
         self.counts: Counter[str] = Counter()
         self.on_emit: Callable[[JsonObject, str, str], object] = lambda _obj, _reason, _note: None
         self._client = client

@@ -49,7 +49,10 @@ class InformerUnion(Generic[T]):
         await asyncio.gather(*(member.settled.wait() for member in self.members))
 
     def _list_in_use(self) -> list[Informer[T]]:
-        """An installation from before a kind existed has neither its CRD nor the permission to list it."""
+        """Return the informers, except empty ones whose kind is not served or is forbidden.
+
+        An installation from before a kind existed has neither its CRD nor the permission to list it.
+        """
         unused = (InformerState.ABSENT, InformerState.FORBIDDEN)
         return [member for member in self.members if member.cache or member.health.state not in unused]
 

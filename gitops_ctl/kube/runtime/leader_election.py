@@ -201,7 +201,7 @@ class LeaderElector:
                 with suppress(Conflict):
                     await self._clear_holder()
                     return
-                await self._read()  # the open write has arrived in between
+                await self._read()  # an unanswered write of ours has changed the Lease since it was read
                 await self._clear_holder()
         except GitopsError as error:
             log.warning("lease not released", lease=self._name, code=error.code.name)

@@ -73,7 +73,7 @@ class WorkQueue(Generic[K]):
         random_fn: Callable[[], float] = lambda: 0.0,
         bucket: TokenBucket | None = None,
     ) -> None:
-        """`get_tenant` maps a key to its fairness group. `later_workers` limits the lanes after the first."""
+        """Create the queue. `get_tenant` gives a key's fairness group. `later_workers` limits lanes after the first."""
         self._later_limit = later_workers
         self._tenant_limit = workers if get_tenant is None else (workers + 1) // 2
         self._get_tenant = get_tenant or (lambda _: "")

@@ -30,7 +30,7 @@ _FAMILIES: Final[dict[str, tuple[str, tuple[str, ...]]]] = {
 
 @dataclass(frozen=True, slots=True)
 class ResourceState:
-    """One object, and the topics for which it needs a person."""
+    """The summary of one object for metrics. `topics` are the matters in which it needs a person's attention."""
 
     kind: str
     key: NamespacedName
@@ -58,7 +58,10 @@ class ResourceCollector(Collector):
 
 
 def _list_samples(state: ResourceState, now: datetime) -> Iterator[tuple[str, tuple[str, ...], float]]:
-    """Series for unusual states exist only in those states, so that a healthy fleet has few."""
+    """Yield the name, extra labels and value of each metric sample of one object.
+
+    Series for unusual states exist only in those states, so that a healthy fleet has few.
+    """
     summary, ready = state.summary, state.summary.ready
     yield "ready", (), float(ready.status == "True")
     if ready.status != "True":

@@ -43,7 +43,7 @@ class SecretDecryptor:
         assert self.sync.spec.decryption is not None
         namespace, name = self.sync.metadata.namespace, self.sync.spec.decryption.secret_ref.name
         try:
-            # As the Sync's account: whoever may write a Sync must not gain the keys of every other one.
+            # Read as the Sync's account: whoever may write a Sync must not gain the keys of every other one.
             secret = await self.client.get(SECRET.path(namespace, name), account=self.account)
         except BlockedError as error:
             raise DecryptionError(f"the age keys cannot be read: {error.message}") from None
@@ -71,7 +71,10 @@ def _decrypt_manifest(desired: DesiredManifest, identities: Sequence[Any]) -> De
 
 
 def _decode(text: bytes, key: str) -> bytes:
-    """Check the value here, because the server's refusal could quote it."""
+    """Decode the decrypted base64 value of `data.<key>`. Raise DecryptionError if it is not base64.
+
+    The API server would refuse it too, but its message could quote the value.
+    """
     try:
         return base64.b64decode(b"".join(text.split()), validate=True)
     except ValueError:

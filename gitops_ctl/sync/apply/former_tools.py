@@ -85,9 +85,10 @@ def list_sharing_tools(
 
 
 def plan_handover(obj: JsonObject, desired: DesiredManifest, *, previous: JsonObject = EMPTY) -> Handover | None:
-    """Return the handover for the response to an apply, or None if nothing changes its owner.
+    """Return the change of `managedFields` that takes fields over from former tools, or None if none is needed.
 
-    `previous` is the document that was applied before. It covers a tool that wrote again after the last handover.
+    `obj` is the response to an apply. `previous` is the document that was applied before. It covers a tool that wrote
+    again after the last handover.
     """
     applied, before = get_applied_fields(obj), list_other_entries(obj)
     ours, others = applied, []

@@ -11,7 +11,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.kube.errors import ServerRefused
 
 _SELECTOR: Final = re.compile(r"\[[^\]]*\]")
-"""The server identifies a list item by its keys or its index in the merged list, not its index in the body."""
+"""Matches a list item's selector in an error: its keys or its index in the merged list, not in the body."""
 
 
 async def send_with_accepted_nulls(send: Callable[[JsonObject], Awaitable[JsonObject]], body: JsonObject) -> JsonObject:

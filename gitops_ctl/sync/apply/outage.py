@@ -15,7 +15,7 @@ PROBE_AFTER: Final = 16
 """Consecutive transient failures after which the server is probed."""
 
 _PROBE_PATH: Final = "/api/v1/namespaces/kube-system"
-"""Reading it needs the server's storage, but no webhook and no extension server."""
+"""The object that the probe reads. That needs the server's storage, but no webhook and no extension server."""
 
 
 async def require_server(client: KubeClient) -> None:

@@ -70,7 +70,11 @@ class ApplyPreview:
         return result
 
     async def take_over(self, applied: JsonObject, *, left: JsonObject) -> JsonObject:
-        """Return a dry-run result as it would be after a takeover that leaves `left`, with defaults reapplied."""
+        """Return the object as it would be after a takeover, by a dry run that lets the server reapply defaults.
+
+        `applied` is the result of a dry-run apply, and `left` is that object without the fields that the takeover
+        removes.
+        """
         metadata = {name: value for name, value in get_object(left, "metadata").items() if name != "resourceVersion"}
         left = {**left, "metadata": metadata}
         patch: list[JsonObject] = [

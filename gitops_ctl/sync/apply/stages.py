@@ -142,7 +142,10 @@ async def apply_stages(context: ApplyContext, applies: Sequence[ApplyAction], *,
 async def _hold_for_earlier_waves(
     context: ApplyContext, actions: Sequence[ApplyAction], *, wave: int
 ) -> Sequence[ApplyAction]:
-    """Return the actions of a sync wave that may run. Repairs never wait: they restore what was applied before."""
+    """Return the actions of a sync wave that may run, and hold the others while an earlier wave is unfinished.
+
+    Repairs never wait: they restore what was applied before.
+    """
     changes = [action.desired for action in actions if action.reason not in REPAIRS]
     if not context.state.waves or not changes or not (reason := await find_unfinished_wave(context, before=wave)):
         return actions
@@ -174,7 +177,7 @@ async def find_unfinished_wave(context: ApplyContext, *, before: int) -> str:
 
 
 async def _read_unwatched(context: ApplyContext, desired: DesiredManifest) -> str:
-    """Refresh the view of an object that no informer covers, unless it was healthy. Return why that failed."""
+    """Read an object that no informer covers, unless it was healthy. Return why the read failed, or an empty string."""
     item = desired.id
     if isinstance(context.observe(item, desired.gvk), LiveView) and not _find_unhealthy(context, desired):
         return ""
@@ -217,7 +220,10 @@ def _has_failed(context: ApplyContext, entry: InventoryEntry, observed: LiveObse
 
 
 async def _add_order(context: ApplyContext, desired: DesiredManifest, observed: LiveView) -> InventoryEntry:
-    """Add list order to an older digest. It comes from a dry run, because the live order may have drifted."""
+    """Return the object's inventory entry with a digest that also covers list order, which older releases left out.
+
+    The order comes from a dry run, because the live order may have drifted.
+    """
     entry = context.entries[desired.id]
     if not context.should_continue():
         return entry

@@ -19,7 +19,7 @@ ChangeLister = Callable[[AcceptedRevision, str], Iterable[str]]
 """Returns the files in which a revision differs from an earlier tree, or raises GitopsError. Runs in a thread."""
 
 _KEPT_PER_SOURCE: Final = 4
-"""Syncs that lag behind compare with different revisions."""
+"""The number of comparisons kept per source. Syncs that lag behind compare with different revisions."""
 
 
 @dataclass(frozen=True, slots=True)

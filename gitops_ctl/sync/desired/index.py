@@ -120,7 +120,10 @@ class DesiredStateIndex:
     async def _is_still_valid(
         self, known: _CachedState, sync: Sync, revision: AcceptedRevision, discovery: Discovery
     ) -> bool:
-        """Return True if a new revision would give the same state. An audit depends on more than one directory."""
+        """Return True if the cached desired state `known` also holds for `revision`.
+
+        It never does for a Sync that needs an audit, which depends on more than the Sync's directory.
+        """
         return (
             self._changes is not None
             and not needs_audit(sync)
@@ -242,7 +245,10 @@ class DesiredStateIndex:
         return find_in_doubt(entries, states=[*upcoming, own, *others]) | claimed
 
     async def _estimate_state(self, sync: Sync, revision: AcceptedRevision | None) -> DesiredState:
-        """Return what a Sync whose render failed may declare: any document in the repository can be a base of it."""
+        """Return the objects that a Sync whose render failed may declare; none for a Sync that does not render.
+
+        Any document in the repository can be an input of the render.
+        """
         if sync.spec.render is not None and revision is not None:
             for path in ("", sync.spec.path):  # the whole tree may exceed a limit
                 with suppress(GitopsError):
@@ -420,7 +426,10 @@ class DesiredStateIndex:
     async def _find_document(
         self, syncs: Iterable[Sync], item: ObjectId, discovery: Discovery
     ) -> DesiredManifest | None:
-        """Skip Syncs that target another cluster, where the same ID is a different object."""
+        """Return the document of `item` from the first of these Syncs that declares it, or None.
+
+        Syncs that target another cluster are skipped, because the same ID is a different object there.
+        """
         for other in syncs:
             state = (
                 await self.get_latest_state(other, discovery=discovery)

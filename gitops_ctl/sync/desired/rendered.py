@@ -42,12 +42,12 @@ RenderLoader = Callable[[AcceptedRevision, Sync], RenderedSet]
 
 
 def needs_audit(sync: Sync) -> bool:
-    """Return True if a Sync has objects that the verifier has not seen in their commits."""
+    """Return True if a Sync renders or decrypts, and so has objects that the verifier has not seen in their commits."""
     return sync.spec.render is not None or sync.spec.decryption is not None
 
 
 def build_guard(sync: Sync, audit: "AuditedRender") -> RenderGuard:
-    """Return what `hold_unauthorized` needs of an audit."""
+    """Build the `RenderGuard` with which `hold_unauthorized` checks a Sync's objects against an audit."""
     holds_all = sync.spec.on_document_error == "HoldUnit"
     return RenderGuard(audit.find_denial, audit.plain_names, holds_all, audit.unauthorized, audit.undeletable)
 
@@ -91,7 +91,10 @@ def was_deleted_from_git(item: ObjectId, file: str, plain_names: Collection[tupl
 
 
 def describe_unrendered(documents: DocumentSet) -> DesiredState:
-    """Return a state that holds every object of the documents, in any namespace, since a render may change that."""
+    """Return the desired state for a failed render, which holds every object that the documents name.
+
+    The objects have no namespace, because a render may change it.
+    """
     names = {item._replace(namespace="") for item in documents.declared | documents.hidden_ids}
     return DesiredState(
         {}, held=tuple(HeldObject(item, ErrorCode.RENDER_FAILED, "") for item in names), is_unrendered=True

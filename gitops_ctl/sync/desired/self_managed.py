@@ -46,7 +46,7 @@ def get_sync_id(sync: Sync) -> ObjectId:
 
 
 def is_authoritative(document: DesiredManifest) -> bool:
-    """Return True if the live Sync follows this document."""
+    """Return True if a Sync's document is applied to the live Sync: its mode is neither Ignore nor IfNotPresent."""
     return document.mode not in (ApplyMode.IGNORE, ApplyMode.IF_NOT_PRESENT)
 
 

@@ -25,7 +25,10 @@ def parse_wave(obj: JsonObject) -> int:
 
 
 def advance_dependencies(waves: Mapping[ObjectId, int], state: DesiredState) -> dict[ObjectId, int]:
-    """Move what an object needs into its wave at the latest. Otherwise each would wait for the other."""
+    """Return the sync waves with each dependency moved up to the wave of the earliest object that needs it.
+
+    Otherwise the object would wait for its dependency, and the dependency for the object's wave.
+    """
     result = dict(waves)
     pending = sorted(state.objects, key=result.__getitem__, reverse=True)
     while pending:

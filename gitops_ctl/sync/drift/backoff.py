@@ -35,7 +35,7 @@ class RepairBackoff:
 
 
 def record_repair(backoff: RepairBackoff | None, *, manager: str, now_s: float) -> RepairBackoff:
-    """Return the backoff after one more repair. A fight lasts until the object needs no repair for a while."""
+    """Return the backoff after one more repair. Once it is `fighting`, it stays so until repairs cease for a while."""
     before = backoff or RepairBackoff()
     value = before.get_rate(now_s) + 1.0
     fighting = value >= FIGHT_THRESHOLD or (before.fighting and now_s - before.at_s < 3 * FIGHT_INTERVAL_S)
@@ -43,7 +43,7 @@ def record_repair(backoff: RepairBackoff | None, *, manager: str, now_s: float) 
 
 
 def get_repair_delay(backoff: RepairBackoff | None, *, now_s: float) -> float:
-    """Return the seconds until the object may be repaired again; zero unless it is in a fight."""
+    """Return the seconds until the object may be repaired again; zero unless another writer keeps reverting it."""
     if backoff is None or not backoff.fighting:
         return 0.0
     return max(0.0, backoff.at_s + FIGHT_INTERVAL_S - now_s)

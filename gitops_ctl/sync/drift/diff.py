@@ -107,7 +107,7 @@ def _build_difference(pointer: str, live: JsonValue, desired: JsonValue) -> Fiel
 
 
 def is_same(live: JsonValue, desired: JsonValue) -> bool:
-    """Compare as JSON does; in Python, 1 equals True."""
+    """Return True if two values are equal as JSON. Unlike in Python, 1 does not equal True."""
     if isinstance(live, Mapping) and isinstance(desired, Mapping):
         return live.keys() == desired.keys() and all(is_same(live[key], desired[key]) for key in live)
     if _is_list(live) and _is_list(desired):
@@ -118,7 +118,10 @@ def is_same(live: JsonValue, desired: JsonValue) -> bool:
 def _compare_lists(
     live: Sequence[JsonValue], desired: Sequence[JsonValue], pointer: str, differences: list[FieldDifference]
 ) -> None:
-    """Compare lists. The guessed key only labels items: those that share it are compared together, and order counts."""
+    """Append the differences between two lists to `differences`. A change of order is a difference too.
+
+    Items are paired by a guessed key, if there is one. Items that share a key are compared as a group.
+    """
     key = _guess_merge_key([*live, *desired])
     if not key:
         if not is_same(live, desired):

@@ -101,7 +101,10 @@ def _merge(
 
 
 def _find_live_item(item: JsonValue, index: int, live: Sequence[JsonValue]) -> JsonValue:
-    """Match by name where items have a unique one, because another writer may have inserted items."""
+    """Return the live list item that corresponds to a declared one, or None.
+
+    Items are matched by name if that is unique, because another writer may have inserted items, and else by index.
+    """
     if isinstance(item, Mapping) and "name" in item:
         named = [other for other in live if isinstance(other, Mapping) and other.get("name") == item["name"]]
         if len(named) <= 1:

@@ -86,7 +86,7 @@ def _list_pointers(live: JsonObject, desired: JsonObject) -> tuple[str, ...]:
 
 
 async def identify_fighting_managers(remover: Remover, sync_state: SyncState) -> None:
-    """Read each object in a fight whose other manager is unknown, and record its last writer."""
+    """For each object whose repairs an unknown writer keeps reverting, record the field manager that wrote last."""
     unnamed = [item for item, backoff in sync_state.backoffs.items() if backoff.fighting and not backoff.manager]
 
     async def name(item: ObjectId) -> None:

@@ -14,7 +14,10 @@ from gitops_ctl.sync.model import DesiredManifest, DesiredState
 
 
 def describe_controls(sync: JsonObject, live: JsonObject, *, item: ObjectId, now: datetime) -> dict[str, str]:
-    """Return the facts for `explain`. A feature that does not apply has none."""
+    """Return the window, sync wave, hook, ignored fields and former tools' fields of an object, as text by name.
+
+    Those that do not apply to the object are omitted.
+    """
     spec = get_object(sync, "spec")
     windows, formers = get_objects(spec, "windows"), {*FORMER_MANAGERS, *map(str, get_list(spec, "takeOverFrom"))}
     wave = get_str(live, "metadata", "annotations", ANNOTATION_WAVE, default="0")

@@ -317,7 +317,7 @@ class _DryRun:
 
 
 def _compare_encrypted(desired: DesiredManifest, entry: InventoryEntry | None, live: JsonObject | None) -> DiffItem:
-    """Compare by the digests in the Inventory, so that no key is needed."""
+    """Return the diff item of an encrypted Secret. It compares the Inventory's digests, so no key is needed."""
     if live is None:
         return build_item(desired, DiffAction.CREATE)
     if entry is not None and (entry.declared, entry.applied) == (desired.digest, build_view(live).digest):

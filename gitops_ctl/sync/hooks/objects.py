@@ -82,7 +82,7 @@ class HookObjects:
         return HookObservation(hook, live, CURRENT if is_kept else None)
 
     async def start(self, observations: Sequence[HookObservation]) -> None:
-        """Create hooks in the place of their earlier objects. The inventory lists them first."""
+        """Record hooks in the inventory and create them, replacing the objects of an earlier run."""
         context = self.context
         for item in observations:
             if item.live is not None:
@@ -101,7 +101,10 @@ class HookObjects:
             raise HookHeld
 
     async def _clear_earlier_object(self, hook: Hook, live: JsonObject) -> None:
-        """Delete the task of an earlier run, whichever tool made it."""
+        """Prepare to create a hook whose name a live object has: delete that if it is a task, whichever tool made it.
+
+        Raises HookHeld if the object may not be replaced, or is not gone yet.
+        """
         desired, view = hook.desired, build_view(live)
         owner = OwnerId.parse_annotation(view.owner, identity=hook.id)
         if owner is not None and owner != desired.owner and self.context.target.is_claimed_by(owner, hook.id):

@@ -93,7 +93,10 @@ def _build_hook(desired: DesiredManifest, settings: HookSettings) -> Hook:
 
 
 def _compute_content_digest(state: DesiredState, hooks: Mapping[ObjectId, Hook]) -> str:
-    """Leave out what changes without a new version of the application: random values, and the Sync's own settings."""
+    """Return the digest of a Sync's objects that decides whether its hooks run again.
+
+    It omits what changes without a new version of the application: random hooks, and the Sync's own document.
+    """
     return digest(
         [
             [str(item), desired.manifest]
@@ -119,7 +122,10 @@ def may_delete(desired: DesiredManifest) -> bool:
 
 
 def list_install_indicators(state: DesiredState) -> list[DesiredManifest]:
-    """Return the objects whose existence shows that the application is installed. Others are often made beforehand."""
+    """Return the objects whose existence shows that the application is already installed.
+
+    Namespaces, CRDs and the Sync itself do not count, because they are often created beforehand.
+    """
 
     def is_evidence(desired: DesiredManifest) -> bool:
         return (
@@ -131,7 +137,7 @@ def list_install_indicators(state: DesiredState) -> list[DesiredManifest]:
 
 
 def get_next_operation(previous: HookRun) -> HookOperation:
-    """Return the operation after a run. Install hooks stay due until their phase has succeeded once."""
+    """Return the operation of the run that follows `previous`. Install hooks stay due until their phase succeeds."""
     phase = _NEXT_PHASE[previous.phase] if 0 < previous.steps <= previous.step else previous.phase
     if previous.operation == "Upgrade" or phase == "Done":
         return "Upgrade"
@@ -220,7 +226,10 @@ def _rank(hook: Hook) -> tuple[int, int, str, str]:
 
 
 def _restore_started_names(hooks: list[Hook], started: Collection[ObjectId]) -> list[Hook]:
-    """Follow a hook whose name is random under the name that it started with. A new process renders another one."""
+    """Return the hooks, renaming each with a random name to the name under which it was started.
+
+    A new process renders another random name, and would otherwise lose track of the running hook.
+    """
     unmatched = sorted(set(started).difference(hook.id for hook in hooks))
     result = []
     for hook in hooks:
@@ -236,7 +245,7 @@ def _restore_started_names(hooks: list[Hook], started: Collection[ObjectId]) -> 
 
 
 def _mark(hook: Hook, token: str) -> Hook:
-    """Add the token, and hold back the TTL, which could delete a Job before its result is read."""
+    """Return the hook with the step's token and without its TTL, which could delete a Job before its result is read."""
     desired, manifest = hook.desired, hook.desired.manifest
     if hook.ttl_s is not None:
         spec = {name: value for name, value in get_object(manifest, "spec").items() if name != TTL}

@@ -149,7 +149,11 @@ class HookRunner:
         return "Upgrade"
 
     async def _finish_previous_tasks(self, run: HookRun) -> bool:
-        """Return False while a task of the previous run is still running. A database migration must not be cut off."""
+        """Return True if a new run may start, and False while a task of the previous `run` is still running.
+
+        A database migration must not be cut off. The wait ends if that run has failed or timed out. If all tasks of its
+        current step succeeded, the step counts as finished.
+        """
         token, entries = plan.compute_token(run, run.step), self._context.entries
         tasks = [entry for entry in entries.values() if entry.declared == token and plan.is_task(entry.id)]
         results = {}
@@ -259,13 +263,19 @@ class HookRunner:
         return await self._clean_up_failed_hooks(observed)
 
     async def _clean_up_failed_hooks(self, observed: Sequence[HookObservation]) -> bool:
-        """Clean up only what failed. The other hooks stay, because a retry needs them."""
+        """Apply the delete policies of the hooks that did not succeed, report the failure, and return False.
+
+        The other hooks stay, because a retry needs them.
+        """
         failed = [item.hook for item in observed if item.status is not HealthStatus.CURRENT and item.live is not None]
         await self._objects.clean_up(failed, has_failed=True)
         return self._wait("a hook has failed", poll_s=None)
 
     async def _reset(self, run: HookRun, observed: Sequence[HookObservation]) -> None:
-        """Make the hooks that have not succeeded due again. The request counts as handled only at the end."""
+        """Prepare a retry: delete the tasks that have not succeeded, then clear the run's failure.
+
+        The retry request counts as handled only by that last write.
+        """
         entries = self._context.entries
         for item in observed:
             if item.status is not HealthStatus.CURRENT and item.result is not None and plan.is_task(item.hook.id):

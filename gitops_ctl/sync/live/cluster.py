@@ -151,7 +151,7 @@ class LiveCluster:
         self._tasks[resource.gvk] = asyncio.create_task(informer.run(), name=f"informer {resource.gvk}")
 
     async def _get_resource(self, kind: GroupVersionKind) -> Resource:
-        """Fall back to the preferred version, because an inventory entry may name one that is not served."""
+        """Return the resource of a kind, at the preferred version if that of an inventory entry is no longer served."""
         try:
             return await self.mapper.get_resource(kind)
         except KindNotServed:

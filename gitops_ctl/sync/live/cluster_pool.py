@@ -61,7 +61,7 @@ class ClusterPool:
         timing: InformerTiming | None = None,
         require_leader: Callable[[], None] = lambda: None,
     ) -> None:
-        """`require_leader` is passed to the clients of remote clusters and raises if the process may not write."""
+        """Create the pool. The clients of remote clusters call `require_leader`, which raises to veto a write."""
         self._require_leader = require_leader
         self._client = client
         self._on_change, self._on_lost = on_change, on_lost

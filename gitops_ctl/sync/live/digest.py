@@ -102,7 +102,10 @@ class _FieldReader:
         return values
 
     def _is_filled_by_others(self, path: tuple[str, ...]) -> bool:
-        """Tell a map that we declared empty from an atomic map. Both look alike, but only its keys can have owners."""
+        """Return True if a field manager owns keys inside the map at `path`.
+
+        That tells a map that we declared empty from an atomic map. Both look alike in our `managedFields` entry.
+        """
         entries = get_list(self._obj, "metadata", "managedFields")
         return any(isinstance(entry, dict) and get_object(entry, "fieldsV1", *path) for entry in entries)
 

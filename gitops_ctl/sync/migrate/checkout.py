@@ -134,7 +134,7 @@ class Location(NamedTuple):
     directory: str
 
     def build_spec(self, **options: JsonValue) -> dict[str, JsonValue]:
-        """Return the fields of a Sync that name it. `options` are further fields of `render.remote`."""
+        """Return the spec fields that make a Sync read this directory. `options` are added to `render.remote`."""
         if not self.files.remote:
             return {"path": self.directory}
         return {"render": {"remote": drop_empty({**self.files.remote, "path": self.directory, **options})}}
@@ -290,7 +290,10 @@ def _can_start(checkout: MigrationCheckout, document: Document) -> bool:
 
 
 def _find_unlisted(checkout: MigrationCheckout, files: set[str], *, seeds: set[str]) -> set[str]:
-    """Return those that lie among the Applications of a kustomization, but that none lists: they are turned off."""
+    """Return the `files` that no kustomization lists, although the nearest one above them lists one of `seeds`.
+
+    Such a file is an Application that was turned off.
+    """
     kustomizations = {posixpath.dirname(file) for file in checkout.files if is_renderer_file(file)} if files else ()
     inputs = {path: set(checkout.walk_inputs(path)) for path in kustomizations if checkout.find_kustomization(path)}
     return {

@@ -33,7 +33,7 @@ RenderFunction = Callable[[Path, Sync], DocumentSet]
 
 _DEFAULT_BRANCHES: Final = ("", "HEAD", "main", "master")
 _MAX_NAME: Final = 57
-"""Leaves space for a suffix within the 63 characters of a label value."""
+"""Maximum length of a Sync's name. It leaves space for a suffix within the 63 characters of a label value."""
 
 
 @dataclass(eq=False)
@@ -66,7 +66,7 @@ class ClusterContext:
         return [obj for item, obj in self.known.items() if item.group_kind == kind]
 
     def add_namespace(self, source: SourceObject, path: str, name: str, *, is_local: bool) -> None:
-        """Carry over the setting at `path` that creates a namespace, which is possible only in this cluster."""
+        """Record that the setting at `path` creates the namespace `name`. For another cluster, report a TODO."""
         if is_local:
             self.namespaces.add(name)
         else:
@@ -107,7 +107,7 @@ class ClusterContext:
         return drop_empty({"kubeVersion": self.options.kube_version, "apiVersions": list(self.options.api_versions)})
 
     def is_this_repository(self, url: str) -> bool:
-        """Return True if a URL names the checkout. If none is known for it, every Git URL does."""
+        """Return True if a URL names the checkout's repository. If its URLs are unknown, every Git URL counts."""
         urls = self.options.urls
         return normalize_url(url) in map(normalize_url, urls) if urls else not url.startswith("oci://")
 

@@ -29,7 +29,7 @@ from gitops_ctl.sync.migrate.model import (
 from gitops_ctl.sync.render.plugins import PLUGIN_KIND
 
 PENDING_SUFFIX: Final = ".pending"
-"""Nothing reads a file with this suffix, so an incomplete Sync is never applied."""
+"""The suffix of an incomplete Sync's file. Nothing reads such a file, so the Sync is never applied."""
 
 _HEADER: Final = "# Written by gitops-ctl migrate, which leaves this file alone once it is edited. Checksum: "
 _OWN_KIND: Final = re.compile(rf"apiVersion\W+({'|'.join(map(re.escape, sorted(OWN_GROUPS)))})/".encode())

@@ -106,19 +106,7 @@ class MigrationFinding:
 
 @dataclass(eq=False)
 class SyncDraft:
-    """A Sync in the making.
-
-    Attributes:
-        origin: the object that it replaces, declared at `file` and `line`.
-        manifest: that object as the former tool sees it.
-        parent: the draft whose output contains that object.
-        needs: the objects that `origin` depends on.
-        awaits: the children that must be ready for `origin` to be; None for all.
-        objects: what it renders besides the objects of the former tool; None if that is unknown.
-        generated: the objects that the migration writes into `spec.path`; None if they are in Git already.
-        ignored: the lines of an ignore file in `spec.path`.
-        is_blocked: it is incomplete, and must not be applied as it is.
-    """
+    """A Sync that the migration is still building."""
 
     name: str
     origin: ObjectId
@@ -136,7 +124,7 @@ class SyncDraft:
 
     @property
     def is_empty(self) -> bool:
-        """True if it only held objects of the former tool, so that no Sync is needed."""
+        """True if the draft renders nothing but objects of the former tool, so that no Sync is needed."""
         return self.objects == [] and not self.is_blocked
 
     def get_section(self, *path: str) -> dict[str, JsonValue]:

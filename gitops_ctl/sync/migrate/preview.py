@@ -116,7 +116,10 @@ class Previewer:
             draft.get_section("render").update(drop_empty({"charts": charts, "remotes": earlier.get("remotes")}))
 
     def _render_with_hooks(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
-        """Turn hooks on only where there are some, because one invalid object then holds all changes of the Sync."""
+        """Render a draft, and set in its spec how its hooks are handled. Return None if it cannot be rendered.
+
+        Hooks are turned on only if there are some, because one invalid object then holds all changes of the Sync.
+        """
         is_flux, is_plain = source.id.group_kind in _WITHOUT_HOOKS, "render" not in draft.spec
         if is_flux or is_plain:
             output = self._render(source, draft)
@@ -212,14 +215,17 @@ def _find_variables(value: JsonValue) -> set[str]:
 
 
 def _is_left_to_tool(document: Document) -> bool:
-    """Applying Flux's own Deployments would start it again."""
+    """Return True for an object that a Sync must not apply: one of the former tool's kinds, or a part of Flux.
+
+    Applying Flux's own Deployments would start it again.
+    """
     is_component = get_str(document.tree, "metadata", "labels", "app.kubernetes.io/part-of") == "flux"
     is_installed = get_str(document.tree, "metadata", "labels", "app.kubernetes.io/instance") == "flux-system"
     return is_tool_kind(document.id.group_kind) or (is_component and is_installed)
 
 
 def _get_render(draft: SyncDraft) -> dict[str, JsonValue]:
-    """Return the `render` section of a draft. A plain directory becomes a generated kustomization for it."""
+    """Return a draft's `render` section for editing. If it has none, add one that uses Kustomize."""
     render = draft.get_section("render")
     render.update({} if render else {"kustomize": {}})
     return render
@@ -309,7 +315,7 @@ def apply_hooks_as_objects(draft: SyncDraft) -> None:
 
 
 def report_hooks(source: SourceObject, output: DocumentSet) -> None:
-    """Name the hooks that the switch runs, and those that a Sync never runs."""
+    """Report the hooks that run once when the Sync takes over, and those that it will never run."""
     hooks = {item.id.name: hook for item in output.documents if (hook := parse_hook(item.tree))}
     if due := sorted(name for name, hook in hooks.items() if hook.events - INSTALL_EVENTS):
         source.report(

@@ -65,7 +65,7 @@ def _walk(tree: FileTree) -> Iterator[TreeFile]:
 
 
 def describe_remote(url: str, revision: str) -> JsonObject:
-    """Return the `render.remote` for a source, with a pin only if the revision is one.
+    """Return the `render.remote` for a URL and revision. It is pinned only if `revision` is a commit or a digest.
 
     Raises:
         Refused: the URL has no HTTPS form.

@@ -1,4 +1,7 @@
-"""The order of the switch. The former tool stops first, so that neither its pruning nor its finalizers can act."""
+"""List the steps by which a user switches a cluster from Flux or Argo CD to Syncs.
+
+The former tool stops first, so that neither its pruning nor its finalizers can act.
+"""
 
 from shlex import quote
 
@@ -9,7 +12,7 @@ ARGO = "Argo CD"
 
 
 def list_steps(cluster: ClusterMigration, options: MigrateOptions) -> list[str]:
-    """Return the steps for one cluster."""
+    """Return the instructions for switching one cluster to its Syncs, in order."""
     flux, argo = (quote(cluster.tools[name]) if name in cluster.tools else "" for name in (FLUX, ARGO))
     home = f"-n {options.namespace}"
     bootstrap = (

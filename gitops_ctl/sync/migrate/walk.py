@@ -162,7 +162,10 @@ class ClusterWalk:
             source.report(FindingSeverity.BLOCKED, "", text)
 
     def _is_redundant(self, first: SourceObject, second: SourceObject) -> bool:
-        """Return True if a second object of a name adds nothing. An entry stands for the object that maintains it."""
+        """Return True if `second`, which has the name of the converted object `first`, needs no Sync of its own.
+
+        That is so if their specs are equal, or if `first` is a starting point of the walk that `second` only maintains.
+        """
         if (first.id.namespace, first.id.name) == (FLUX_NAMESPACE, FLUX_NAMESPACE):
             return True
         if first.parent is None and first.fallback == f"{join_path('', str(second.peek('source.path')))}/Chart.yaml":
@@ -220,7 +223,7 @@ class ClusterWalk:
             )
 
     def _may_have_applications(self, source: SourceObject, draft: SyncDraft) -> bool:
-        """Return True if other Applications would be lost with the output of a draft."""
+        """Return True if the output of a draft may contain other Applications, judging by its input files."""
         checkout = self._context.checkout
         if not _reads_manifests(draft):
             return source.fallback.endswith("Chart.yaml")
@@ -273,7 +276,7 @@ class ClusterWalk:
 
 
 def _reads_manifests(draft: SyncDraft) -> bool:
-    """Return True unless its objects come from a chart or from outside the checkout."""
+    """Return True unless the draft's objects come from a chart or from outside the checkout."""
     return not get_object(draft.spec, "render").keys() & {"helm", "remote"}
 
 

@@ -190,7 +190,10 @@ async def plan_removal(
 
 
 async def _find_blockers(removal: RemovalInputs, classified: PruneClassification) -> PruneBlockers:
-    """Collect the permanent reasons first, because the first reason for an object wins."""
+    """Return the reasons why deletions must wait: the object is still in use, or its successor is not ready.
+
+    The permanent reasons are collected first, because the first reason for an object wins.
+    """
     state, entries = removal.state, removal.entries
     blockers = PruneBlockers(classified.to_delete, remover=removal.remover, get_plural=removal.inputs.get_plural)
     if not classified.to_delete:
@@ -282,7 +285,10 @@ async def remove_unlisted(
 
 
 def _remember_permission(removal: RemovalInputs, plan: RemovalPlan, sync_state: SyncState) -> None:
-    """Remember exactly which set passed, including members that are unobservable now. Restored objects drop out."""
+    """Record in `sync_state` which deletions passed the guards, so that an unfinished prune can continue.
+
+    Earlier members that cannot be observed now stay in the set. Objects that Git declares again leave it.
+    """
     unseen, to_delete = frozenset(plan.classified.unknown), _to_id_uid_pairs(plan.classified.to_delete)
     sync_state.permitted = to_delete | {pair for pair in sync_state.permitted if pair[0] in unseen}
     if plan.data.consented:

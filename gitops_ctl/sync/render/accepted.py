@@ -79,7 +79,7 @@ class AuditedRender:
         return own or (denials[0] if denials and all(denials) else "")
 
     def find_first_denied_step(self, kind: GroupKind, verb: str, is_plain: bool) -> int | None:
-        """Return the step of the history since which `find_denial` has had a reason, or None."""
+        """Return the position in the history from which `find_denial` refuses this verb, or None if it allows it."""
         steps = [audit.find_first_denied_step(kind, verb, is_plain) for audit in self.declarations]
         own = self.inputs.find_first_denied_step(kind, verb, is_plain) if self.inputs is not None else None
         last = None if None in steps else max((step or 0 for step in steps), default=None)
@@ -181,7 +181,10 @@ class AcceptedRenderer:
     def _find_declarations(
         self, sync: Sync, revision: AcceptedRevision, parent: AcceptedRevision | None
     ) -> tuple[AcceptedRevision, list[DeclaredSync]]:
-        """Return the documents whose settings are used, and their revision. None are needed for empty settings."""
+        """Return the revision that declares a Sync's render settings, and the Sync documents in it that have them.
+
+        Settings that only choose the program need no document. Otherwise, Refused is raised if there is none.
+        """
         settings = sync.spec.render
         assert settings is not None
         if not has_content(settings):
@@ -190,7 +193,7 @@ class AcceptedRenderer:
             candidates = [item for item in self.list_syncs(source) if item.describes(sync)]
             matching = [item for item in candidates if item.has_settings(settings)]
             if not matching and source is revision and _is_self_applied(sync):
-                # It can only update itself by rendering, so it goes by its document.
+                # A Sync that applies itself is updated only by a render, so its document's settings are used.
                 prefix = f"{sync.spec.path}/".removeprefix("/")
                 matching = [
                     item for item in candidates if item.sync.spec.render and item.document.file.startswith(prefix)
@@ -291,14 +294,20 @@ def _is_self_applied(sync: Sync) -> bool:
 
 
 def _list_files_under_path(path: str, files: Sequence[FileEntry], inputs: RenderInputs) -> list[str]:
-    """Return the files under `spec.path`, whether they are inputs or not: unlisting a file must not lift its rule."""
+    """Return the files under `spec.path`, except hidden ones that the render does not read.
+
+    Files that are not inputs are included, because removing a file from a kustomization must not lift its rule.
+    """
     prefix = f"{path}/".removeprefix("/")
     visible = (file.path for file in files if "/." not in f"/{file.path.removeprefix(prefix)}")
     return list({*visible, *(file for file in inputs.files if file.startswith(prefix))})
 
 
 def _read_inputs(reader: InputHistoryReader, inputs: RenderInputs) -> Iterator[InputHistory]:
-    """Deleted files count too: any file of a chart, and what made a generated kustomization read other files."""
+    """Yield the history of each input file of a render.
+
+    Deleted files count too: any former file of a chart, and what made a generated kustomization read other files.
+    """
     charts, scanned = (
         tuple(f"{directory}/".removeprefix("/") for directory in directories)
         for directories in (inputs.directories, inputs.scanned)
@@ -340,7 +349,7 @@ class SecretAudit:
         return replace(authority, confirmed=frozenset(confirmed)).screen(audited, namespace=self._namespace)
 
     def list_undeletable(self) -> Iterator[tuple[ObjectId, str]]:
-        """Yield the Secrets that someone without the right to delete them was the last to take out of a file."""
+        """Yield each encrypted Secret, with the reason, that was last removed by someone who may not delete it."""
         removals = sorted(
             ((history, version) for history in self._histories.values() for version in history.versions),
             key=lambda pair: pair[1].step,
@@ -362,7 +371,7 @@ class SecretAudit:
         return {path: self._reader.read(path, is_list=False, identify=partial(self._identify, path)) for path in paths}
 
     def _identify(self, path: str, entry: TreeEntry | None) -> str:
-        """Return the ID of a blob that has an encrypted Secret. All other versions count as the same."""
+        """Return the blob ID of a file version with an encrypted Secret, and an empty string for any other version."""
         if entry is None or not entry.is_file:
             return ""
         if entry.id not in self._names:

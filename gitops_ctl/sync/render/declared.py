@@ -35,7 +35,7 @@ class DeclaredSync:
         )
 
     def has_settings(self, settings: Render) -> bool:
-        """Compare as JSON, where `1` is not `true`."""
+        """Return True if the Sync's `spec.render` equals `settings`. They are compared as JSON, where 1 is not true."""
         own = self.sync.spec.render
         return own is not None and canonical_json(own.to_dict()) == canonical_json(settings.to_dict())
 
@@ -60,7 +60,7 @@ def list_declared_syncs(documents: Iterable[Document]) -> Iterator[DeclaredSync]
 
 
 def has_content(settings: Render) -> bool:
-    """Return False for settings that only choose the program, and so add nothing to what is in Git."""
+    """Return True unless the render settings are only an empty `helm` or `kustomize`, which adds nothing to Git."""
     return settings.to_dict() not in (
         Render(kustomize=KustomizeOptions()).to_dict(),
         Render(helm=HelmOptions()).to_dict(),

@@ -54,7 +54,7 @@ def resolve_allowed(host: str, port: int, *, rules: AddressRules) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class HttpsGet:
-    """The production `Get`."""
+    """Sends one HTTPS GET to an address that `rules` allow. Tests substitute another `Get`."""
 
     rules: AddressRules
 

@@ -15,7 +15,7 @@ from gitops_ctl.documents.rules.hooks import RUN_EVENTS, list_hook_events
 from gitops_ctl.kube.merge_patch import build_merge_patch
 
 _MAX_PREFIX: Final = 58
-"""As in Kubernetes, so that the name of a Job fits into a label."""
+"""Maximum length of a `generateName` prefix, as in Kubernetes, so that the name of a Job fits into a label."""
 
 
 def name_hooks(data: bytes, *, settings: Render, place: str) -> bytes:
@@ -60,7 +60,10 @@ def build_hook_annotations(document: Document, *, copies: Sequence[Document], is
 
 
 def attach_install_form(document: Document, install: Document | None = None) -> Document:
-    """Record in a hook how it differs at an install. A record from the input is dropped, since no check has seen it."""
+    """Return the hook with an annotation that holds the merge patch to `install`, its content at an install.
+
+    Such an annotation in the input is always dropped, because no check has seen its content.
+    """
     metadata = get_object(document.tree, "metadata")
     annotations = dict(get_object(metadata, "annotations"))
     if annotations.pop(ANNOTATION_HOOK_INSTALL, None) is None and install is None:

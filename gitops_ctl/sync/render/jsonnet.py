@@ -15,7 +15,7 @@ from gitops_ctl.sync.render.workspace import Mount, Workspace, join_path
 
 _REQUEST: Final = "jsonnet.json"
 _IMPORT: Final = re.compile(rb"""\bimport(str|bin)?\s*@?(?:"([^"\n]{1,1024})"|'([^'\n]{1,1024})')""")
-"""The language allows only a literal here. An import that this misses fails as a missing file."""
+"""Matches an import, whose path must be a literal in Jsonnet. An import that this misses fails as a missing file."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ def add_evaluation(workspace: Workspace, mount: Mount, options: JsonnetOptions, 
 
 
 def _add_imports(mount: Mount, file: TreeFile, libraries: Sequence[str]) -> Iterator[TreeFile]:
-    """Add what a file imports, and yield those files that are code."""
+    """Add the files that a Jsonnet file imports to the inputs, and yield those that are imported as code."""
     for is_data, double_quoted, single_quoted in _IMPORT.findall(mount.tree.read(file)):
         name = (double_quoted or single_quoted).decode(errors="replace")
         for path in filter(None, (join_path(home, name) for home in (posixpath.dirname(file.path), *libraries))):
@@ -49,4 +49,4 @@ def _add_imports(mount: Mount, file: TreeFile, libraries: Sequence[str]) -> Iter
                 mount.add(found)
                 yield from () if is_data else (found,)
                 break
-            mount.lists.add(path)  # whoever deleted it chose the next one
+            mount.lists.add(path)  # deleting this file decides which one is imported instead

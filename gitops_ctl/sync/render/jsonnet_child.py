@@ -14,7 +14,10 @@ from gitops_ctl.core.sandbox.confinement import confine_thread
 
 
 def _read_import(root: Path, libraries: Sequence[str], directory: str, name: str) -> tuple[str, bytes]:
-    """Jsonnet gets files only from here, so that it reads nothing but the inputs also without Landlock."""
+    """Return the path and content of an imported file, found beside the importer or in a library, inside `root`.
+
+    Jsonnet gets files only through this callback, so it reads nothing but the inputs even without Landlock.
+    """
     for home in (directory, *libraries):
         file = (root / home / name).resolve()
         if file.is_relative_to(root) and file.is_file():

@@ -71,7 +71,7 @@ class KustomizationCollector:
         directory, file = found.path if found else path, None
         original: JsonObject
         if after_helm:
-            # Next to the chart, not in it, where Helm would read the kustomization as one of the chart's files.
+            # The kustomization goes next to the chart. Inside it, Helm would read it as one of the chart's files.
             components = [join_path(path, name) or name for name in options.components]
             options = options.model_copy(update={"components": tuple(components)})
             directory, original = "", {"resources": [HELM_OUTPUT]}
@@ -232,7 +232,10 @@ def _find_kustomization(mount: Mount, directory: str) -> TreeFile | None:
 
 
 def _add_named_files(mount: Mount, directory: str, content: JsonValue) -> None:
-    """Add each file that a string names. A reference that this misses fails in Kustomize as a missing file."""
+    """Add to the inputs every existing file whose path appears as a string in `content`.
+
+    A reference that this misses fails in Kustomize as a missing file.
+    """
     for text in find_path_candidates(content):
         for relative in () if "\n" in text else {text, text.partition("=")[2]} - {""}:
             path = join_path(directory, relative)

@@ -143,7 +143,10 @@ def _warn_of_hooks(
 def _warn_of_install_forms(
     result: RenderOutput, kept: Sequence[Document], unstable: Collection[ObjectId]
 ) -> Iterator[Diagnostic]:
-    """Name the hooks that run at an upgrade as they were rendered for an install. A random one differs anyway."""
+    """Yield a warning for each hook that runs at an upgrade with the content that was rendered for an install.
+
+    Hooks with random content are skipped, because they differ between renders anyway.
+    """
     for item in (item for item in kept if item.id in result.unchanged and item.id not in unstable):
         message = f"the hook runs at an upgrade as it is rendered for an install: {result.unchanged[item.id]}"
         hint = "make sure that it does the same in both; spec.render.exclude leaves the hook out"

@@ -99,7 +99,7 @@ def find_plugin(name: str) -> Plugin:
 
 
 def _read_definitions(directory: Path) -> Iterator[tuple[str, tuple[str, JsonObject]]]:
-    """Yield the name and spec in each file. Those of an invalid file are empty."""
+    """Yield the name of each plugin file with the plugin's name and spec, which are empty if the file is invalid."""
     for file in sorted((*directory.glob("*.yaml"), *directory.glob("*.yml"))):
         obj: JsonObject = {}
         with suppress(OSError):
@@ -174,7 +174,10 @@ class PluginRun:
 
 
 def add_plugin(workspace: Workspace, sync: Sync, options: PluginOptions, *, source: tuple[Mount, str]) -> PluginRun:
-    """Add all that the plugin can read. Nobody knows which of these files it uses, so each one is an input."""
+    """Add a plugin's directory and declared inputs to the workspace, and return the run.
+
+    Nobody knows which of these files the plugin uses, so each one counts as an input.
+    """
     mount, directory = source
     for path in (directory, *options.inputs):
         entry = mount.find(path)

@@ -44,18 +44,18 @@ ProgramLocator = Callable[[str], Path]
 """Returns the file of a program, or raises a GitopsError. It may block, and is never called in an event loop."""
 _MAX_FILE_BYTES: Final = 2**20
 _MIN_INSIDE_WORDS: Final = 6
-"""A shorter value is hidden only as a whole word, or the message would be unreadable."""
+"""Minimum length of a value that is hidden even inside a word. Hiding shorter ones makes a message unreadable."""
 _QUOTED_INPUT: Final = re.compile(
     r"(?<=literal sources )\[.*\](?=: )|(?<=literal source )\S+|(?<=cannot unmarshal !!str )`.*?`"
     r"|(?<=\bdata:)map\[.*\]|(?<=\bstringData:)map\[.*\]|\[\d+(?: \d+){3,}\]"
 )
 """How Kustomize and Go quote what they could not read, also in part or as a list of bytes."""
 _QUOTED_PATCH: Final = re.compile(r"(?<=with config: )`.*`(?=: )|(?<=\[patch: )\".*\"", re.DOTALL)
-"""A patch that cannot be parsed is quoted whole, and its values cannot be told from the rest."""
+"""Matches an unparsable patch in an error. It is quoted whole, and its values cannot be told from the rest."""
 
 
 def find_installed(name: str) -> Path:
-    """Return a program of the image."""
+    """Return the path of a program in `PROGRAM_DIRECTORY`. Raise Refused if it is not installed there."""
     if not (PROGRAM_DIRECTORY / name).is_file():
         raise build_render_error(f"{name} is not installed", hint=f"put it into {PROGRAM_DIRECTORY}")
     return PROGRAM_DIRECTORY / name
@@ -81,7 +81,11 @@ class Programs:
     def supervise(
         self, name: str, attempt: Callable[[Callable[[int], None]], ChildOutput], *, root: Path, hint: str = ""
     ) -> bytes:
-        """Run `attempt` as `run` runs a program. It reports its memory to the function that it gets."""
+        """Call `attempt` within the shared memory budget and return its stdout. Raise Refused if it fails.
+
+        `attempt` gets the function to which it reports its memory. If the budget stops it, it is repeated with
+        priority.
+        """
         try:
             try:
                 with self.budget.enter() as report:
@@ -197,7 +201,7 @@ def _list_patched(entry: JsonObject, directory: Path, root: Path) -> Iterator[Js
 
 
 def _list_generated(generator: JsonObject, directory: Path, root: Path) -> Iterator[str]:
-    """Yield the values of a `secretGenerator`. A line without `=` may be all value."""
+    """Yield the secret values of a `secretGenerator`, for redaction. A line without `=` is yielded whole."""
     pairs = [str(item) for item in get_list(generator, "literals")]
     for name in (*get_list(generator, "envs"), get_str(generator, "env")):
         pairs += _read(directory / str(name), root).decode(errors="replace").splitlines()

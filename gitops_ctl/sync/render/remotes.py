@@ -61,7 +61,7 @@ class RemoteStore:
         return self._get_or_fetch(chart.digest.replace(":", "-"), fetch, what=f"the chart {chart.name}")
 
     def get_file(self, pin: PinnedRemote) -> Path:
-        """Return a file that has a digest."""
+        """Return the local path of a pinned remote file, downloading it and checking its digest if necessary."""
         digest, what = pin.digest or "", format_url(pin.url)
 
         def fetch(target: Path) -> None:
@@ -101,7 +101,7 @@ class RemoteStore:
         return ArchiveTree(self._get_or_fetch(_name_artifact(pin.digest), fetch, what=pin.url), what=pin.url)
 
     def pin_directory(self, pin: RemoteDirectory) -> RemoteDirectory:
-        """Return a remote directory with its pin, or else with the commit or digest that its ref has at present."""
+        """Return the remote directory, pinned to the current commit or digest of its ref if it has no pin yet."""
         if pin.commit or pin.digest:
             return pin
         if not pin.is_artifact:

@@ -319,7 +319,10 @@ class SyncRenderer:
 
 
 def _locate_hook_value(mount: Mount, value: str) -> str:
-    """Add the file and line of a misspelt value, if an input has it. The output does not tell where it comes from."""
+    """Return a misspelt value of a hook annotation, followed by its file and line if an input contains it.
+
+    The rendered output does not tell where a value comes from, so the inputs are searched.
+    """
     pattern = re.compile(rb"/(hook|sync-wave)[\w-]*\W[^\n]{0,200}?(?<![\w-])%b(?![\w-])" % re.escape(value.encode()))
     for name in sorted(mount.files.keys() - set(mount.links)):
         if match := pattern.search(data := mount.tree.read(mount.files[name])):

@@ -129,7 +129,10 @@ class RemoteClient:
         return require_digest(self.download(f"{base}/blobs/{blob}"), blob, what=what)
 
     def _find_archive_url(self, chart: PinnedChart) -> str:
-        """Search the index as text: parsing a large one takes many seconds, and the digest decides anyway."""
+        """Return the URL of a chart's archive from the repository's `index.yaml`.
+
+        The index is searched as text: parsing a large one takes many seconds, and the digest is checked anyway.
+        """
         base = f"{chart.repository.rstrip('/')}/"
         index, bare = self.download(f"{base}index.yaml"), chart.version.removeprefix("v")
         for version in (chart.version, bare, f"v{bare}", bare.replace("+", "%2B")):

@@ -56,7 +56,7 @@ class Mount:
     _visited: int = 0
 
     def locate(self, path: str) -> str:
-        """Return the place of a path in the workspace."""
+        """Return the path in the workspace, its "place", of a path in this tree."""
         return f"{self.name}/{path}".rstrip("/")
 
     def find(self, path: str, *, hops: int = 0) -> TreeFile | None:

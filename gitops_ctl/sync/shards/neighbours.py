@@ -29,7 +29,7 @@ from gitops_ctl.sync.prune.references import REFERABLE, WITHOUT_REFERENCES
 from gitops_ctl.sync.shards.view import ShardView, SourcesPending
 
 MAX_AGE_S: Final = 2.0
-"""A listing serves the reconcile that requested it. One that has applied objects in the meantime lists again."""
+"""How long a listing of the Inventories is used. A reconcile that has applied objects since then lists again."""
 _LOCAL_GROUPS: Final = frozenset({"", "apps", "autoscaling", "batch", "networking.k8s.io", "policy", RBAC_GROUP})
 """API groups whose namespaced kinds cannot name a referable object in another namespace."""
 
@@ -48,7 +48,9 @@ class RecordedIdCache:
         self._listing, self._loading = asyncio.Lock(), asyncio.Lock()
 
     async def refresh(self) -> None:
-        """Take note of every write up to now. Concurrent callers share a request.
+        """List the current versions of all Inventories, so that `load` sees every write up to now.
+
+        Concurrent callers share a request.
 
         Raises:
             GitopsError: the Inventories cannot be listed.
@@ -159,7 +161,7 @@ class NeighbourView(ShardView):
         return await self._recorded.load(sync, owner=owner)
 
     def read_parent(self, sync: Sync) -> bool:
-        """Read the source that applied a rendered Sync, and return True once the Sync can be rendered."""
+        """Return True if the source that applied a rendered Sync has been read here. If not, start reading it."""
         parent = _find_parent(sync)
         if parent is None or self._sources.is_read(parent):
             return True

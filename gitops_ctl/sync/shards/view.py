@@ -14,7 +14,7 @@ class SourcesPending(Exception):
 
 
 class ShardView:
-    """The view of a manager that holds every source."""
+    """Tells a reconcile about the Syncs of other replicas. This base class is for a manager without shards."""
 
     async def read_neighbours(
         self, sync: Sync, *, declared: Collection[ObjectId], recorded: Collection[ObjectId]

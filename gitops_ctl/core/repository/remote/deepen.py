@@ -29,7 +29,7 @@ MAX_DEPTH: Final = 2**31 - 2
 
 
 class FetchRoundRunner(Protocol):
-    """Runs fetch rounds into `INCOMING` and counts the bytes received."""
+    """Fetches the ref to a given depth into the temporary ref `INCOMING`, and counts the bytes received."""
 
     received_bytes: int
 

@@ -78,7 +78,7 @@ class PushRequest:
             raise Refused(f"invalid refspec {self.refspec!r}: {detail}", code=ErrorCode.REFSPEC_REFUSED)
 
     def to_json(self) -> JsonObject:
-        """Everything but `remote`."""
+        """Encode the request for the push child, without `remote`, which is sent separately."""
         return {
             "refspec": self.refspec,
             "expected": self.expected,
@@ -88,7 +88,7 @@ class PushRequest:
 
     @classmethod
     def from_json(cls, obj: JsonObject, remote: FetchRequest) -> Self:
-        """The request, in the child."""
+        """Decode the request in the push child. `remote` is the already decoded fetch request."""
         return cls(
             remote=remote,
             refspec=get_str(obj, "refspec"),

@@ -107,7 +107,11 @@ def push(request: PushRequest) -> JsonObject:
 
 
 def _require_announced_change(request: PushRequest) -> None:
-    """Require what the last rule of the module `push` says."""
+    """Raise InternalError unless the commit is exactly the change that the request describes.
+
+    Its only parent must be `request.base`. Without a base, it must descend from the remote branch, if that exists. It
+    must change at least one file, and only those in `request.files`.
+    """
     with ObjectStore.open(request.remote.repository) as store:
         commit = store.commit(request.commit)
         if request.base is None:

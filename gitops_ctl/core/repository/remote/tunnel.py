@@ -23,14 +23,14 @@ RELAY_HOST: Final = "127.0.0.1"
 
 _CHUNK_BYTES: Final = 64 * 1024
 _STACK_BYTES: Final = 512 * 1024
-"""Stacks count against the child's memory limit."""
+"""The stack size of the relay's threads. It is small, because stacks count against the child's memory limit."""
 
 _STATUS_LINE: Final = re.compile(rb"HTTP/1\.\d (\d{3})\b")
 _NO_LOGIN: Final = b"\x05\x00"
 _PASSWORD_LOGIN: Final = b"\x05\x02"
 _NO_METHOD: Final = b"\x05\xff"
 _ADDRESS_BYTES: Final = {1: 4, 4: 16}
-"""By SOCKS address type. A name has its length in front."""
+"""The size of an address by SOCKS address type. A host name instead has its length in front."""
 
 
 def open_tunnel(proxy: Proxy, host: str, port: int, *, timeout_s: float) -> socket.socket:
@@ -57,7 +57,10 @@ def open_tunnel(proxy: Proxy, host: str, port: int, *, timeout_s: float) -> sock
 
 
 def _request_http_tunnel(connection: http.client.HTTPConnection, proxy: Proxy, *, server: str) -> None:
-    """`set_tunnel` is not used: it gives the proxy's status only as text, in an error like the server's."""
+    """Ask an HTTP proxy for a tunnel to `server` with CONNECT. Raise Unavailable unless it answers 200.
+
+    `set_tunnel` is not used: it gives the proxy's status only as text, in an error that looks like the server's.
+    """
     connection.request("CONNECT", server, headers={"Host": server, **proxy.headers})
     # Unbuffered, because an SSH server speaks first, and its greeting may arrive with the response.
     with connection.sock.makefile("rb", buffering=0) as head:
@@ -69,7 +72,10 @@ def _request_http_tunnel(connection: http.client.HTTPConnection, proxy: Proxy, *
 
 
 def _log_in_to_socks(connection: socket.socket, proxy: Proxy, *, server: str) -> None:
-    """Offer no login, and a password if there is one (RFC 1928, RFC 1929)."""
+    """Authenticate to a SOCKS5 proxy (RFC 1928, RFC 1929). Raise Unavailable if it refuses.
+
+    The proxy may choose no authentication, or user name and password if the proxy URL has them.
+    """
     connection.sendall(b"\x05\x02\x00\x02" if proxy.username else b"\x05\x01\x00")
     method = _receive(connection, 2)
     if method == _PASSWORD_LOGIN and proxy.username:

@@ -104,7 +104,10 @@ class RestAdapter(ABC):
     async def _raise_create_error(
         self, response: RestResponse, *, head: str, base: str, unclear: tuple[int, ...]
     ) -> NoReturn:
-        """Raise the error for a failed create. With an `unclear` status, the cause may be a missing branch."""
+        """Raise the error for a pull request that could not be created.
+
+        For an HTTP status in `unclear`, first check whether the base or head branch is missing.
+        """
         if response.status in unclear:
             if await self.get_branch(base) is None:
                 raise BaseMissing(f"{response.call}: the base branch {base} does not exist")

@@ -66,7 +66,7 @@ _REVIEW_STATES: Final[dict[str, ReviewState]] = {
     "COMMENT": "commented",
     "PENDING": "pending",
 }
-"""A review request is not a review, so it has no entry."""
+"""Maps Gitea's review states to ours. A review request is not a review, so it has no entry."""
 
 
 class GiteaAdapter(GithubStyleAdapter):
@@ -124,7 +124,10 @@ class GiteaAdapter(GithubStyleAdapter):
         return replace(pr, head=replace(pr.head, sha=await self._read_merged_head(pr)))
 
     async def find_base_change(self, pr: PullRequest) -> datetime | None:
-        """Read the timeline up to the merge. It has no `link` header, and a page of only code comments is empty."""
+        """Return when the pull request's base branch was last changed before the merge, or None.
+
+        The timeline is read up to the merge event. It has no `link` header, and a page of only code comments is empty.
+        """
         changed_at, empty_pages = None, 0
         for page in range(1, MAX_PAGES + 1):
             query = {"limit": _PAGE_SIZE, "page": str(page)}

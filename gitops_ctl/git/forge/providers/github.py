@@ -162,7 +162,10 @@ class GithubAdapter(GithubStyleAdapter):
         return True
 
     async def _find_own_comment(self, comments: tuple[PullComment, ...], marker: str) -> PullComment | None:
-        """An App token cannot read its account, so any App's comment then matches."""
+        """Return the comment with `marker` that this token's account wrote, or None.
+
+        An App token cannot read its own account, so the comment of any App matches then.
+        """
         try:
             return await super()._find_own_comment(comments, marker)
         except ForbiddenOrMissing:
@@ -174,7 +177,10 @@ class GithubAdapter(GithubStyleAdapter):
         return [get_time(obj, "created_at") async for obj in events if get_str(obj, "event") in names]
 
     async def _read_commit_time(self, sha: str) -> datetime:
-        """Return the committer date.  A push without force, such as "Update branch", has no event that would date it."""
+        """Return the committer date of a commit.
+
+        It dates a push without force, such as "Update branch", for which GitHub has no event.
+        """
         # The response includes the patch of every file on the page.
         response = await self._get(f"/commits/{quote_segment(sha)}", {"per_page": "1"})
         return get_time(response.object, "commit", "committer", "date")
@@ -201,7 +207,7 @@ class GithubAdapter(GithubStyleAdapter):
             yield self._parse_pull(obj)
 
     def _parse_pull(self, obj: JsonObject) -> PullRequest:
-        """List responses lack `merged`, so `merged_at` is used."""
+        """Parse a pull request. It counts as merged if it has `merged_at`, because list responses lack `merged`."""
         merged, mergeable = bool(get_str(obj, "merged_at")), obj.get("mergeable")
         pr = parse_pull(obj, merged=merged, head_branch=get_str(obj, "head", "ref"), repository_id=("repo", "id"))
         return replace(pr, mergeable=mergeable if isinstance(mergeable, bool) else None)

@@ -156,7 +156,11 @@ class _PullCheck:
     def _render(
         self, base: tuple[DocumentSet, str], head: tuple[DocumentSet, str]
     ) -> tuple[DocumentSet, DocumentSet, list[Diagnostic], Sequence[tuple[str, ObjectId]]]:
-        """Return both sets without the inputs of renders, the new diagnostics of those, and the touched objects."""
+        """Render the Syncs whose inputs the pull request changes.
+
+        Return the documents of the base and of the head without the inputs of renders, the diagnostics that only the
+        head's renders have, and the rendered objects that the pull request touches.
+        """
         documents = (item for side, _ in (base, head) for item in (*side.documents, *side.duplicates, *side.unrendered))
         if not any(sync.renders for sync in find_sync_paths(documents)):
             return base[0], head[0], [], ()

@@ -76,7 +76,7 @@ class ChecksController(ManagedController):
         http: HttpClient,
         options: ChecksOptions | None = None,
     ) -> None:
-        """`check` checks a head, and `http` reaches the forges."""
+        """Create the controller. `check` checks a pull request head, and `http` reaches the forges."""
         self._options = options or ChecksOptions()
         self._sources, self._syncs = shared.sources, shared.syncs
         builder = ControllerBuilder("telling", client, workers=self._options.workers)

@@ -169,7 +169,7 @@ def _name_adoption(forecast: ReviewForecast) -> str:
 
 
 def _format_merge_qualifier(report: PullReport) -> str:
-    """Return the words that limit a verdict on commits to a merge commit. A squash replaces the commits."""
+    """Return " in a merge commit" if reviewers could adopt a squash, which would replace the rejected commits."""
     return " in a merge commit" if report.forecast and report.forecast.is_squash else ""
 
 

@@ -219,7 +219,7 @@ class PullRequestPublisher:
         return rejected.recover_command if rejected else ""
 
     def _is_check_due(self, pr: PullRequest, pull: TrackedPull) -> bool:
-        """Return True if the head needs a check. It is checked again when the base's policy changes or it stalls."""
+        """Return True if the head needs a check now. A new head, policy or recovery command resets its result."""
         accepted = self._source.status.accepted
         # The status is written before the revision is published, so they can differ briefly.
         is_current = accepted is not None and accepted.revision == self._revision.commit
@@ -356,7 +356,10 @@ def is_own_proposal(pr: PullRequest) -> bool:
 async def check_with_live_configs(
     check: Callable[[PullCheckRequest], Awaitable[PullReport]], request: PullCheckRequest, client: KubeClient
 ) -> PullReport:
-    """Check a head; a second time if it turns on enforcing. If the cluster fails, the first report says what is unknown."""
+    """Check a pull request head, and check it again with the live configs if it starts to enforce some.
+
+    If the cluster cannot be read, return the first report, which says what is unknown.
+    """
     report = await check(request)
     try:
         live = [
@@ -375,7 +378,7 @@ async def check_with_live_configs(
 async def _find_config(
     client: KubeClient, namespace: str, name: str, *, source: tuple[str, str]
 ) -> dict[str, Any] | None:
-    """Return the object if a Sync of the source owns it. The names come from the head."""
+    """Return the live device config of this name if a Sync of the source owns it, or None. The name is untrusted."""
     if not all(re.fullmatch(patterns.NAME, text) for text in (namespace, name)):
         return None
     # The manager may list these objects, but not get one.

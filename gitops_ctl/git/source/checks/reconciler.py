@@ -51,7 +51,7 @@ class ChecksReconciler:
     """Keeps a forge's statuses and comments up to date for a GitSource."""
 
     def __init__(self, deps: ChecksDependencies, *, lookup: Lookup, syncs: SyncLookup) -> None:
-        """`lookup` returns a GitSource and `syncs` its Syncs, both from the informer caches."""
+        """Create the reconciler. `lookup` returns a GitSource and `syncs` its Syncs, from the informer caches."""
         self._deps = deps
         self._lookup = lookup
         self._syncs = syncs
@@ -138,7 +138,7 @@ class ChecksReconciler:
     async def _publish_checks(
         self, writer: ForgeWriter, adapter: ForgeAdapter, source: GitSource, *, project: ForgeRepository
     ) -> float:
-        """Check the pull requests if a poll is due and there is an accepted base to compare with."""
+        """Check the pull requests if a poll is due and a base is accepted. Return the seconds until the next poll."""
         published, now_s = writer.published, self._deps.clock.boot_s()
         key = NamespacedName(source.metadata.namespace, source.metadata.name)
         revision = self._deps.revisions.get(key)

@@ -171,7 +171,10 @@ def _build_requirement(
 def forecast_reviews(
     changes: Iterable[ClassifiedChange], *, inspection: PullInspection, policy: TrustPolicy
 ) -> ReviewForecast:
-    """Return what the reviews must satisfy, and what no review can. `policy.merges` must be set."""
+    """Return which approvals the pull request needs, and the problems that no approval can fix.
+
+    `policy.merges` must be set.
+    """
     assert policy.merges is not None
     reviewers = [
         person.name

@@ -44,7 +44,7 @@ MEMORY_BYTES: Final = 1536 * 2**20
 WRITTEN_BYTES: Final = 64 * 2**20
 MAPPED_BYTES: Final = 256 * 2**20
 NICENESS: Final = 10
-"""Gives the manager's own work priority."""
+"""The nice value of the child, so that the manager's own work has priority."""
 
 _LIMIT_SIGNALS: Final = LIMIT_SIGNALS | {signal.SIGBUS}
 
@@ -101,7 +101,10 @@ class CheckSandbox:
 
 
 def _detect_memory_limit(report: PullReport, request: PullCheckRequest) -> PullReport:
-    """Correct a report in which libgit2, unable to map a pack for lack of memory, called an object missing."""
+    """Return a memory limit error in place of a report that calls an existing commit missing.
+
+    libgit2 reports an object as missing when it lacks the memory to map its pack. Other reports are returned as is.
+    """
     absent = [item.place for item in report.findings if item.code.startswith(ErrorCode.HISTORY_UNAVAILABLE.label)]
     if any(_OBJECT.fullmatch(location) and has_commits(Path(request.repository), location) for location in absent):
         return build_error_report(_limit_error("at its memory limit", request))

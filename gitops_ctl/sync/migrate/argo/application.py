@@ -59,7 +59,7 @@ def convert_application(context: ClusterContext, source: SourceObject) -> list[S
 
 
 def _report_metadata(source: SourceObject) -> None:
-    """Name the settings outside the spec, with which an Application instructs Argo CD and its companions."""
+    """Report the annotations and the finalizer of an Application that have no effect on a Sync."""
     annotations = get_object(source.tree, "metadata", "annotations")
     for prefix, text in _COMPANIONS.items():
         if any(name.startswith(prefix) for name in annotations):
@@ -147,7 +147,10 @@ def convert_jq_path(expression: str) -> str:
 
 
 def apply_project(context: ClusterContext, source: SourceObject, draft: SyncDraft) -> None:
-    """Carry over the windows that the Application's project has for it. Projects may appear late, so this runs last."""
+    """Copy to the draft the sync windows of the AppProject that select this Application.
+
+    Projects may be found late in the walk, so this runs last.
+    """
     name = source.take_text("project") or "default"
     project = next((item for item in context.list_known(PROJECT) if item.id.name == name), None)
     if project is None:

@@ -74,7 +74,7 @@ class _Evaluator:
         return [row for row in rows if not selector or matches_selector(selector, dict(_flatten(row)))]
 
     def _adapt_parameters(self, parameters: JsonObject) -> JsonObject:
-        """Go templates see nested values, and the older syntax sees dotted names."""
+        """Return the parameters as the set's templates need them: nested for Go templates, else with dotted names."""
         return parameters if self._is_go else dict(_flatten(parameters))
 
     def _generate_from_git(self, settings: JsonObject) -> list[JsonObject]:

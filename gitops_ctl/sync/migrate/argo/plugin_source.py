@@ -77,7 +77,10 @@ def convert_plugin(
 
 
 def _discover(definitions: Mapping[str, JsonObject], location: Location) -> str:
-    """Return the only plugin whose pattern matches a file. One that runs a command to decide might match too."""
+    """Return the name of the only plugin whose discovery pattern matches a file at `location`, or an empty string.
+
+    The result is also empty if any plugin decides by running a command, because that one might match too.
+    """
     files, directory = location
     paths = [
         PurePosixPath("/", file) for file in files.all_paths[1] if not directory or file.startswith(f"{directory}/")
@@ -104,7 +107,7 @@ def _read_inputs(location: Location, settings: str) -> tuple[list[str], dict[str
                 roots.append(path)
 
     follow(settings, directory)
-    for root in roots:  # it grows
+    for root in roots:  # `follow` appends to `roots` during the loop
         for file in (file for file in files.all_paths[1] if _is_in(file, root) and not file.endswith(".md")):
             follow(texts.setdefault(file, files.read(file).decode(errors="replace")), posixpath.dirname(file))
     return sorted(roots[1:]), texts

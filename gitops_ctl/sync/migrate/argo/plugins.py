@@ -24,7 +24,10 @@ _HELM_FLAGS: Final = re.compile(
 
 
 def add_plugins(options: MigrateOptions, checkout: MigrationCheckout) -> MigrateOptions:
-    """Add the definitions, and the plugins that a Sync can replace. All definitions of a name have to agree."""
+    """Return the options with the Argo CD plugins that the checkout defines, and those that a Sync can replace.
+
+    A plugin counts only if all definitions of its name agree.
+    """
     definitions: dict[str, list[JsonObject]] = {}
     for data in (data for file in checkout.files if _MARKER.encode() in (data := checkout.read(file))):
         for name, plugin in _parse_definitions(data):
@@ -33,7 +36,7 @@ def add_plugins(options: MigrateOptions, checkout: MigrationCheckout) -> Migrate
     plain = (name for name, plugins in definitions.items() if all(map(_is_plain, plugins)))
     parsed = {name: set(map(_parse_chart_plugin, plugins)) for name, plugins in definitions.items()}
     charts = {name: plugin for name, plugins in parsed.items() if len(plugins) == 1 for plugin in plugins if plugin}
-    # The name becomes that of a file.
+    # A plugin's name becomes a file name, so only simple names are accepted.
     agreed = {name: items[0] for name, items in definitions.items() if items.count(items[0]) == len(items)}
     specs = {name: spec for name, spec in agreed.items() if re.fullmatch(r"\w[\w.-]*", name) and list_commands(spec)}
     return replace(

@@ -260,7 +260,10 @@ def _convert_value_files(context: ClusterContext, source: SourceObject, helm: st
 def _locate_value_file(
     context: ClusterContext, source: SourceObject, item: str, draft: SyncDraft
 ) -> tuple[RepositoryFiles | None, str | None]:
-    """Return the files among which it is, unless they are out of reach. `$name/` is the root of another source."""
+    """Return the repository of a Helm values file and its path there. Either is None if it is out of reach.
+
+    A path that starts with `$name/` is relative to the root of another source.
+    """
     reference, _, rest = source.take_text(item).partition("/")
     for other in source.list_items("sources"):
         if reference == f"${source.peek(f'{other}.ref')}":

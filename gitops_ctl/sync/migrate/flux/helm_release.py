@@ -150,7 +150,11 @@ def _convert_chart_template(
 
 
 def _convert_values(context: ClusterContext, source: SourceObject, helm: dict[str, JsonValue]) -> dict[str, JsonValue]:
-    """Refer to the files behind `valuesFrom` for as long as there are some, and copy the rest."""
+    """Return the Helm options `valuesFiles` and inline values for a HelmRelease's `valuesFrom` and `values`.
+
+    Leading entries of `valuesFrom` that were generated from a file refer to that file. The rest are copied, except for
+    Secrets.
+    """
     files, values = list(get_list(helm, "valuesFiles")), dict[str, JsonValue]()
     at_paths: list[tuple[str, str]] = []
     for path in source.list_items("valuesFrom"):

@@ -146,7 +146,10 @@ def _convert_substitution(context: ClusterContext, source: SourceObject, draft: 
 
 
 def _fill_missing(context: ClusterContext, source: SourceObject, names: set[str]) -> dict[str, str]:
-    """Use the values that the user gave. The others stay as they are, so that the objects that use them can be found."""
+    """Return values for the variables that Git does not define: the user's, or else the placeholder `${NAME}`.
+
+    The placeholders stay in the output, so that the objects that use them can be found.
+    """
     given = context.options.variables
     context.unresolved |= names - given.keys()
     if filled := ", ".join(sorted(names & given.keys())):
@@ -167,7 +170,10 @@ def _list_used_variables(context: ClusterContext, source: SourceObject, draft: S
 
 
 def _find_variable_file(context: ClusterContext, provider: SourceObject) -> str:
-    """Return the unencrypted file that holds just this object, so that it stays the place to edit."""
+    """Return the unencrypted file that declares only this ConfigMap or Secret, or an empty string.
+
+    The Sync then reads its variables from that file, which stays the place to edit them.
+    """
     if provider.parent is None or "remote" in get_object(provider.parent.spec, "render"):
         return ""
     for file in context.checkout.walk_inputs(get_str(provider.parent.spec, "path")):

@@ -61,7 +61,7 @@ def convert_common(context: ClusterContext, source: SourceObject, draft: SyncDra
 
 
 def convert_duration(source: SourceObject, path: str, text: str) -> str:
-    """Return an interval or timeout within the range of a Sync."""
+    """Return an interval or timeout, clamped to the range that a Sync accepts. A change is reported."""
     low_s, high_s = _DURATIONS[name := path.rpartition(".")[2]]
     try:
         seconds = to_seconds(text)
@@ -185,7 +185,7 @@ def _take_own(context: ClusterContext, repository: SourceObject) -> RepositoryFi
 
 
 def convert_access(context: ClusterContext, repository: SourceObject) -> dict[str, JsonValue]:
-    """Return the fields of a pin that give access to a source, and report all that is left of the source."""
+    """Return the `secretRef` that a pin needs to read a Flux source, if any, and report the source's unread fields."""
     for unneeded in ("interval", "timeout"):
         repository.take(unneeded)
     if repository.peek("provider") == "generic":
@@ -233,7 +233,10 @@ class _ArtifactCopy(NamedTuple):
 
 
 def _resolve_artifact(context: ClusterContext, artifact: FluxSourceReference, path: str) -> _ArtifactCopy | None:
-    """Follow an ArtifactGenerator that only copies directories. As with `cp -r`, `a/` is copied into its target."""
+    """Return the source directory from which an ArtifactGenerator copies `path`, or None if it is no plain copy.
+
+    As with `cp -r`, `a/` is copied into its target.
+    """
     wanted = f"{join_path('', path)}/".lstrip("/")
     for generator in context.list_known(ARTIFACT_GENERATOR) if artifact.kind == "ExternalArtifact" else ():
         aliases = {get_str(item, "alias"): item for item in get_objects(generator.tree, "spec", "sources")}
