@@ -43,7 +43,7 @@ def open_progress(stream: TextIO) -> Iterator[ProgressDisplay]:
         return
     from rich.console import Console  # noqa: PLC0415 - slow to import, only for terminals
     from rich.progress import BarColumn, TextColumn, TimeElapsedColumn  # noqa: PLC0415
-    from rich.progress import ProgressDisplay as Bar  # noqa: PLC0415
+    from rich.progress import Progress as Bar  # noqa: PLC0415
 
     columns = (TextColumn("{task.description}"), BarColumn(), TextColumn("{task.fields[count]}"), TimeElapsedColumn())
     with Bar(*columns, console=Console(file=stream), transient=True) as bar:
