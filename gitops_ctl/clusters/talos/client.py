@@ -9,7 +9,8 @@ a cluster, so they are returned to the caller and never written anywhere.
 import asyncio
 from collections.abc import AsyncIterator, Mapping
 from contextlib import AsyncExitStack, asynccontextmanager
-from typing import Final, Literal, TypeVar
+from dataclasses import dataclass
+from typing import Final, Generic, Literal, TypeVar
 
 import grpc
 from google.protobuf import empty_pb2, json_format
@@ -19,7 +20,8 @@ from gitops_ctl.api.proto.cosi import state_pb2, state_pb2_grpc
 from gitops_ctl.api.proto.talos.common import common_pb2
 from gitops_ctl.api.proto.talos.machine import machine_pb2, machine_pb2_grpc
 from gitops_ctl.api.proto.talos.resource.config import config_pb2
-from gitops_ctl.clusters.talos import resources
+from gitops_ctl.api.proto.talos.resource.definitions.k8s import k8s_pb2
+from gitops_ctl.api.proto.talos.resource.definitions.v1alpha1 import v1alpha1_pb2
 from gitops_ctl.clusters.talos.errors import AnswerUnusable, ApplyUnknown, ConfigRefused, WrongMachine, sanitize_message
 from gitops_ctl.clusters.talos.machine_config import secret_values
 from gitops_ctl.clusters.talos.manifests import kube_proxy_objects, with_integers
@@ -32,7 +34,6 @@ from gitops_ctl.clusters.talos.model import (
     ServiceState,
     StaticPod,
 )
-from gitops_ctl.clusters.talos.resources import ResourceKind
 from gitops_ctl.clusters.talos.responses import (
     MAX_BYTES,
     decode_message,
@@ -74,6 +75,29 @@ _OPTIONS: Final = (
     ("grpc.enable_http_proxy", 0),
     ("grpc.use_local_subchannel_pool", 1),
 )
+
+
+@dataclass(frozen=True, slots=True)
+class ResourceKind(Generic[M]):
+    """A Talos resource type."""
+
+    namespace: str
+    name: str
+    message: type[M]
+
+
+MACHINE_CONFIGS = ResourceKind("config", "MachineConfigs.config.talos.dev", config_pb2.MachineConfigSpec)
+MACHINE_TYPES = ResourceKind("config", "MachineTypes.config.talos.dev", config_pb2.MachineTypeSpec)
+BOOTSTRAP_MANIFESTS = ResourceKind(
+    "controlplane", "BootstrapManifestsConfigs.kubernetes.talos.dev", k8s_pb2.BootstrapManifestsConfigSpec
+)
+MANIFESTS = ResourceKind("controlplane", "Manifests.kubernetes.talos.dev", k8s_pb2.ManifestSpec)
+KUBEPRISM_CONFIGS = ResourceKind("k8s", "KubePrismConfigs.kubernetes.talos.dev", k8s_pb2.KubePrismConfigSpec)
+KUBEPRISM_STATUSES = ResourceKind("k8s", "KubePrismStatuses.kubernetes.talos.dev", k8s_pb2.KubePrismStatusesSpec)
+NODENAMES = ResourceKind("k8s", "Nodenames.kubernetes.talos.dev", k8s_pb2.NodenameSpec)
+STATIC_PODS = ResourceKind("k8s", "StaticPods.kubernetes.talos.dev", k8s_pb2.StaticPodSpec)
+STATIC_POD_STATUSES = ResourceKind("k8s", "StaticPodStatuses.kubernetes.talos.dev", k8s_pb2.StaticPodStatusSpec)
+SERVICES = ResourceKind("runtime", "Services.v1alpha1.talos.dev", v1alpha1_pb2.ServiceSpec)
 
 
 class TalosClient:
@@ -136,12 +160,12 @@ class TalosClient:
 
     async def machine_type(self) -> MachineType:
         """Return the type that the machine reports, or `unknown` if it has not determined it yet."""
-        spec = await self._get(resources.MACHINE_TYPES, "machine-type")
+        spec = await self._get(MACHINE_TYPES, "machine-type")
         return "unknown" if spec is None else _MACHINE_TYPES.get(spec.machine_type, "unknown")
 
     async def nodename(self) -> str:
         """Return the machine's Kubernetes node name, or an empty string if it has none yet."""
-        spec = await self._get(resources.NODENAMES, "nodename")
+        spec = await self._get(NODENAMES, "nodename")
         return "" if spec is None else spec.nodename
 
     async def boot_id(self) -> str:
@@ -207,7 +231,7 @@ class TalosClient:
         Raises:
             AnswerUnusable: the machine has no configuration.
         """
-        kind = resources.MACHINE_CONFIGS
+        kind = MACHINE_CONFIGS
         resource = await self._get_resource(kind, resource_id)
         if resource is None and resource_id == "persistent":
             resource = await self._get_resource(kind, "v1alpha1")
@@ -247,38 +271,38 @@ class TalosClient:
 
     async def services(self) -> Mapping[str, ServiceState]:
         """Return the services by name. A service that is restarting is missing for a few seconds."""
-        specs = await self._list(resources.SERVICES)
+        specs = await self._list(SERVICES)
         return {name: ServiceState(spec.running, spec.healthy, spec.unknown) for name, spec in specs.items()}
 
     async def kube_prism(self) -> KubePrism | None:
         """Return the machine's API server load balancer, or None if it has none."""
-        config = await self._get(resources.KUBEPRISM_CONFIGS, "k8s-loadbalancer-config")
+        config = await self._get(KUBEPRISM_CONFIGS, "k8s-loadbalancer-config")
         if config is None:
             return None
-        status = await self._get(resources.KUBEPRISM_STATUSES, "k8s-loadbalancer")
+        status = await self._get(KUBEPRISM_STATUSES, "k8s-loadbalancer")
         return KubePrism(config.host, config.port, healthy=status is not None and status.healthy)
 
     async def bootstrap_proxy_enabled(self) -> bool | None:
         """Return whether this control plane renders kube-proxy; None on a worker or if it is not decided yet."""
-        spec = await self._get(resources.BOOTSTRAP_MANIFESTS, "manifests")
+        spec = await self._get(BOOTSTRAP_MANIFESTS, "manifests")
         return None if spec is None else spec.proxy_enabled
 
     async def kube_proxy_manifests(self) -> tuple[JsonObject, ...] | None:
         """Return the kube-proxy objects that this control plane renders, in restore order, or None if there are none."""
-        spec = await self._get(resources.MANIFESTS, _KUBE_PROXY_MANIFEST)
+        spec = await self._get(MANIFESTS, _KUBE_PROXY_MANIFEST)
         if spec is None:
             return None
         return kube_proxy_objects(with_integers(json_format.MessageToDict(item.object)) for item in spec.items)
 
     async def static_pods(self) -> tuple[StaticPod, ...]:
         """Return the machine's static pods and their readiness, sorted by name."""
-        specs = await self._list(resources.STATIC_POD_STATUSES)
+        specs = await self._list(STATIC_POD_STATUSES)
         statuses = {name: json_format.MessageToDict(spec.pod_status) for name, spec in specs.items()}
         return tuple(StaticPod(name, ready=is_true(status, "Ready")) for name, status in sorted(statuses.items()))
 
     async def static_pod_versions(self) -> Mapping[str, str]:
         """Return the config version of each desired static pod. The rest of a definition may contain secrets."""
-        specs = await self._list(resources.STATIC_PODS)
+        specs = await self._list(STATIC_PODS)
         return {name: config_version(json_format.MessageToDict(spec.pod)) for name, spec in specs.items()}
 
     async def kubeconfig(self) -> bytes:

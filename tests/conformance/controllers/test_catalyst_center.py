@@ -7,8 +7,7 @@ from ipaddress import ip_network
 import pytest
 import yaml
 
-from gitops_ctl.controllers.adapters.catalyst_center.adapter import CatalystCenterAdapter
-from gitops_ctl.controllers.adapters.catalyst_center.handlers import HANDLERS
+from gitops_ctl.controllers.adapters.catalyst_center.adapter import HANDLERS, CatalystCenterAdapter
 from gitops_ctl.controllers.adapters.catalyst_center.inventory import DEPLOY_DEFAULTS
 from tests.support.controllers.catalyst_center import load_project_case, read_with_sdk, resolve_report_and_apply
 from tests.support.controllers.engine import start_engine, summarize

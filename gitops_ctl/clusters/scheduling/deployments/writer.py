@@ -8,13 +8,13 @@ from gitops_ctl.clusters.scheduling.deployments import names
 from gitops_ctl.clusters.scheduling.deployments.admission import CheckAnswer
 from gitops_ctl.clusters.scheduling.deployments.model import Deployment, QueuedWorkload, Replica, Role
 from gitops_ctl.clusters.scheduling.deployments.plan import Creation
-from gitops_ctl.clusters.scheduling.deployments.pods import build_affinity, build_pod
 from gitops_ctl.clusters.scheduling.deployments.preference import fetch_terms
 from gitops_ctl.clusters.scheduling.deployments.status import Obstacle
 from gitops_ctl.clusters.scheduling.queues.model import FIELD_MANAGER
+from gitops_ctl.clusters.scheduling.validation.workloads import QUEUE_NAME, REQUIRED_TOPOLOGY
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import KUEUE_WORKLOAD, MODEL_DEPLOYMENT, POD
@@ -86,3 +86,55 @@ class ReplicaWriter:
         previous = get_str(get_condition(get_object(obj, "status"), "Ready") or EMPTY, "reason")
         if obstacle is not None and obstacle.reason != previous:
             emit(obj, "Warning", obstacle.reason, obstacle.message)
+
+
+def build_affinity(role: Role, terms: Sequence[JsonObject]) -> JsonObject:
+    """Return the template's affinity with these preferred node affinity terms added."""
+    affinity = get_object(role.template, "spec", "affinity")
+    # Kueue's balanced placement ignores affinity scores for a PodSet with a preferred topology.
+    if not terms or names.PREFERRED_TOPOLOGY in get_object(role.template, "metadata", "annotations"):
+        return affinity
+    nodes = get_object(affinity, "nodeAffinity")
+    return {
+        **affinity,
+        "nodeAffinity": {**nodes, names.PREFERRED_NODES: [*get_list(nodes, names.PREFERRED_NODES), *terms]},
+    }
+
+
+def build_pod(deployment: Deployment, role: Role, *, index: int, member: int, affinity: JsonObject) -> JsonObject:
+    """Return one Pod of the replica `index`."""
+    group = deployment.format_group(role, index)
+    labels = {
+        **get_object(role.template, "metadata", "labels"),
+        names.DEPLOYMENT_LABEL: deployment.name,
+        names.ROLE_LABEL: role.name,
+        names.REPLICA_LABEL: str(index),
+        names.GROUP_LABEL: group,
+        names.MEMBER_LABEL: str(member),
+        QUEUE_NAME: deployment.queue,
+    }
+    annotations = {
+        **get_object(role.template, "metadata", "annotations"),
+        names.GROUP_SIZE: str(role.size),
+        names.GROUP_SERVING: "true",
+        names.POD_SET_NAME: role.name,
+        **({REQUIRED_TOPOLOGY: role.level} if role.level else {}),
+    }
+    owner: JsonObject = {
+        "apiVersion": MODEL_DEPLOYMENT.gvk.api_version,
+        "kind": names.KIND,
+        "name": deployment.name,
+        "uid": deployment.uid,
+        "controller": True,
+    }
+    spec: dict[str, JsonValue] = {**get_object(role.template, "spec"), **({"affinity": affinity} if affinity else {})}
+    # Kueue's webhook adds this gate too. Setting it here keeps the Pod from running if that webhook skips it.
+    spec["schedulingGates"] = [{"name": names.ADMISSION_GATE}]
+    metadata: JsonObject = {
+        "name": f"{group}-{member}",
+        "namespace": deployment.namespace,
+        "labels": labels,
+        "annotations": annotations,
+        "ownerReferences": [owner],
+    }
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}

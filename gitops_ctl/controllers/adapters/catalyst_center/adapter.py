@@ -3,6 +3,7 @@
 import re
 from base64 import b64encode
 from collections.abc import Collection, Mapping
+from graphlib import TopologicalSorter
 from typing import ClassVar, Final
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, ControllerError, Reply, Request, Send, join_path
@@ -11,6 +12,7 @@ from gitops_ctl.controllers.adapters.catalyst_center import (
     credentials,
     devices,
     fabric,
+    fabric_devices,
     fabric_options,
     lan_automation,
     pools,
@@ -22,8 +24,7 @@ from gitops_ctl.controllers.adapters.catalyst_center import (
     wireless,
 )
 from gitops_ctl.controllers.adapters.catalyst_center.client import PAGING, V1
-from gitops_ctl.controllers.adapters.catalyst_center.handler import Declarations, Reading
-from gitops_ctl.controllers.adapters.catalyst_center.handlers import HANDLERS, observe_handled_kinds
+from gitops_ctl.controllers.adapters.catalyst_center.handler import FAMILIES, Declarations, Handler, Reading, find_key
 from gitops_ctl.controllers.adapters.catalyst_center.inventory import InventoryParser
 from gitops_ctl.controllers.adapters.fields import read_fields, read_mapping
 from gitops_ctl.controllers.adapters.model import (
@@ -39,6 +40,20 @@ from gitops_ctl.controllers.adapters.model import (
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
 from gitops_ctl.documents.nac.controllers.template_files import CONTENT
 
+_MODULES: Final = (
+    credentials,
+    settings,
+    system,
+    wireless,
+    templates,
+    profiles,
+    devices,
+    fabric,
+    fabric_devices,
+    fabric_options,
+    lan_automation,
+)
+HANDLERS: Final[dict[str, Handler]] = {handler.name: handler for module in _MODULES for handler in module.HANDLERS}
 _TWO_STEP_KINDS: Final = (devices.DEPLOY.name, lan_automation.SESSION.name)
 """Their task does not tell the result. Its id gets the kind as a prefix."""
 _PARSERS: Final = {
@@ -124,7 +139,7 @@ class CatalystCenterAdapter(ConfigAdapter):
             observed |= await pools.observe_pools(api, scope.entries)
         if scope.is_complete or pools.RESERVATION in scope.kinds:
             observed |= await pools.observe_reservations(api, scope.entries, observed)
-        await observe_handled_kinds(Reading(api, scope, observed))
+        await _observe_handled_kinds(Reading(api, scope, observed))
         return observed
 
     async def build_request(
@@ -182,3 +197,32 @@ def _find_error_code(error: JsonObject) -> str:
     """The code is either a member or the start of the text, and the rest of the text may quote the request."""
     matches = (_ERROR_CODE.match(get_str(error, name)) for name in ("errorCode", "failureReason", "message", "detail"))
     return next((match[0] for match in matches if match), "")
+
+
+def _select_handled_kinds(kinds: Collection[str]) -> set[str]:
+    return {member for kind in kinds for member in FAMILIES.get(kind, (kind,)) if member in HANDLERS}
+
+
+def _list_handlers(scope: ObserveScope) -> list[Handler]:
+    """Return the handlers in the order of reading. An account may lack the right to read what its config never uses."""
+    owned = _select_handled_kinds(scope.owned_kinds)
+    wanted = (
+        _select_handled_kinds({key.kind for entry in scope.entries.values() for key in (entry.key, *entry.needs)})
+        | owned
+    )
+    wanted |= {name for name, handler in HANDLERS.items() if owned & _select_handled_kinds(handler.list_used_kinds())}
+    graph: dict[str, list[str]] = {}
+    while missing := wanted - graph.keys():
+        graph |= {name: sorted(_select_handled_kinds(HANDLERS[name].list_read_kinds())) for name in sorted(missing)}
+        wanted = wanted.union(*graph.values())
+    return [HANDLERS[name] for name in TopologicalSorter(graph).static_order()]
+
+
+async def _observe_handled_kinds(reading: Reading) -> None:
+    """Add the objects of each kind that the scope concerns."""
+    for handler in _list_handlers(reading.scope):
+        await handler.observe(reading)
+    # A site or a fabric that the document does not declare is needed under the name of its family.
+    for key in {key for entry in reading.scope.entries.values() for key in entry.needs if key.kind in FAMILIES}:
+        if member := reading.observed.get(find_key(reading.observed, key)):
+            reading.observed[key] = Observed(member.id, {})

@@ -13,9 +13,8 @@ from aiohttp import web
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.controllers.adapters.api import ControllerError, Paging, Params, Reply, Request
-from gitops_ctl.controllers.worker.client import SESSION_LIFETIME_S, ControllerClient
+from gitops_ctl.controllers.worker.client import SESSION_LIFETIME_S, ControllerClient, read_pages
 from gitops_ctl.controllers.worker.material import MaterialPaths, MaterialWatcher
-from gitops_ctl.controllers.worker.paging import read_pages
 from gitops_ctl.controllers.worker.transport import MAX_WAIT_S, NoCompleteReply
 from gitops_ctl.lab.simulators.controllers.server import Fault, LoggedRequest, RateWindow
 from gitops_ctl.server.workers.volumes import write_volume

@@ -8,8 +8,8 @@ import pytest
 from gitops_ctl.clusters.scheduling.deployments.admission import HELD, plan_admission
 from gitops_ctl.clusters.scheduling.deployments.model import Deployment, Member, QueuedWorkload, Replica
 from gitops_ctl.clusters.scheduling.deployments.plan import plan_replicas
-from gitops_ctl.clusters.scheduling.deployments.pods import build_affinity, build_pod
 from gitops_ctl.clusters.scheduling.deployments.preference import StoredModel, build_terms, list_stored_models
+from gitops_ctl.clusters.scheduling.deployments.writer import build_affinity, build_pod
 from gitops_ctl.clusters.scheduling.names import is_label_value
 from tests.support.api.model_deployments import build_deployment, build_model_store, build_role
 
