@@ -15,16 +15,16 @@ from gitops_ctl.controllers.dependencies import NetworkDependencies
 from gitops_ctl.controllers.model import ConfigState, ControllerIdentity, LiveObjects, WorkerAction
 from gitops_ctl.controllers.names import FIELD_MANAGER
 from gitops_ctl.controllers.plan.lifecycle import (
-    Admission,
-    Refusal,
+    WorkerAdmission,
+    WorkerRefusal,
     decide_worker,
-    find_lookalikes,
+    find_equivalent_endpoints,
     needs_cleanup_finalizer,
     rank_claimants,
 )
 from gitops_ctl.controllers.plan.manifests import build_manifests, list_worker_objects
 from gitops_ctl.controllers.plan.projection import MAX_PROJECTIONS
-from gitops_ctl.controllers.plan.workers import WorkerPlan, plan_quiesce, plan_worker
+from gitops_ctl.controllers.plan.workers import WorkerPlan, plan_worker, plan_worker_removal
 from gitops_ctl.controllers.status import build_status, describe_collision
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, Conflict, NotFound, Refused
@@ -79,7 +79,7 @@ class NetworkReconciler:
         return await self._reconcile_worker(controller, configs)
 
     async def _finalize(self, controller: JsonObject) -> float | None:
-        if (await self._quiesce(controller)).is_waiting:
+        if (await self._remove_worker(controller)).is_waiting:
             return _WAITING_S
         with suppress(NotFound):
             await self._set_protection(controller, is_needed=False)
@@ -91,7 +91,7 @@ class NetworkReconciler:
             f"the manager runs no workers in namespace {namespace}; add it to the chart value "
             "networkControllers.namespaces, or start a local system with `up --controllers`"
         )
-        refusal = Refusal(ControllerReason.NAMESPACE_NOT_ENABLED, message)
+        refusal = WorkerRefusal(ControllerReason.NAMESPACE_NOT_ENABLED, message)
         await self._update_cleanup_finalizers(namespace, configs, refusal)
         await self._write_status(controller, refusal, WorkerPlan())
 
@@ -104,8 +104,8 @@ class NetworkReconciler:
             namespace, [_drop_denied_cleanup(item, grants) for item in configs], decision
         )
         try:
-            if isinstance(decision, Refusal):
-                plan = await self._quiesce(controller)
+            if isinstance(decision, WorkerRefusal):
+                plan = await self._remove_worker(controller)
             else:
                 plan = await self._run_worker(controller, decision, losers)
                 self._emit_warnings(controller, decision, plan)
@@ -114,14 +114,14 @@ class NetworkReconciler:
             if not isinstance(error, Conflict):
                 message = f"cannot write the worker's objects: {error.message}"
                 await self._write_status(
-                    controller, Refusal(ControllerReason.WORKER_UNAVAILABLE, message), WorkerPlan(), grants
+                    controller, WorkerRefusal(ControllerReason.WORKER_UNAVAILABLE, message), WorkerPlan(), grants
                 )
             raise
         await self._write_status(controller, decision, plan, grants)
         if plan.is_waiting:
             return _WAITING_S
         # Foreign objects, Syncs and their inventories are not watched.
-        is_loser = isinstance(decision, Refusal) and decision.reason is ControllerReason.DUPLICATE_ENDPOINT
+        is_loser = isinstance(decision, WorkerRefusal) and decision.reason is ControllerReason.DUPLICATE_ENDPOINT
         return _BLOCKED_S if is_loser or plan.collision is not None or (grants and grants.configs) else None
 
     def _list_controllers(self, controller: JsonObject) -> list[JsonObject]:
@@ -130,18 +130,18 @@ class NetworkReconciler:
         return [controller, *(other for other_key, other in self._controllers.cache.items() if other_key != key)]
 
     async def _run_worker(
-        self, controller: JsonObject, admission: Admission, losers: Sequence[JsonObject]
+        self, controller: JsonObject, admission: WorkerAdmission, losers: Sequence[JsonObject]
     ) -> WorkerPlan:
         # The owner removes the other workers itself: safety must not depend on the order of reconciles.
-        if any([(await self._quiesce(loser)).is_waiting for loser in losers]):
+        if any([(await self._remove_worker(loser)).is_waiting for loser in losers]):
             return WorkerPlan(is_waiting=True)
         identity = admission.worker.binding.controller
         manifests = build_manifests(admission.worker, self._deps.options)
         return await self._execute(identity, plan_worker(identity, manifests, await self._read_objects(identity)))
 
-    async def _quiesce(self, controller: JsonObject) -> WorkerPlan:
+    async def _remove_worker(self, controller: JsonObject) -> WorkerPlan:
         identity = ControllerIdentity.from_object(controller)
-        return await self._execute(identity, plan_quiesce(identity, await self._read_objects(identity)))
+        return await self._execute(identity, plan_worker_removal(identity, await self._read_objects(identity)))
 
     async def _read_objects(self, controller: ControllerIdentity) -> LiveObjects:
         client = self._deps.client
@@ -177,7 +177,7 @@ class NetworkReconciler:
         return await self._patch_finalizers(NETWORK_CONTROLLER, key, version, toggled)
 
     async def _update_cleanup_finalizers(
-        self, namespace: str, configs: Sequence[ConfigState], decision: Admission | Refusal | None
+        self, namespace: str, configs: Sequence[ConfigState], decision: WorkerAdmission | WorkerRefusal | None
     ) -> None:
         for config in configs:
             key = NamespacedName(namespace, config.name)
@@ -198,7 +198,7 @@ class NetworkReconciler:
     async def _write_status(
         self,
         controller: JsonObject,
-        decision: Admission | Refusal,
+        decision: WorkerAdmission | WorkerRefusal,
         plan: WorkerPlan,
         grants: ConfigGrants | None = None,
     ) -> None:
@@ -208,11 +208,11 @@ class NetworkReconciler:
         if status != get_object(controller, "status"):
             await replace_status(client, NETWORK_CONTROLLER, controller, status, manager=FIELD_MANAGER)
 
-    def _emit_warnings(self, controller: JsonObject, admission: Admission, plan: WorkerPlan) -> None:
+    def _emit_warnings(self, controller: JsonObject, admission: WorkerAdmission, plan: WorkerPlan) -> None:
         emit, namespace = self._deps.emit, get_str(controller, "metadata", "namespace")
         if plan.collision is not None:
             emit(controller, "Warning", ControllerReason.WORKER_OBJECT_COLLISION, describe_collision(plan))
-        if others := find_lookalikes(controller, self._list_controllers(controller)):
+        if others := find_equivalent_endpoints(controller, self._list_controllers(controller)):
             # Readers of this Event may have no access to other namespaces.
             shown = sorted({key.name if key.namespace == namespace else "one in another namespace" for key in others})
             note = f"other NetworkControllers seem to have the same endpoint and are not fenced: {format_list(shown)}"

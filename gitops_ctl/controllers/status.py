@@ -8,7 +8,7 @@ from typing import Final
 from gitops_ctl.api.cisco.network_controller import ConfigGrants, ControllerCondition, ControllerPhase, ControllerReason
 from gitops_ctl.controllers.adapters.descriptor import Descriptor
 from gitops_ctl.controllers.names import build_worker_name
-from gitops_ctl.controllers.plan.lifecycle import Admission, Refusal
+from gitops_ctl.controllers.plan.lifecycle import WorkerAdmission, WorkerRefusal
 from gitops_ctl.controllers.plan.workers import WorkerPlan
 from gitops_ctl.core.conditions import Condition, get_condition, merge_conditions
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
@@ -45,7 +45,7 @@ class _Verdict:
 
 def build_status(
     controller: JsonObject,
-    decision: Admission | Refusal,
+    decision: WorkerAdmission | WorkerRefusal,
     plan: WorkerPlan,
     *,
     now: datetime,
@@ -53,7 +53,9 @@ def build_status(
 ) -> JsonObject:
     """Return the whole status. It equals the stored one if nothing changed."""
     previous, generation = get_object(controller, "status"), get_int(controller, "metadata", "generation")
-    verdict = _assess_refusal(decision) if isinstance(decision, Refusal) else _assess_worker(controller, decision, plan)
+    verdict = (
+        _assess_refusal(decision) if isinstance(decision, WorkerRefusal) else _assess_worker(controller, decision, plan)
+    )
     replaced = {*_MANAGER_CONDITIONS, *(condition.type for condition in verdict.conditions)}
     by_type: dict[str, JsonValue] = {
         str(item["type"]): item
@@ -76,7 +78,7 @@ def describe_collision(plan: WorkerPlan) -> str:
     return f"{plan.collision} exists and does not belong to this NetworkController; delete or rename it"
 
 
-def _assess_refusal(refusal: Refusal) -> _Verdict:
+def _assess_refusal(refusal: WorkerRefusal) -> _Verdict:
     types = (*_REFUSED_CONDITIONS.get(refusal.reason, ()), ControllerCondition.READY)
     conditions = [Condition(kind, "False", refusal.reason, refusal.message) for kind in types]
     if ControllerCondition.WORKER_AVAILABLE not in types:
@@ -84,7 +86,7 @@ def _assess_refusal(refusal: Refusal) -> _Verdict:
     return _Verdict("Error", conditions, EMPTY)
 
 
-def _assess_worker(controller: JsonObject, admission: Admission, plan: WorkerPlan) -> _Verdict:
+def _assess_worker(controller: JsonObject, admission: WorkerAdmission, plan: WorkerPlan) -> _Verdict:
     name = build_worker_name(get_str(controller, "metadata", "name"))
     phase, conditions = _assess_availability(controller, admission, plan)
     admitted = (
@@ -99,7 +101,7 @@ def _assess_worker(controller: JsonObject, admission: Admission, plan: WorkerPla
 
 
 def _assess_availability(
-    controller: JsonObject, admission: Admission, plan: WorkerPlan
+    controller: JsonObject, admission: WorkerAdmission, plan: WorkerPlan
 ) -> tuple[ControllerPhase | None, Sequence[Condition]]:
     available, ready = ControllerCondition.WORKER_AVAILABLE, ControllerCondition.READY
     if plan.collision is not None:

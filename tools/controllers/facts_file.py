@@ -8,7 +8,7 @@ from typing import Any, Final
 import msgspec
 
 from gitops_ctl.controllers import adapters
-from gitops_ctl.controllers.adapters.definitions.model import Resource
+from gitops_ctl.controllers.adapters.definitions.model import ProviderResource
 
 ADAPTERS: Final = Path(adapters.__file__).parent
 _MPL: Final = (
@@ -23,7 +23,7 @@ def read_commit(checkout: Path) -> str:
     return subprocess.check_output(["git", "-C", checkout, "rev-parse", "--short=12", "HEAD"], text=True).strip()
 
 
-def write_resources(path: Path, provider: Path, repository: str, resources: dict[str, Resource]) -> None:
+def write_resources(path: Path, provider: Path, repository: str, resources: dict[str, ProviderResource]) -> None:
     """Write the facts that come from the checkout of a provider."""
     notice = _MPL.format(repository, read_commit(provider))
     path.write_text(format_facts(notice, "resources", msgspec.to_builtins(resources), "attributes"))

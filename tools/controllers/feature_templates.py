@@ -8,7 +8,7 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from gitops_ctl.controllers.adapters.definitions.attributes import convert_scalar, format_text
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Resource
+from gitops_ctl.controllers.adapters.definitions.model import ProviderAttribute, ProviderResource
 from tools.controllers.provider import Definition, build_name, read_attribute
 
 _TYPES: Final = {
@@ -24,35 +24,35 @@ SECRET_NAME: Final = re.compile(
 )
 
 
-def read_feature_template(definition: Definition, models: Path) -> Resource:
+def read_feature_template(definition: Definition, models: Path) -> ProviderResource:
     """Convert a definition, with the members that every feature template has."""
     model = definition.get("model") or build_name(definition["name"])
     fields = json.loads((models / f"{model}.json").read_text())["fields"]
     constants = {"factoryDefault": False, "templateMinVersion": "15.0.0", "templateType": model}
     constants |= {"isGlobal": True} if definition.get("feature_template_is_global") == "true" else {}
     common = (
-        Attribute("name", path="templateName", flags=("required",)),
-        Attribute("description", path="templateDescription", flags=("required",)),
-        Attribute("device_types", "Set", path="deviceType", element="String", flags=("required",)),
-        *(Attribute(path=path, constant=value) for path, value in constants.items()),
-        Attribute(path="templateDefinition", constant={}),
+        ProviderAttribute("name", path="templateName", flags=("required",)),
+        ProviderAttribute("description", path="templateDescription", flags=("required",)),
+        ProviderAttribute("device_types", "Set", path="deviceType", element="String", flags=("required",)),
+        *(ProviderAttribute(path=path, constant=value) for path, value in constants.items()),
+        ProviderAttribute(path="templateDefinition", constant={}),
     )
     own = _read_fields(definition["attributes"], fields, "templateDefinition.")
-    return Resource(
+    return ProviderResource(
         "/template/feature/",
         {"template_type": model, "get_rest_endpoint": "/template/feature/object/"},
         (*common, *own),
     )
 
 
-def _read_fields(items: list[Definition], fields: list[Any], prefix: str = "") -> tuple[Attribute, ...]:
+def _read_fields(items: list[Definition], fields: list[Any], prefix: str = "") -> tuple[ProviderAttribute, ...]:
     attributes = []
     for item in items:
         field = {} if item.get("no_augment_config") == "true" else _find_field(item, fields)
         attribute = _read_field(item, field)
         attributes.append(replace(attribute, path=f"{prefix}{attribute.path}"))
         if "variable" in attribute.flags:
-            attributes.append(Attribute(f"{attribute.name}_variable"))
+            attributes.append(ProviderAttribute(f"{attribute.name}_variable"))
     return tuple(attributes)
 
 
@@ -62,7 +62,7 @@ def _find_field(item: Definition, fields: list[Any]) -> Any:
     return next(field for field in found if len(found) == 1 or parents.issuperset(field.get("dataPath", ())))
 
 
-def _read_field(item: Definition, field: Any) -> Attribute:
+def _read_field(item: Definition, field: Any) -> ProviderAttribute:
     data_type = field.get("dataType") if isinstance(field.get("dataType"), dict) else {}
     wrapper, options = field.get("objectType", item.get("object_type", "")), field.get("optionType", ())
     plain = read_attribute({**_describe_type(item, wrapper, data_type), **item, "attributes": ()})
@@ -81,7 +81,7 @@ def _read_field(item: Definition, field: Any) -> Attribute:
     return replace(
         plain,
         path=".".join((*(item.get("data_path") or field.get("dataPath", ())), item["model_name"])),
-        attributes=(*children, Attribute("optional", "Bool")) if children else (),
+        attributes=(*children, ProviderAttribute("optional", "Bool")) if children else (),
         default=None,
         flags=tuple(sorted(flags)),
         wrapper=wrapper,

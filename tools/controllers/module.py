@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.definitions.codec import get_member
-from gitops_ctl.controllers.adapters.definitions.model import Attribute
+from gitops_ctl.controllers.adapters.definitions.model import ProviderAttribute
 from gitops_ctl.controllers.adapters.definitions.operations import OPERATIONS
 from gitops_ctl.controllers.adapters.definitions.rules import Rule, RuleSet
 from gitops_ctl.documents.nac.hcl import expressions as hcl
@@ -71,9 +71,9 @@ class ModuleReader:
         self._item = ""
         self._own_rules = own_rules
         self._trail: list[str] = []
-        self._attributes: Sequence[Attribute] | None = None
+        self._attributes: Sequence[ProviderAttribute] | None = None
 
-    def read_block(self, block: Block, attributes: Sequence[Attribute], other: RuleSet | None) -> RuleSet:
+    def read_block(self, block: Block, attributes: Sequence[ProviderAttribute], other: RuleSet | None) -> RuleSet:
         """Convert the rules for these attributes. `other` is from a block for the remaining items of the same list."""
         self._places, self._trail = {"local": ""}, [block.labels[0].removeprefix(self._prefix)]
         conditions = list(self._bind_loop(block.attributes["for_each"], "each.value"))

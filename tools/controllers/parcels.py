@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from gitops_ctl.controllers.adapters.definitions.attributes import convert_scalar, format_text
 from gitops_ctl.controllers.adapters.definitions.codec import OPTION, get_member
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Condition, Resource
+from gitops_ctl.controllers.adapters.definitions.model import AttributeCondition, ProviderAttribute, ProviderResource
 from tools.controllers.feature_templates import SECRET_NAME
 from tools.controllers.provider import Definition, build_name, read_attribute
 
@@ -18,21 +18,23 @@ _VARIABLE_NAME: Final = r"^\{\{[./\[\]a-zA-Z0-9_-]{1,124}\}\}$"
 _KEPT_FLAGS: Final = {"variable", "dynamic_default", "write_as_default", "always_include"}
 
 
-def read_parcel(definition: Definition, models: Path) -> Resource:
+def read_parcel(definition: Definition, models: Path) -> ProviderResource:
     """Convert a definition, with the members that every feature has."""
     model = json.loads((models / f"{definition.get('model') or build_name(definition['name'])}.json").read_text())
     schema = get_member(model, "request.properties.data")
     common = [
-        Attribute("name", path="name", flags=("required",)),
-        Attribute("description", path="description", flags=("always_include",)),
-        Attribute(path="data", constant={}),
+        ProviderAttribute("name", path="name", flags=("required",)),
+        ProviderAttribute("description", path="description", flags=("always_include",)),
+        ProviderAttribute(path="data", constant={}),
     ]
-    common += [Attribute(path="data.type", constant=definition["type_value"])] if "type_value" in definition else []
+    common += (
+        [ProviderAttribute(path="data.type", constant=definition["type_value"])] if "type_value" in definition else []
+    )
     own = _read_items(definition["attributes"], get_member(schema, "oneOf.0") or schema, "data.", is_choice=False)
-    return Resource(definition["rest_endpoint"], {}, (*common, *own))
+    return ProviderResource(definition["rest_endpoint"], {}, (*common, *own))
 
 
-def _read_items(items: list[Definition], schema: Any, prefix: str, *, is_choice: bool) -> tuple[Attribute, ...]:
+def _read_items(items: list[Definition], schema: Any, prefix: str, *, is_choice: bool) -> tuple[ProviderAttribute, ...]:
     completed = [_complete(item, schema, is_choice=is_choice) for item in items if item.get("reference") != "true"]
     defaults = {item.get("tf_name"): item.get("default_value") for item in completed}
     attributes = [attribute for item in completed for attribute in _convert(item, defaults)]
@@ -128,13 +130,13 @@ def _describe_value(item: Definition, value: Any) -> Definition:
     return {"type": "Bool" if isinstance(value.get("const"), bool) else "String"}
 
 
-def _convert(item: Definition, defaults: dict[Any, Any]) -> list[Attribute]:
+def _convert(item: Definition, defaults: dict[Any, Any]) -> list[ProviderAttribute]:
     value_type = item.get("type", "").replace("StringInt64", "String")
     plain = read_attribute({**item, "type": value_type or "String", "attributes": (), "value": "", "default_value": ""})
     plain = replace(plain, when=_allow_defaults(plain.when, defaults))
     if item.get("value"):
         leaf = {"optionType": item.get("value_type", "default"), "value": _read_literal(item["value"], value_type)}
-        return [Attribute(path=plain.path, constant=leaf, when=plain.when)]
+        return [ProviderAttribute(path=plain.path, constant=leaf, when=plain.when)]
     flags = _KEPT_FLAGS.intersection(plain.flags)
     if children := item.get("children"):
         flags |= set() if int(item.get("min_list") or 0) or item.get("exclude_null") == "true" else {"always_include"}
@@ -159,11 +161,13 @@ def _convert(item: Definition, defaults: dict[Any, Any]) -> list[Attribute]:
         address=form,
     )
     attributes = [attribute]
-    attributes += [Attribute(f"{plain.name}_variable", pattern=_VARIABLE_NAME)] if "variable" in flags else []
+    attributes += [ProviderAttribute(f"{plain.name}_variable", pattern=_VARIABLE_NAME)] if "variable" in flags else []
     if unset is None and not {"always_include", "always_include_parent"}.isdisjoint(plain.flags):
-        is_unset = tuple(Condition(attribute.name) for attribute in attributes)
+        is_unset = tuple(AttributeCondition(attribute.name) for attribute in attributes)
         attributes.append(
-            Attribute(path=".".join((*item.get("data_path", ()), "optionType")), constant="default", when=(is_unset,))
+            ProviderAttribute(
+                path=".".join((*item.get("data_path", ()), "optionType")), constant="default", when=(is_unset,)
+            )
         )
     return attributes
 
@@ -182,7 +186,7 @@ def _find_address_kind(item: Definition) -> Any:
     return found[0] if found in (["ipv4"], ["ipv6"]) and "/" not in pattern else None
 
 
-def _build_unset(item: Definition, plain: Attribute) -> Definition | None:
+def _build_unset(item: Definition, plain: ProviderAttribute) -> Definition | None:
     if item.get("default_value_present") == "true" and item.get("exclude_null") != "true":
         has_value = item.get("default_value") or item.get("default_value_empty_string") == "true"
         value = {"value": _read_literal(item.get("default_value", ""), plain.type)} if has_value else {}
@@ -200,11 +204,11 @@ def _read_literal(text: str, value_type: str) -> Any:
 
 
 def _allow_defaults(
-    when: tuple[tuple[Condition, ...], ...], defaults: dict[Any, Any]
-) -> tuple[tuple[Condition, ...], ...]:
+    when: tuple[tuple[AttributeCondition, ...], ...], defaults: dict[Any, Any]
+) -> tuple[tuple[AttributeCondition, ...], ...]:
     """An attribute that is not set has the word that is its default."""
 
-    def convert(test: Condition) -> Condition:
+    def convert(test: AttributeCondition) -> AttributeCondition:
         name = build_name(test.name)
         is_default = test.value not in ("", "true", "false") and defaults.get(name) == test.value
         return replace(test, name=name, test="equal_or_unset" if is_default else test.test)

@@ -8,7 +8,7 @@ import yaml
 from msgspec.structs import replace
 
 from gitops_ctl.controllers.adapters.definitions.attributes import convert_scalar
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Condition, Resource
+from gitops_ctl.controllers.adapters.definitions.model import AttributeCondition, ProviderAttribute, ProviderResource
 
 Definition = dict[str, Any]
 
@@ -36,17 +36,17 @@ def build_name(text: str) -> str:
     return "_".join(text.replace("-", " ").lower().split())
 
 
-def read_resource(definition: Definition) -> Resource:
+def read_resource(definition: Definition) -> ProviderResource:
     """Convert a definition of plain JSON members."""
     options = {
         key: True if value == "true" else value
         for key, value in definition.items()
         if not _SKIPPED.fullmatch(key) and value != "false"
     }
-    return Resource(definition["rest_endpoint"], options, _read_attributes(definition))
+    return ProviderResource(definition["rest_endpoint"], options, _read_attributes(definition))
 
 
-def _read_attributes(parent: Definition) -> tuple[Attribute, ...]:
+def _read_attributes(parent: Definition) -> tuple[ProviderAttribute, ...]:
     # A version makes Terraform update what refers to a changed object.
     return tuple(read_attribute(item) for item in parent.get("attributes", ()) if "Version" not in item.get("type", ""))
 
@@ -55,14 +55,14 @@ def _join(*parts: str | list[str]) -> str:
     return ".".join(step for part in parts for step in ([part] if isinstance(part, str) else part) if step)
 
 
-def read_attribute(item: Definition) -> Attribute:
+def read_attribute(item: Definition) -> ProviderAttribute:
     """Convert an attribute and those of its items."""
     member, flags = item.get("model_name", ""), [key for key, value in item.items() if value == "true"]
     flags = [flag for flag in flags if not _SKIPPED.fullmatch(flag) and "value" not in flag]
     flags += ["required"] if "mandatory" in flags else []
     is_sent = not any(item.get(key) == "true" for key in _NOT_IN_BODY)
     put_path = item.get("put_data_path")
-    attribute = Attribute(
+    attribute = ProviderAttribute(
         name=item.get("tf_name") or build_name(member),
         type=item["type"],
         path=_join(item.get("data_path", ""), member) if is_sent else None,
@@ -77,7 +77,9 @@ def read_attribute(item: Definition) -> Attribute:
     )
     if value := item.get("value"):
         constant = _GO_VALUES[value] if value in _GO_VALUES else convert_scalar(value, attribute.type)
-        return Attribute(path=attribute.path, put_path=attribute.put_path, constant=constant, when=attribute.when)
+        return ProviderAttribute(
+            path=attribute.path, put_path=attribute.put_path, constant=constant, when=attribute.when
+        )
     if default := item.get("default_value"):
         return replace(attribute, default=convert_scalar(default, attribute.type))
     return attribute
@@ -94,17 +96,17 @@ def _list_reply_paths(item: Definition) -> tuple[str, ...]:
     return (first,) if first else ()
 
 
-def _read_conditions(item: Definition) -> tuple[tuple[Condition, ...], ...]:
-    def read(test: Definition) -> Condition:
+def _read_conditions(item: Definition) -> tuple[tuple[AttributeCondition, ...], ...]:
+    def read(test: Definition) -> AttributeCondition:
         kind = _TESTS[test.get("type", "String")]
-        return Condition(test.get("name", ""), test.get("value", ""), test.get("negate") == "true", kind)
+        return AttributeCondition(test.get("name", ""), test.get("value", ""), test.get("negate") == "true", kind)
 
     logic = item.get("conditional_attribute") or {}
     groups = [tuple(map(read, (test, *test.get("and", ())))) for test in logic.get("conditions", ())]
     if logic.get("operator") != "or" and groups:
         groups = [tuple(test for group in groups for test in group)]
     if name := item.get("conditional_list_length"):
-        groups = [(*group, Condition(name, is_negated=True)) for group in groups or [()]]
+        groups = [(*group, AttributeCondition(name, is_negated=True)) for group in groups or [()]]
     return tuple(groups)
 
 

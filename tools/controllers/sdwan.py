@@ -9,7 +9,7 @@ import msgspec
 import yaml
 from msgspec.structs import replace
 
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Resource
+from gitops_ctl.controllers.adapters.definitions.model import ProviderAttribute, ProviderResource
 from gitops_ctl.controllers.adapters.definitions.rules import RuleSet
 from gitops_ctl.documents.nac.hcl.parser import Block, parse_file
 from tools.controllers.facts_file import ADAPTERS, format_facts, read_commit, write_resources
@@ -38,7 +38,7 @@ _NOTICE: Final = (
 )
 
 
-def _read_provider(provider: Path, names: set[str]) -> dict[str, Resource]:
+def _read_provider(provider: Path, names: set[str]) -> dict[str, ProviderResource]:
     resources, definitions, models = {}, provider / "gen/definitions", provider / "gen/models"
     for definition in map(load_definition, definitions.glob("generic/*")):
         if (name := build_name(definition["name"])) in names:
@@ -56,7 +56,7 @@ def _read_provider(provider: Path, names: set[str]) -> dict[str, Resource]:
     return resources
 
 
-def _force_lists(attributes: tuple[Attribute, ...]) -> tuple[Attribute, ...]:
+def _force_lists(attributes: tuple[ProviderAttribute, ...]) -> tuple[ProviderAttribute, ...]:
     """This provider sends a list of objects even if it is empty."""
     return tuple(
         replace(item, flags=(*item.flags, "always_include"), attributes=_force_lists(item.attributes))

@@ -7,14 +7,14 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Condition, Resource
+from gitops_ctl.controllers.adapters.definitions.model import AttributeCondition, ProviderAttribute, ProviderResource
 
 _NETWORK_SETTINGS: Final = {"optionType": "network-settings", "value": True}
 _ETHERNET: Final = ("service_lan", "transport_wan", "transport_management")
 
 
-def _if_unset(name: str, *others: Condition) -> tuple[tuple[Condition, ...], ...]:
-    return ((Condition(name), *others),)
+def _if_unset(name: str, *others: AttributeCondition) -> tuple[tuple[AttributeCondition, ...], ...]:
+    return ((AttributeCondition(name), *others),)
 
 
 _ACCEPT: Final = {
@@ -25,49 +25,57 @@ _ACCEPT: Final = {
     },
 }
 # By resource type and dotted list: the members to add to each item.
-_ADDED: Final[dict[tuple[str, str], tuple[Attribute, ...]]] = {
-    ("application_priority_policy_settings_policy", ""): (Attribute(path="data.cflowd", constant=_NETWORK_SETTINGS),),
-    ("embedded_security_policy", ""): (Attribute(path="data.settings.securityLogging", constant=_NETWORK_SETTINGS),),
-    ("vpn_interface_cellular_feature_template", ""): (Attribute(path="templateDefinition.ip.address", constant={}),),
+_ADDED: Final[dict[tuple[str, str], tuple[ProviderAttribute, ...]]] = {
+    ("application_priority_policy_settings_policy", ""): (
+        ProviderAttribute(path="data.cflowd", constant=_NETWORK_SETTINGS),
+    ),
+    ("embedded_security_policy", ""): (
+        ProviderAttribute(path="data.settings.securityLogging", constant=_NETWORK_SETTINGS),
+    ),
+    ("vpn_interface_cellular_feature_template", ""): (
+        ProviderAttribute(path="templateDefinition.ip.address", constant={}),
+    ),
     ("cisco_sig_credentials_feature_template", ""): tuple(
-        Attribute(
+        ProviderAttribute(
             path=f"templateDefinition.umbrella.api-{name}.vipValue",
             constant="",
-            when=((Condition(f"umbrella_api_{name}_variable", is_negated=True),),),
+            when=((AttributeCondition(f"umbrella_api_{name}_variable", is_negated=True),),),
         )
         for name in ("key", "secret")
     ),
     ("sla_class_policy_object", ""): tuple(
-        Attribute(
+        ProviderAttribute(
             path=f"entries.0.fallbackBestTunnel.{name}Variance",
-            when=_if_unset(f"fallback_best_tunnel_{name}", Condition("fallback_best_tunnel_criteria", is_negated=True)),
+            when=_if_unset(
+                f"fallback_best_tunnel_{name}", AttributeCondition("fallback_best_tunnel_criteria", is_negated=True)
+            ),
             flags=("null_if_unset",),
         )
         for name in ("jitter", "latency", "loss")
     ),
     ("qos_map_policy_definition", "qos_schedulers"): (
-        Attribute(path="classMapRef", constant="", when=_if_unset("class_map_id")),
+        ProviderAttribute(path="classMapRef", constant="", when=_if_unset("class_map_id")),
     ),
     ("policy_object_preferred_color_group", "entries"): tuple(
-        Attribute(
+        ProviderAttribute(
             path=f"{rank}Preference",
             constant={},
-            when=_if_unset(f"{rank}_color_preference", Condition(f"{rank}_path_preference")),
+            when=_if_unset(f"{rank}_color_preference", AttributeCondition(f"{rank}_path_preference")),
         )
         for rank in ("primary", "secondary", "tertiary")
     ),
     ("transport_route_policy_feature", "sequences"): (
-        Attribute(
+        ProviderAttribute(
             path="actions",
             constant=[{"accept": _ACCEPT}],
-            when=_if_unset("actions", Condition("base_action", "accept")),
+            when=_if_unset("actions", AttributeCondition("base_action", "accept")),
         ),
     ),
     ("traffic_data_policy_definition", "sequences.action_entries.nat_parameters"): (
-        Attribute(
+        ProviderAttribute(
             path="value",
             constant="",
-            when=((Condition("type", "fallback"), Condition("fallback", "false")),),
+            when=((AttributeCondition("type", "fallback"), AttributeCondition("fallback", "false")),),
         ),
     ),
 }
@@ -127,7 +135,7 @@ OWN_RULES: Final = {
 }
 
 
-def correct_resources(resources: dict[str, Resource]) -> None:
+def correct_resources(resources: dict[str, ProviderResource]) -> None:
     """Apply the corrections. One whose attribute is gone raises an error."""
     for (kind, place), changes in _CHANGED.items():
         parent, _, name = place.rpartition(".")
@@ -136,18 +144,18 @@ def correct_resources(resources: dict[str, Resource]) -> None:
         _edit(resources, kind, place, lambda items, m=members: (*items, *m))  # type: ignore[misc]
 
 
-def _change(items: tuple[Attribute, ...], name: str, changes: dict[str, Any]) -> tuple[Attribute, ...]:
+def _change(items: tuple[ProviderAttribute, ...], name: str, changes: dict[str, Any]) -> tuple[ProviderAttribute, ...]:
     index = [item.name or str(item.path).rpartition(".")[2] for item in items].index(name)
     return (*items[:index], replace(items[index], **changes), *items[index + 1 :])
 
 
 def _edit(
-    resources: dict[str, Resource],
+    resources: dict[str, ProviderResource],
     kind: str,
     place: str,
-    edit: Callable[[tuple[Attribute, ...]], tuple[Attribute, ...]],
+    edit: Callable[[tuple[ProviderAttribute, ...]], tuple[ProviderAttribute, ...]],
 ) -> None:
-    def descend(items: tuple[Attribute, ...], steps: list[str]) -> tuple[Attribute, ...]:
+    def descend(items: tuple[ProviderAttribute, ...], steps: list[str]) -> tuple[ProviderAttribute, ...]:
         if not steps:
             return edit(items)
         child = next(item for item in items if item.name == steps[0])

@@ -10,7 +10,7 @@ from gitops_ctl.clusters.kube_proxy.decode import parse_cluster
 from gitops_ctl.clusters.kube_proxy.helm.spec import parse_helm_spec
 from gitops_ctl.clusters.kube_proxy.maintenance.config_patches import (
     add_config_patches,
-    describe_misfit,
+    describe_patch_problem,
     get_target_cluster,
     parse_config_patch,
 )
@@ -147,7 +147,7 @@ def _find_patch_origin(
 ) -> FieldOrigin | str:
     """Return who introduced the spec of a TalosConfigPatch with the verb `install`, or why it does not count."""
     subject = f"the TalosConfigPatch {patch.id.name}"
-    if misfit := describe_misfit(parse_config_patch(patch.tree), rollout):
+    if misfit := describe_patch_problem(parse_config_patch(patch.tree), rollout):
         return f"{subject} {misfit}"
     # The origin names no verb, but a commit that changes a spec with `rollOut` is accepted only with `install`.
     if (origin := revision.provenance.get(patch.place, SPEC)) is not None:

@@ -13,18 +13,18 @@ from gitops_ctl.clusters.kube_proxy.maintenance.spec import MaintenanceRecord, p
 from gitops_ctl.clusters.kube_proxy.model import (
     KIND,
     Action,
-    Baseline,
+    AgentBaseline,
     Cluster,
+    ClusterLock,
+    ClusterOperation,
     ClusterRecord,
     ConsumedConsent,
     DeniedVersions,
-    Drift,
-    Lock,
     Machine,
     MachinePhase,
     MachineProgress,
     Mode,
-    Operation,
+    ModeDrift,
     OperationControls,
     OperationState,
     Phase,
@@ -93,8 +93,8 @@ def parse_cluster_record(status: JsonObject) -> ClusterRecord:
     return ClusterRecord(
         mode=parse_mode(get_str(cni, "kubeProxy")),
         consumed=used,
-        drift=decode_optional(Drift, cni, "drift"),
-        lock=decode_optional(Lock, status, "lock"),
+        drift=decode_optional(ModeDrift, cni, "drift"),
+        lock=decode_optional(ClusterLock, status, "lock"),
         inherited=get_str(cni, "inheritedConsent") if "inheritedConsent" in cni else None,
         authorized_helm=get_str(cni, "authorizedHelmHash"),
         maintenance=decode_list(MaintenanceRecord, status, "maintenance"),
@@ -115,14 +115,14 @@ def parse_machine(obj: JsonObject) -> Machine:
     )
 
 
-def parse_operation(obj: JsonObject) -> Operation | None:
+def parse_operation(obj: JsonObject) -> ClusterOperation | None:
     """Parse a TalosOperation. Return None if its kind is unknown."""
     kind, target = get_str(obj, "spec", "kind"), parse_mode(get_str(obj, "spec", "target"))
     maintenance = parse_requests(obj).get(kind)
     if (kind != KIND and maintenance is None) or target is None:
         return None
     status = get_object(obj, "status")
-    return Operation(
+    return ClusterOperation(
         key=NamespacedName.from_object(obj),
         uid=get_str(obj, "metadata", "uid"),
         created=get_str(obj, "metadata", "creationTimestamp"),
@@ -200,9 +200,9 @@ def _parse_timer(obj: JsonObject) -> Timer | None:
     return Timer(get_str(obj, "name"), started, deadline)
 
 
-def _parse_baseline(obj: JsonObject) -> Baseline | None:
+def _parse_baseline(obj: JsonObject) -> AgentBaseline | None:
     at = get_time(obj, "at")
-    return Baseline(get_str(obj, "checksum"), get_int(obj, "generation"), at) if at is not None else None
+    return AgentBaseline(get_str(obj, "checksum"), get_int(obj, "generation"), at) if at is not None else None
 
 
 def _parse_progress(obj: JsonObject) -> MachineProgress:

@@ -7,10 +7,18 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.clusters.kube_proxy.model import Cluster, Lock, MachineProgress, Mode, Operation, StatusMessage, Timer
-from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedCilium, Problem, RollOutCounts
+from gitops_ctl.clusters.kube_proxy.model import (
+    Cluster,
+    ClusterLock,
+    ClusterOperation,
+    MachineProgress,
+    Mode,
+    StatusMessage,
+    Timer,
+)
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ClusterProblem, ObservedCilium, RollOutCounts
 from gitops_ctl.clusters.kube_proxy.plan.mode import (
-    Replacement,
+    ReplacementValue,
     format_live_value,
     is_configured_for,
     parse_replacement,
@@ -46,7 +54,7 @@ def describe_awaiting(observed: ClusterObservation, *, target: Mode, location: V
         f"live kube-proxy-replacement is {format_live_value(observed.cilium)}",
         f"set {describe_values(observed, target=target)}",
     ]
-    if observed.cilium is not None and parse_replacement(observed.cilium.value) is Replacement.MIXED:
+    if observed.cilium is not None and parse_replacement(observed.cilium.value) is ReplacementValue.MIXED:
         parts.append("the live value is neither mode")
     parts.append(f"in {location.location}")
     if location.problem:
@@ -113,17 +121,17 @@ def describe_both_dataplanes(observed: ClusterObservation, missing: Iterable[str
     return "; ".join(parts)
 
 
-def describe_problems(problems: Iterable[Problem]) -> str:
+def describe_problems(problems: Iterable[ClusterProblem]) -> str:
     """Join problems into one message, each with its reason."""
     return "; ".join(f"{problem.reason}: {problem.message}" for problem in problems)
 
 
-def describe_lock_wait(lock: Lock) -> str:
+def describe_lock_wait(lock: ClusterLock) -> str:
     """Describe the holder of the cluster lock."""
     return f"waiting for the cluster lock, held by {lock.kind} {lock.holder} since {lock.since}"
 
 
-def describe_orphan(lock: Lock) -> str:
+def describe_orphan(lock: ClusterLock) -> str:
     """Describe a lock whose operation was deleted, and how to release it."""
     return (
         f"TalosOperation {lock.holder} was deleted and has held the lock since {lock.since}, so no operation can "
@@ -147,7 +155,7 @@ def resume_hint(cluster: Cluster, handled: int) -> str:
     return f"to retry this step, set spec.cni.operation.resume: {value} in Git"
 
 
-def describe_changes(operation: Operation) -> str:
+def describe_changes(operation: ClusterOperation) -> str:
     """Describe what an operation leaves behind if it ends early, which for a migration is before it has set the mode."""
     if operation.maintenance is not None and operation.claims:
         claimed = {claim.rpartition("/")[2].partition("#")[0] for claim in operation.claims}
@@ -174,7 +182,9 @@ def describe_break_ignored() -> str:
     return "spec.cni.operation.breakLock is ignored unless the operation is Paused"
 
 
-def describe_lock_broken(operation: Operation, progress: Iterable[MachineProgress], open_claims: Iterable[str]) -> str:
+def describe_lock_broken(
+    operation: ClusterOperation, progress: Iterable[MachineProgress], open_claims: Iterable[str]
+) -> str:
     """Describe the state that remains after a user breaks the lock."""
     verb = "migrated" if operation.maintenance is None else "changed"
     migrated = [row.name for row in progress if row.hash_applied or row.applied_at]
@@ -185,7 +195,7 @@ def describe_lock_broken(operation: Operation, progress: Iterable[MachineProgres
     return f"{text}; claimed without a receipt: {format_list(unsettled)}" if unsettled else text
 
 
-def describe_service_failure(operation: Operation, message: str) -> str:
+def describe_service_failure(operation: ClusterOperation, message: str) -> str:
     """Describe a Service probe that fails after kube-proxy was removed."""
     return (
         f"the cluster worker cannot reach the Service kubernetes: {message or 'no response'}; "
@@ -193,12 +203,12 @@ def describe_service_failure(operation: Operation, message: str) -> str:
     )
 
 
-def describe_no_dataplane(operation: Operation, observed: ClusterObservation, missing: Iterable[str]) -> str:
+def describe_no_dataplane(operation: ClusterOperation, observed: ClusterObservation, missing: Iterable[str]) -> str:
     """Describe a Cilium that is not ready after kube-proxy was removed."""
     return f"{describe_not_ready(observed, missing)}; {_describe_rollback(operation)}"
 
 
-def _describe_rollback(operation: Operation) -> str:
+def _describe_rollback(operation: ClusterOperation) -> str:
     return (
         f"the kube-proxy objects were deleted; {RULES_REMAIN}; to go back, set spec.cni.operation.breakLock: "
         f"true, then migrate to {operation.target.other} with a new consent"

@@ -172,7 +172,7 @@ class Timer:
 
 
 @dataclass(frozen=True, slots=True)
-class Baseline:
+class AgentBaseline:
     """The agents' pod template before the CNI was changed."""
 
     checksum: str
@@ -226,7 +226,7 @@ class OperationState:
     controls: OperationControls | None = None
     timers: tuple[Timer, ...] = ()
     requests: tuple[WorkerRequest, ...] = ()
-    baseline: Baseline | None = None
+    baseline: AgentBaseline | None = None
     progress: tuple[MachineProgress, ...] = ()
     status: StatusMessage = StatusMessage("", "")
     note: str = ""
@@ -241,7 +241,7 @@ class OperationState:
 
 
 @dataclass(frozen=True, slots=True)
-class Operation:
+class ClusterOperation:
     """A TalosOperation. `consent` is the commit of the consent or request that it consumes, recorded at creation.
 
     `maintenance` is None for a migration. Otherwise `target` is only the mode that the cluster declared.
@@ -287,7 +287,7 @@ class DeniedVersions(Record, frozen=True):
     reason: str
 
 
-class Lock(Record, frozen=True):
+class ClusterLock(Record, frozen=True):
     """The operation that is allowed to change the cluster."""
 
     holder: str
@@ -305,7 +305,7 @@ class ConsumedConsent:
     uid: str
 
 
-class Drift(Record, frozen=True):
+class ModeDrift(Record, frozen=True):
     """A deviation from the mode that the last migration reached."""
 
     reason: str
@@ -323,8 +323,8 @@ class ClusterRecord:
 
     mode: Mode | None = None
     consumed: ConsumedConsent | None = None
-    drift: Drift | None = None
-    lock: Lock | None = None
+    drift: ModeDrift | None = None
+    lock: ClusterLock | None = None
     inherited: str | None = None
     authorized_helm: str = ""
     maintenance: tuple[MaintenanceRecord, ...] = ()

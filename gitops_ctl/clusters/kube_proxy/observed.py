@@ -53,7 +53,7 @@ class RollOutCounts(Record, frozen=True):
         return self.observed_generation == self.generation and self.desired > 0 and len(counts) == 1
 
 
-class Override(Record, frozen=True):
+class NodeModeOverride(Record, frozen=True):
     """A CiliumNodeConfig that sets the mode for some nodes."""
 
     object: str
@@ -89,7 +89,7 @@ class ObservedCilium(Record, frozen=True):
     written: datetime | None = field(default=None, name="configWrittenAt")
     oldest_start: datetime | None = field(default=None, name="oldestAgentStart")
     lagging: tuple[str, ...] = ()
-    overrides: tuple[Override, ...] = ()
+    overrides: tuple[NodeModeOverride, ...] = ()
     version: str = ""
     service_host: str = ""
     service_port: str = ""
@@ -121,14 +121,14 @@ class PendingChange(Record, frozen=True):
     cls: str = field(name="class")
 
 
-class Problem(Record, frozen=True):
+class ClusterProblem(Record, frozen=True):
     """A reason and message for something that blocks an observation or an action."""
 
     reason: str
     message: str
 
 
-class Gate(Record, frozen=True):
+class HealthGate(Record, frozen=True):
     """The result of one health check on a machine."""
 
     name: str
@@ -141,7 +141,7 @@ class ObservedMachine(Record, frozen=True):
 
     name: str
     reachable: bool
-    problem: Annotated[Problem | None, _if_present(Problem)] = None
+    problem: Annotated[ClusterProblem | None, _if_present(ClusterProblem)] = None
     version: str = ""
     type: str = ""
     node_name: str = ""
@@ -155,7 +155,7 @@ class ObservedMachine(Record, frozen=True):
     removed_settings: tuple[str, ...] = ()
     prism_healthy: Annotated[bool, lambda obj, _: get_bool(obj, "kubePrism", "healthy")] = False
     prism_port: Annotated[int, lambda obj, _: get_int(obj, "kubePrism", "port")] = 0
-    gates: tuple[Gate, ...] = ()
+    gates: tuple[HealthGate, ...] = ()
     cordoned: bool = False
 
 
@@ -183,4 +183,4 @@ class ClusterObservation(Record, frozen=True):
     service: Annotated[ObservedService | None, _if_present(ObservedService)] = None
     kubernetes_version: str = ""
     lowest_version: str = ""
-    problems: tuple[Problem, ...] = ()
+    problems: tuple[ClusterProblem, ...] = ()

@@ -9,7 +9,7 @@ from datetime import datetime
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ICHOR_API_VERSION
 from gitops_ctl.clusters.kube_proxy.announcement import describe_migration
 from gitops_ctl.clusters.kube_proxy.authorization import CONSENT
-from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterAuthorization, Operation, Phase
+from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterAuthorization, ClusterOperation, Phase
 from gitops_ctl.clusters.kube_proxy.status import cluster_reference, operation_reference
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 from gitops_ctl.documents.edit.editor import YamlEdit
@@ -17,19 +17,19 @@ from gitops_ctl.git.forge.file_edits import FileEdit
 from gitops_ctl.git.forge.proposal_request import DesiredProposal
 
 
-def values_name(operation: Operation) -> str:
+def values_name(operation: ClusterOperation) -> str:
     """Return the name of the operation's proposal for the Cilium values."""
     return f"{operation.key.name}-values"
 
 
-def cleanup_name(operation: Operation) -> str:
+def cleanup_name(operation: ClusterOperation) -> str:
     """Return the name of the proposal that removes the consent which the operation consumed."""
     return f"{operation.key.name}-consent"
 
 
 def build_values_proposal(
     cluster: Cluster,
-    operation: Operation,
+    operation: ClusterOperation,
     *,
     source: str,
     edits: tuple[FileEdit, ...],
@@ -60,7 +60,7 @@ def build_values_proposal(
 
 
 def build_cleanup_proposal(
-    cluster: Cluster, operation: Operation, *, authorization: ClusterAuthorization, document: int
+    cluster: Cluster, operation: ClusterOperation, *, authorization: ClusterAuthorization, document: int
 ) -> tuple[DesiredProposal, JsonObject]:
     """Return the proposal that removes a consumed consent. Anyone who may edit the file may merge it."""
     edit = YamlEdit(document=document, pointer=CONSENT, op="remove", before=authorization.consent)
@@ -80,7 +80,7 @@ def build_cleanup_proposal(
     return desired, cluster_reference(cluster)
 
 
-def needs_cleanup(cluster: Cluster, operation: Operation, authorization: ClusterAuthorization) -> bool:
+def needs_cleanup(cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization) -> bool:
     """Return True if the consent that a successful operation consumed is still in Git."""
     consumed, introduced = cluster.record.consumed, authorization.introduced
     return (

@@ -22,13 +22,13 @@ from gitops_ctl.clusters.kube_proxy.model import (
     KINDS,
     Cluster,
     ClusterAuthorization,
+    ClusterOperation,
     ClusterRecord,
     ConsentCommit,
-    Operation,
     OperationState,
     Phase,
 )
-from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ClusterProblem
 from gitops_ctl.clusters.kube_proxy.plan.operation import MigrationDecision, MigrationInputs, plan
 from gitops_ctl.clusters.kube_proxy.plan.pending import build_machine_report
 from gitops_ctl.clusters.kube_proxy.proposals import (
@@ -77,11 +77,11 @@ class ProposalSource(Protocol):
     """Provides the location of the Cilium values and the desired proposals; implemented by `ValuesLookup`."""
 
     async def locate_values(
-        self, cluster: Cluster, operation: Operation, observed: ClusterObservation
+        self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
     ) -> ValuesStatus: ...
 
     async def desired_proposal(
-        self, cluster: Cluster, operation: Operation, authorization: ClusterAuthorization
+        self, cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization
     ) -> JsonObject | None: ...
 
 
@@ -188,7 +188,7 @@ class TalosClusterReconciler:
         self._created[key] -= set(cached)
         return operations
 
-    async def _locate_values(self, cluster: Cluster, operations: tuple[Operation, ...]) -> ValuesStatus:
+    async def _locate_values(self, cluster: Cluster, operations: tuple[ClusterOperation, ...]) -> ValuesStatus:
         """Locate the Cilium values, but only while an operation is waiting for them to change."""
         if cluster.helm is not None:
             return UNKNOWN_LOCATION  # nobody is asked to change them
@@ -232,7 +232,9 @@ class TalosClusterReconciler:
             self._deps.emit(created, "Normal", reason, f"{introduced.person} {act} in {introduced.commit[:12]}")
         self._created.setdefault(cluster.key, set()).add(operation_name(cluster, introduced, maintenance))
 
-    def _cluster_status(self, snapshot: _Snapshot, record: ClusterRecord, *, problem: Problem | None) -> JsonObject:
+    def _cluster_status(
+        self, snapshot: _Snapshot, record: ClusterRecord, *, problem: ClusterProblem | None
+    ) -> JsonObject:
         cluster = replace(snapshot.inputs.cluster, record=record)
         lock = record.lock
         running = next(
@@ -253,7 +255,7 @@ class TalosClusterReconciler:
         metadata = {name: get_str(obj, "metadata", name) for name in ("name", "namespace", "uid", "resourceVersion")}
         await apply_status(self._deps.client, TALOS_CLUSTER, metadata, status, manager=FIELD_MANAGER_CNI)
 
-    async def _write_state(self, snapshot: _Snapshot, operation: Operation, state: OperationState) -> bool:
+    async def _write_state(self, snapshot: _Snapshot, operation: ClusterOperation, state: OperationState) -> bool:
         obj = snapshot.operations[operation.uid]
         state = replace(state, pull_request=self._pull_request(operation) or state.pull_request)
         status = build_operation_status(state, obj=obj, now=snapshot.now)
@@ -267,7 +269,7 @@ class TalosClusterReconciler:
             self._deps.emit(obj, kind, reason or state.phase.value, note)
         return True
 
-    def _pull_request(self, operation: Operation) -> JsonObject | None:
+    def _pull_request(self, operation: ClusterOperation) -> JsonObject | None:
         key = NamespacedName(operation.key.namespace, values_name(operation))
         stored = self._deps.caches.proposal(key)
         return build_pull_request_status(stored) if stored is not None else None
@@ -286,7 +288,7 @@ class TalosClusterReconciler:
             await self._mirror_pull_request(snapshot, operation)
             await self._sync_proposals(snapshot.inputs, operation)
 
-    async def _mirror_pull_request(self, snapshot: _Snapshot, operation: Operation) -> None:
+    async def _mirror_pull_request(self, snapshot: _Snapshot, operation: ClusterOperation) -> None:
         """Copy the pull request state to the operation, even if nothing else in it changes."""
         pull_request = self._pull_request(operation)
         if pull_request is None or pull_request == operation.state.pull_request:
@@ -314,7 +316,7 @@ class TalosClusterReconciler:
             self._deps.client, TALOS_MACHINE, obj, status, manager=FIELD_MANAGER_CNI, foreign=("observed",)
         )
 
-    async def _sync_proposals(self, inputs: MigrationInputs, operation: Operation) -> None:
+    async def _sync_proposals(self, inputs: MigrationInputs, operation: ClusterOperation) -> None:
         """Apply the Proposal that an operation needs, and withdraw those that are obsolete."""
         if not inputs.authorization.revision:
             return  # even if the values are in another source that has an accepted revision
@@ -337,7 +339,7 @@ class TalosClusterReconciler:
                 await self._deps.client.apply(path, build_withdrawn(stored), manager=FIELD_MANAGER_CNI)
 
 
-def _obsolete_proposals(operation: Operation, desired: JsonObject | None) -> list[str]:
+def _obsolete_proposals(operation: ClusterOperation, desired: JsonObject | None) -> list[str]:
     """Return the names of the proposals that an operation may have created but no longer needs."""
     desired_name = get_str(desired, "metadata", "name") if desired is not None else ""
     names = [values_name(operation)] if operation.is_finished else []

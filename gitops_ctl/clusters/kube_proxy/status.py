@@ -19,15 +19,15 @@ from gitops_ctl.clusters.kube_proxy.model import (
     KINDS,
     Cluster,
     ClusterAuthorization,
+    ClusterOperation,
     ClusterRecord,
     ConsentCommit,
     MachineProgress,
-    Operation,
     OperationState,
     Phase,
     WorkerRequest,
 )
-from gitops_ctl.clusters.kube_proxy.observed import Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterProblem
 from gitops_ctl.clusters.kube_proxy.plan.start import check_helm_authorized
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, Status, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object
@@ -126,7 +126,11 @@ def build_cluster_status(record: ClusterRecord) -> dict[str, JsonValue]:
 
 
 def build_ready_condition(
-    cluster: Cluster, *, problem: Problem | None, running: Operation | None, authorization: ClusterAuthorization
+    cluster: Cluster,
+    *,
+    problem: ClusterProblem | None,
+    running: ClusterOperation | None,
+    authorization: ClusterAuthorization,
 ) -> Condition:
     """Return a cluster's Ready condition: a problem, drift, the running operation, or what is left to do."""
     drift = cluster.record.drift
@@ -199,7 +203,7 @@ def cluster_reference(cluster: Cluster) -> JsonObject:
     return {"apiVersion": ICHOR_API_VERSION, "kind": "TalosCluster", "name": cluster.key.name, "uid": cluster.uid}
 
 
-def operation_reference(operation: Operation) -> JsonObject:
+def operation_reference(operation: ClusterOperation) -> JsonObject:
     """Return an owner reference to an operation."""
     return {
         "apiVersion": ICHOR_API_VERSION,

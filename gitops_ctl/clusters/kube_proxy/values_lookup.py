@@ -12,12 +12,12 @@ from typing import Final
 from gitops_ctl.api.names import GROUP, ICHOR_GROUP, VERSION
 from gitops_ctl.clusters.kube_proxy.authorization import CONSENT
 from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus, needs_roll_out, prism_port
-from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterAuthorization, Operation, Phase
+from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterAuthorization, ClusterOperation, Phase
 from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation
 from gitops_ctl.clusters.kube_proxy.proposals import build_cleanup_proposal, build_values_proposal, needs_cleanup
 from gitops_ctl.clusters.kube_proxy.values.locate import (
     DesiredValues,
-    Origin,
+    RepositoryOrigin,
     ValuesLocator,
     ValuesPlan,
     ValuesRefused,
@@ -65,7 +65,9 @@ class ValuesLookup:
         self._clones = clones
         self._searches: dict[str, tuple[object, _SearchResult]] = {}
 
-    async def locate_values(self, cluster: Cluster, operation: Operation, observed: ClusterObservation) -> ValuesStatus:
+    async def locate_values(
+        self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
+    ) -> ValuesStatus:
         """Return where the Cilium values must be changed. The content of the repository never causes an exception."""
         if cluster.handover != "git":
             return await self._locate_patches(cluster)
@@ -75,7 +77,7 @@ class ValuesLookup:
             return ValuesStatus(_UNKNOWN_LOCATION, error.message)
 
     async def desired_proposal(
-        self, cluster: Cluster, operation: Operation, authorization: ClusterAuthorization
+        self, cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization
     ) -> JsonObject | None:
         """Return the Proposal that an operation currently needs, or None.
 
@@ -89,7 +91,7 @@ class ValuesLookup:
         return None
 
     async def _values_proposal(
-        self, cluster: Cluster, operation: Operation, observed: ClusterObservation
+        self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
     ) -> JsonObject | None:
         if observed.cilium is None:
             return None  # the host to keep is unknown, so leave an existing proposal as it is
@@ -110,7 +112,7 @@ class ValuesLookup:
         return build_proposal(desired, owner=owner)
 
     async def _cleanup_proposal(
-        self, cluster: Cluster, operation: Operation, authorization: ClusterAuthorization
+        self, cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization
     ) -> JsonObject | None:
         revision = self._revisions.get(NamespacedName(cluster.key.namespace, authorization.source))
         if revision is None:
@@ -124,7 +126,9 @@ class ValuesLookup:
         desired, owner = build_cleanup_proposal(cluster, operation, authorization=authorization, document=document)
         return build_proposal(desired, owner=owner)
 
-    async def _search(self, cluster: Cluster, operation: Operation, observed: ClusterObservation) -> _SearchResult:
+    async def _search(
+        self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
+    ) -> _SearchResult:
         locator = cluster.locator or EMPTY
         name = get_str(locator, "sourceRef", "name")
         if not name:
@@ -225,8 +229,8 @@ class ValuesLookup:
         return ValuesStatus(f"the inline-manifest entry of TalosConfigPatch {', '.join(names)}")
 
 
-def _origin(source: JsonObject) -> Origin:
-    return Origin(get_str(source, "spec", "url"), get_str(source, "spec", "ref", "branch"))
+def _origin(source: JsonObject) -> RepositoryOrigin:
+    return RepositoryOrigin(get_str(source, "spec", "url"), get_str(source, "spec", "ref", "branch"))
 
 
 def _find_document(data: bytes, cluster: Cluster) -> int | None:

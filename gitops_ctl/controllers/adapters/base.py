@@ -15,14 +15,14 @@ from typing import TYPE_CHECKING, ClassVar
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, ControllerError, OpenEdit, Reply, Request, Send
 from gitops_ctl.controllers.adapters.model import (
+    ControllerHealth,
+    ControllerInventory,
     EntryKind,
-    Health,
+    EntryOperation,
     Intent,
-    Inventory,
     Key,
     Observed,
     ObserveScope,
-    Operation,
     TaskState,
 )
 from gitops_ctl.core.json_value import JsonObject
@@ -71,11 +71,11 @@ class Adapter(ABC):
             raise ControllerError("UnsupportedRelease", f"{message}; upgrade it to {self.least_release} or later")
 
     @abstractmethod
-    async def probe(self, api: ControllerApi) -> Health:
+    async def probe(self, api: ControllerApi) -> ControllerHealth:
         """Make a cheap authenticated request."""
 
     @abstractmethod
-    async def read_inventory(self, api: ControllerApi) -> Inventory:
+    async def read_inventory(self, api: ControllerApi) -> ControllerInventory:
         """Read all devices, or raise."""
 
 
@@ -83,7 +83,7 @@ class AdoptingAdapter(Adapter):
     """An adapter that can create CiscoDevices for its inventory."""
 
     @abstractmethod
-    async def adopt_devices(self, client: "KubeClient", controller: JsonObject, inventory: Inventory) -> str:
+    async def adopt_devices(self, client: "KubeClient", controller: JsonObject, inventory: ControllerInventory) -> str:
         """Create, update or prune the CiscoDevices, and return a summary with counts only.
 
         The engine calls it after each complete inventory, and only if `spec.deviceAdoption.enabled` is true.
@@ -122,7 +122,7 @@ class ConfigAdapter(Adapter):
         """Read the objects in the scope, or raise. A partial result would look like missing objects."""
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         """Return the one request that performs an operation. An adapter that only reports is never asked.
 
@@ -131,12 +131,12 @@ class ConfigAdapter(Adapter):
         raise NotImplementedError
 
     def find_open_edit(
-        self, api: ControllerApi, operation: Operation, reply: Reply, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, reply: Reply, observed: Mapping[Key, Observed]
     ) -> OpenEdit | None:
         """Return how to go on if a 2xx reply says that the change takes effect only when it is pushed."""
         return None
 
-    def read_task_id(self, operation: Operation, reply: Reply) -> str:
+    def read_task_id(self, operation: EntryOperation, reply: Reply) -> str:
         """Return the id of the task that a 2xx reply started, or an empty string if the change is already made."""
         return ""
 

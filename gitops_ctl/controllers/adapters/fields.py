@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
 from typing import Any, TypeAlias
 
-from gitops_ctl.controllers.adapters.model import Intent, Problem
+from gitops_ctl.controllers.adapters.model import Intent, IntentProblem
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.documents.pointer import format_pointer
 
@@ -31,7 +31,7 @@ class Field:
     tolerance: float = 0.0
 
 
-Table: TypeAlias = Mapping[str, Field]
+FieldTable: TypeAlias = Mapping[str, Field]
 
 
 def to_text(value: JsonValue) -> str:
@@ -126,7 +126,7 @@ def build_list(convert_item: Convert) -> Convert:
 
 
 def read_fields(
-    intent: Intent, node: JsonObject, pointer: str, table: Table, *, children: Collection[str] = ()
+    intent: Intent, node: JsonObject, pointer: str, table: FieldTable, *, children: Collection[str] = ()
 ) -> Values | None:
     """Return the normal values of a mapping, or None after adding its problems to `intent`.
 
@@ -140,9 +140,9 @@ def read_fields(
             try:
                 values[name] = field.convert(value)
             except ValueError as error:
-                intent.problems.append(Problem(f"{pointer}/{name}", f"{name} must be {error}"))
+                intent.problems.append(IntentProblem(f"{pointer}/{name}", f"{name} must be {error}"))
         elif field.required:
-            intent.problems.append(Problem(pointer, f"{name} is required"))
+            intent.problems.append(IntentProblem(pointer, f"{name} is required"))
     if len(node) > len(values):
         unknown = (name for name in node if name not in table and name not in children and node[name] is not None)
         intent.unsupported += (pointer + format_pointer([name]) for name in unknown)
@@ -151,7 +151,9 @@ def read_fields(
 
 def mark_unused(intent: Intent, node: JsonObject, pointer: str, names: Iterable[str], cause: str) -> None:
     """Record that those of the keys which the mapping has are neither compared nor sent."""
-    intent.unused += (Problem(f"{pointer}/{name}", cause) for name in names if node.get(name) not in (None, [], {}))
+    intent.unused += (
+        IntentProblem(f"{pointer}/{name}", cause) for name in names if node.get(name) not in (None, [], {})
+    )
 
 
 def read_mapping(intent: Intent, node: JsonObject, pointer: str, name: str) -> JsonObject:
@@ -160,7 +162,7 @@ def read_mapping(intent: Intent, node: JsonObject, pointer: str, name: str) -> J
     if isinstance(value, Mapping):
         return value
     if value is not None and value != []:
-        intent.problems.append(Problem(f"{pointer}/{name}", f"{name} must be a mapping"))
+        intent.problems.append(IntentProblem(f"{pointer}/{name}", f"{name} must be a mapping"))
     return {}
 
 
@@ -168,13 +170,13 @@ def read_items(intent: Intent, node: JsonObject, pointer: str, name: str) -> Ite
     """Yield the pointer and the value of each mapping in the list under a key."""
     items = node.get(name)
     if items is not None and not isinstance(items, list):
-        intent.problems.append(Problem(f"{pointer}/{name}", f"{name} must be a list"))
+        intent.problems.append(IntentProblem(f"{pointer}/{name}", f"{name} must be a list"))
         return
     for index, item in enumerate(items or ()):
         if isinstance(item, dict):
             yield f"{pointer}/{name}/{index}", item
         else:
-            intent.problems.append(Problem(f"{pointer}/{name}/{index}", f"each item of {name} must be a mapping"))
+            intent.problems.append(IntentProblem(f"{pointer}/{name}/{index}", f"each item of {name} must be a mapping"))
 
 
 def read_names(intent: Intent, node: JsonObject, pointer: str, name: str) -> dict[str, str]:
@@ -183,7 +185,7 @@ def read_names(intent: Intent, node: JsonObject, pointer: str, name: str) -> dic
     return {f"{pointer}/{name}/{index}": item for index, item in enumerate(values.get(name, ()))}
 
 
-def decode_members(item: JsonObject, table: Table, declared: JsonObject) -> Values:
+def decode_members(item: JsonObject, table: FieldTable, declared: JsonObject) -> Values:
     """Return an API object's values under the model's names, in the normal form of the declared ones."""
     values: Values = {}
     for name, field in table.items():
@@ -201,6 +203,6 @@ def decode_members(item: JsonObject, table: Table, declared: JsonObject) -> Valu
     return values
 
 
-def encode_members(values: JsonObject, table: Table) -> Values:
+def encode_members(values: JsonObject, table: FieldTable) -> Values:
     """Return the members of a request body."""
     return {field.member: values[name] for name, field in table.items() if field.member and name in values}

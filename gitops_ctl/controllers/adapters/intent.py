@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from graphlib import CycleError, TopologicalSorter
 
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
-from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Problem
+from gitops_ctl.controllers.adapters.model import Entry, Intent, IntentProblem, Key
 from gitops_ctl.core.conditions import pluralize
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
@@ -46,15 +46,15 @@ def parse_intent(
     """
     sections = document.get(stripe) if isinstance(document, Mapping) and len(document) == 1 else None
     if not isinstance(sections, Mapping):
-        return Intent(problems=[Problem("", f"the document must be a mapping with the single key {stripe}")])
+        return Intent(problems=[IntentProblem("", f"the document must be a mapping with the single key {stripe}")])
     problems = [
-        Problem(f"/{name}", "a managed section must be present; write an empty one as {} or []")
+        IntentProblem(f"/{name}", "a managed section must be present; write an empty one as {} or []")
         for name in managed
         if not isinstance(sections.get(name), (Mapping, list))
     ]
     sections = _mark_secrets(sections, secrets, problems)
     problems += [
-        Problem(pointer, "no item of spec.secretRefs provides this secret")
+        IntentProblem(pointer, "no item of spec.secretRefs provides this secret")
         for name in managed
         for pointer in _find_secret_slots(sections.get(name), (name,))
         if pointer not in secrets
@@ -75,7 +75,7 @@ def parse_intent(
     return Intent(entries, problems, list(dict.fromkeys(unsupported)), warnings, unused)
 
 
-def describe_unused(unused: Iterable[Problem]) -> Iterator[Problem]:
+def describe_unused(unused: Iterable[IntentProblem]) -> Iterator[IntentProblem]:
     """Yield a warning for each key without an effect. One that many items of a list have is named once."""
     places: dict[tuple[str, str], list[str]] = {}
     for pointer, cause in dict.fromkeys(unused):
@@ -84,15 +84,17 @@ def describe_unused(unused: Iterable[Problem]) -> Iterator[Problem]:
         parent, key = first.split("/")[-2:]
         subject = f"this item of {parent}" if key.isdecimal() else key
         where = f" here and in {pluralize(len(others), 'other item')}" if others else ""
-        yield Problem(first, f"{subject} has no effect{where}, because {cause}")
+        yield IntentProblem(first, f"{subject} has no effect{where}, because {cause}")
 
 
-def _mark_secrets(sections: JsonObject, secrets: Mapping[str, str], problems: list[Problem]) -> JsonObject:
+def _mark_secrets(sections: JsonObject, secrets: Mapping[str, str], problems: list[IntentProblem]) -> JsonObject:
     for pointer, alias in secrets.items():
         try:
             marked = replace_leaf(sections, parse_pointer(pointer), build_env_marker(alias))
         except LookupError:
-            problems.append(Problem(pointer, "an item of spec.secretRefs must point at a key of an existing mapping"))
+            problems.append(
+                IntentProblem(pointer, "an item of spec.secretRefs must point at a key of an existing mapping")
+            )
         else:
             assert isinstance(marked, Mapping)
             sections = marked
@@ -126,15 +128,15 @@ def _find_secret_slots(node: JsonValue, path: tuple[str | int, ...]) -> Iterator
             yield from _find_secret_slots(child, (*path, step))
 
 
-def _check_entries(entries: list[Entry]) -> Iterator[Problem]:
+def _check_entries(entries: list[Entry]) -> Iterator[IntentProblem]:
     by_key: dict[Key, Entry] = {}
     for entry in entries:
         first = by_key.setdefault(entry.key, entry)
         if first is not entry:
-            yield Problem(entry.pointer, f"this {entry.key.kind} is already declared at {first.pointer}")
+            yield IntentProblem(entry.pointer, f"this {entry.key.kind} is already declared at {first.pointer}")
         if any(contains_secret(key.name) for key in (entry.key, *entry.needs)):
-            yield Problem(entry.pointer, "a name that identifies an entry cannot come from a Secret")
+            yield IntentProblem(entry.pointer, "a name that identifies an entry cannot come from a Secret")
     try:
         TopologicalSorter({entry.key: entry.needs for entry in entries}).prepare()
     except CycleError as error:
-        yield Problem(by_key[error.args[1][0]].pointer, "this entry depends on itself through other entries")
+        yield IntentProblem(by_key[error.args[1][0]].pointer, "this entry depends on itself through other entries")

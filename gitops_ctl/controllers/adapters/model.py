@@ -132,7 +132,7 @@ class Observed:
     is_on_devices: bool = False
 
 
-class Problem(NamedTuple):
+class IntentProblem(NamedTuple):
     """A mistake in a document. The message appears in status, so it names keys and never values."""
 
     pointer: str
@@ -150,10 +150,10 @@ class Intent:
     """
 
     entries: list[Entry] = field(default_factory=list)
-    problems: list[Problem] = field(default_factory=list)
+    problems: list[IntentProblem] = field(default_factory=list)
     unsupported: list[str] = field(default_factory=list)
-    warnings: list[Problem] = field(default_factory=list)
-    unused: list[Problem] = field(default_factory=list)
+    warnings: list[IntentProblem] = field(default_factory=list)
+    unused: list[IntentProblem] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,7 +182,7 @@ class ObserveScope:
 
 
 @dataclass(frozen=True, slots=True)
-class Operation:
+class EntryOperation:
     """One change to one entry, which takes one request.
 
     Attributes:
@@ -212,14 +212,14 @@ class TaskState(NamedTuple):
     is_final: bool = False
 
 
-class Health(NamedTuple):
+class ControllerHealth(NamedTuple):
     """The versions of a controller that answered; empty if it does not tell."""
 
     controller_version: str = ""
     api_version: str = ""
 
 
-class Inventory(NamedTuple):
+class ControllerInventory(NamedTuple):
     """A complete device list.
 
     Attributes:

@@ -19,7 +19,7 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 
 
 @dataclass(frozen=True, slots=True)
-class Refusal:
+class WorkerRefusal:
     """Why a NetworkController gets no worker."""
 
     reason: ControllerReason
@@ -27,7 +27,7 @@ class Refusal:
 
 
 @dataclass(frozen=True, slots=True)
-class Admission:
+class WorkerAdmission:
     """The worker that a NetworkController gets."""
 
     descriptor: Descriptor
@@ -37,7 +37,7 @@ class Admission:
 
 def decide_worker(
     controller: JsonObject, *, owner: JsonObject, configs: Sequence[ConfigState], descriptors: Mapping[str, Descriptor]
-) -> Admission | Refusal:
+) -> WorkerAdmission | WorkerRefusal:
     """Validate the spec, apply the election and look up the adapter, in this order.
 
     Args:
@@ -47,15 +47,15 @@ def decide_worker(
     try:
         spec = parse_controller_spec(controller)
     except Refused as error:
-        return Refusal(ControllerReason.INVALID_SPEC, f"invalid spec: {error.message}")
+        return WorkerRefusal(ControllerReason.INVALID_SPEC, f"invalid spec: {error.message}")
     if (winner := get_str(owner, "metadata", "name")) != get_str(controller, "metadata", "name"):
         message = f"NetworkController {winner} has the same endpoint and owns it; delete one of the two"
-        return Refusal(ControllerReason.DUPLICATE_ENDPOINT, message)
+        return WorkerRefusal(ControllerReason.DUPLICATE_ENDPOINT, message)
     descriptor = descriptors.get(spec.type)
     if descriptor is None:
         known = ", ".join(sorted(descriptors)) or "none"
         message = f"this build has no adapter of type {spec.type}; it has: {known}"
-        return Refusal(ControllerReason.ADAPTER_NOT_REGISTERED, message)
+        return WorkerRefusal(ControllerReason.ADAPTER_NOT_REGISTERED, message)
     projections = plan_projections(spec.intent_secret_sources, {item.name: item.secret_refs for item in configs})
     worker = DesiredWorker(
         binding=WorkerBinding.from_object(controller, descriptor.digest),
@@ -64,7 +64,7 @@ def decide_worker(
         may_mutate=bool(descriptor.apply_sections) and any(config.applies for config in configs),
         projections=projections.projections,
     )
-    return Admission(descriptor, worker, projections)
+    return WorkerAdmission(descriptor, worker, projections)
 
 
 def _choose_role(spec: NetworkControllerSpec, descriptor: Descriptor) -> str:
@@ -72,7 +72,7 @@ def _choose_role(spec: NetworkControllerSpec, descriptor: Descriptor) -> str:
     return PRUNING_ROLE if role == ADOPTION_ROLE and spec.prunes_devices else role
 
 
-def needs_cleanup_finalizer(config: ConfigState, decision: Admission | Refusal | None) -> bool:
+def needs_cleanup_finalizer(config: ConfigState, decision: WorkerAdmission | WorkerRefusal | None) -> bool:
     """Return True if a config must outlive its deletion until the worker has removed its entries.
 
     Args:
@@ -83,7 +83,7 @@ def needs_cleanup_finalizer(config: ConfigState, decision: Admission | Refusal |
     if CLEANUP_FINALIZER in config.finalizers:
         return True  # a worker that is missing now may return, and entries may exist
     # The API server accepts no new finalizer on a deleted object.
-    return not config.is_deleting and isinstance(decision, Admission) and decision.worker.may_mutate
+    return not config.is_deleting and isinstance(decision, WorkerAdmission) and decision.worker.may_mutate
 
 
 def rank_claimants(controller: JsonObject, controllers: Iterable[JsonObject]) -> list[JsonObject]:
@@ -97,7 +97,7 @@ def rank_claimants(controller: JsonObject, controllers: Iterable[JsonObject]) ->
     )
 
 
-def find_lookalikes(controller: JsonObject, controllers: Iterable[JsonObject]) -> list[NamespacedName]:
+def find_equivalent_endpoints(controller: JsonObject, controllers: Iterable[JsonObject]) -> list[NamespacedName]:
     """Return the objects that the election ignores although they probably name the same endpoint."""
     address = normalize_endpoint(get_str(controller, "spec", "endpoint"))
     return sorted(

@@ -10,7 +10,7 @@ from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.controllers import names
 from gitops_ctl.controllers.model import ControllerIdentity, WorkerBinding, WorkerObject, render_bootstrap
 from gitops_ctl.controllers.options import NetworkOptions
-from gitops_ctl.controllers.plan.projection import Projection
+from gitops_ctl.controllers.plan.projection import SecretProjection
 from gitops_ctl.controllers.roles import MUTATION_ROLE
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.kube.resources import CONFIG_MAP, DEPLOYMENT, ROLE_BINDING, SERVICE_ACCOUNT
@@ -38,7 +38,7 @@ class DesiredWorker:
     spec: NetworkControllerSpec
     role: str
     may_mutate: bool
-    projections: Sequence[Projection]
+    projections: Sequence[SecretProjection]
 
 
 def list_worker_objects(controller_name: str) -> tuple[WorkerObject, ...]:

@@ -12,7 +12,7 @@ MAX_PROJECTIONS: Final = 256
 
 
 @dataclass(frozen=True, slots=True)
-class Projection:
+class SecretProjection:
     """One key of a Secret, and its file below the intent Secret directory."""
 
     secret: str
@@ -24,7 +24,7 @@ class Projection:
 class ProjectionPlan:
     """The projections of one worker."""
 
-    projections: tuple[Projection, ...]
+    projections: tuple[SecretProjection, ...]
     skipped: Mapping[str, int]
     """Number of references with an unknown alias or beyond the limit, by config name."""
 
@@ -43,7 +43,7 @@ def plan_projections(
 ) -> ProjectionPlan:
     """Project the references whose alias the controller allows, in an order that does not depend on the input's."""
     by_alias = {source.alias: source for source in sources}
-    projections: list[Projection] = []
+    projections: list[SecretProjection] = []
     skipped: dict[str, int] = {}
     for name in sorted(refs_by_config):
         for ref in sorted(refs_by_config[name], key=lambda ref: (ref.section, ref.path, ref.source)):
@@ -51,5 +51,7 @@ def plan_projections(
             if source is None or len(projections) >= MAX_PROJECTIONS:
                 skipped[name] = skipped.get(name, 0) + 1
             else:
-                projections.append(Projection(source.name, source.key, build_intent_secret_path(name, ref, source)))
+                projections.append(
+                    SecretProjection(source.name, source.key, build_intent_secret_path(name, ref, source))
+                )
     return ProjectionPlan(tuple(projections), skipped)

@@ -44,7 +44,7 @@ def is_owned(obj: JsonObject, controller: ControllerIdentity) -> bool:
     )
 
 
-def plan_quiesce(controller: ControllerIdentity, live: LiveObjects) -> WorkerPlan:
+def plan_worker_removal(controller: ControllerIdentity, live: LiveObjects) -> WorkerPlan:
     """Remove a worker, its Pods with the credentials first. The plan is waiting for as long as any object exists."""
     targets = reversed(list_worker_objects(controller.name))
     owned = [target for target in targets if is_owned(live.get(target, EMPTY), controller)]
@@ -62,7 +62,7 @@ def plan_worker(
     if collision := next((target for target in foreign if target in desired), None):
         # A pause must stop the worker whatever else is wrong.
         is_paused = get_int(desired[targets[-1]], "spec", "replicas") == 0
-        return WorkerPlan(plan_quiesce(controller, live).actions if is_paused else (), collision=collision)
+        return WorkerPlan(plan_worker_removal(controller, live).actions if is_paused else (), collision=collision)
     actions: list[WorkerAction] = []
     for target in targets:
         action = None if target in foreign else _plan_object(target, desired.get(target), live.get(target))

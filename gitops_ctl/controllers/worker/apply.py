@@ -18,13 +18,13 @@ from gitops_ctl.api.cisco.network_controller_config_status import MAX_TASKS
 from gitops_ctl.api.write_holds import WriteHold
 from gitops_ctl.controllers.adapters.api import ControllerError, Reply, Request
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation, TaskState
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key, Observed, TaskState
 from gitops_ctl.controllers.worker.client import PauseBudget, format_error_code, translate_adapter_errors
 from gitops_ctl.controllers.worker.dependencies import ControllerWorkerDependencies
 from gitops_ctl.controllers.worker.leases import SectionLease
 from gitops_ctl.controllers.worker.plan.checkpoint import Checkpoint
-from gitops_ctl.controllers.worker.plan.journal import Attempt, build_entry_id
-from gitops_ctl.controllers.worker.plan.model import Difference, Progress
+from gitops_ctl.controllers.worker.plan.journal import OperationAttempt, build_entry_id
+from gitops_ctl.controllers.worker.plan.model import Difference, ReconcileProgress
 from gitops_ctl.controllers.worker.plan.operations import build_scope, compute_plan
 from gitops_ctl.controllers.worker.plan.serial import split_batch
 from gitops_ctl.controllers.worker.store import Superseded, find_current_controller
@@ -79,7 +79,7 @@ class ApplyHooks:
 class _Submission:
     """An operation of a batch. Its attempt is taken out of the journal again unless `may_be_sent` is set."""
 
-    operation: Operation
+    operation: EntryOperation
     request: Request
     difference: Difference
     entry_id: str
@@ -90,7 +90,11 @@ class SectionApplier:
     """Runs once. It keeps `progress` up to date, also when it raises, and the caller stores that."""
 
     def __init__(
-        self, deps: ControllerWorkerDependencies, config: NetworkControllerConfig, progress: Progress, hooks: ApplyHooks
+        self,
+        deps: ControllerWorkerDependencies,
+        config: NetworkControllerConfig,
+        progress: ReconcileProgress,
+        hooks: ApplyHooks,
     ) -> None:
         assert isinstance(deps.adapter, ConfigAdapter)
         self._deps = deps
@@ -226,7 +230,7 @@ class SectionApplier:
         for difference in batch:
             key, entry = difference.key, progress.desired.entries.get(difference.key)
             values, needs = (entry.values, entry.needs) if entry else ({}, ())
-            operation = Operation(difference.change, key, values, needs, difference.part)
+            operation = EntryOperation(difference.change, key, values, needs, difference.part)
             entry_id = build_entry_id(key)
             self._tried.add((key, difference.change, difference.part))
             try:
@@ -240,10 +244,10 @@ class SectionApplier:
             submissions.append(_Submission(operation, request, difference, entry_id))
         return submissions
 
-    def _start_attempt(self, difference: Difference) -> Attempt:
+    def _start_attempt(self, difference: Difference) -> OperationAttempt:
         desired, before = self._progress.desired, self._progress.journal.attempts.get(build_entry_id(difference.key))
         assert self._progress.plan is not None
-        return Attempt(
+        return OperationAttempt(
             *difference.key,
             change=difference.change,
             revision=desired.revision,
@@ -322,7 +326,7 @@ class SectionApplier:
                     await deps.client.submit(edit.discard, confirm)
             raise
 
-    def _read_receipt(self, attempt: Attempt, operation: Operation, reply: Reply) -> Attempt:
+    def _read_receipt(self, attempt: OperationAttempt, operation: EntryOperation, reply: Reply) -> OperationAttempt:
         try:
             with translate_adapter_errors("read the task id"):
                 task_id = self._adapter.read_task_id(operation, reply)
@@ -332,7 +336,7 @@ class SectionApplier:
             return replace(attempt, message=f"the reply to {reply.request} has no usable task id")
         return replace(attempt, phase="Accepted" if task_id else "Succeeded", task_id=task_id)
 
-    def _fail(self, entry_id: str, attempt: Attempt, message: str) -> None:
+    def _fail(self, entry_id: str, attempt: OperationAttempt, message: str) -> None:
         self._failures += 1
         self._progress.journal.attempts[entry_id] = attempt.fail(message, self._get_now_s())
 

@@ -4,7 +4,7 @@ from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller import ConfigGrants
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
-from gitops_ctl.controllers.worker.status import Verdict
+from gitops_ctl.controllers.worker.status import ReconcileVerdict
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
 
 
@@ -22,7 +22,7 @@ def list_declared_configs(controller: JsonObject) -> frozenset[str]:
 
 def find_missing_grant(
     controller: JsonObject, config: JsonObject, *, spec_digest: str, source_digest: str | None
-) -> Verdict | None:
+) -> ReconcileVerdict | None:
     """Return why a config in apply mode may not write. `source_digest` is that of the text from its ConfigMap."""
     grants = read_grants(controller)
     if grants is None and not any(
@@ -32,7 +32,7 @@ def find_missing_grant(
     is_current = grants is not None and grants.generation == get_int(controller, "metadata", "generation")
     grant = grants.find(get_str(config, "metadata", "name")) if grants is not None and is_current else None
     if grant is not None and grant.state == "Denied":
-        return Verdict("Failed", ConfigReason.NOT_DECLARED, grant.message)
+        return ReconcileVerdict("Failed", ConfigReason.NOT_DECLARED, grant.message)
     if grant is not None and grant.state == "Waiting":
         message = grant.message
     elif grant is None or grant.spec_digest != spec_digest:
@@ -41,4 +41,4 @@ def find_missing_grant(
         message = "the source ConfigMap differs from Git; waiting for its Sync"
     else:
         return None
-    return Verdict("Pending", ConfigReason.GRANT_PENDING, message)
+    return ReconcileVerdict("Pending", ConfigReason.GRANT_PENDING, message)

@@ -8,7 +8,7 @@ import structlog
 from gitops_ctl.api.cisco.network_controller import ControllerCondition, ControllerReason
 from gitops_ctl.controllers.adapters.api import ControllerError
 from gitops_ctl.controllers.adapters.base import AdoptingAdapter
-from gitops_ctl.controllers.adapters.model import Health, Inventory
+from gitops_ctl.controllers.adapters.model import ControllerHealth, ControllerInventory
 from gitops_ctl.controllers.worker.client import translate_adapter_errors
 from gitops_ctl.controllers.worker.dependencies import ControllerWorkerDependencies
 from gitops_ctl.controllers.worker.status import clean_text
@@ -43,7 +43,7 @@ class ControllerMonitor:
 
     def __init__(self, deps: ControllerWorkerDependencies, *, on_recovery: Callable[[], None]) -> None:
         """`on_recovery` is called when a probe succeeds after a failure."""
-        self.health = Health()
+        self.health = ControllerHealth()
         self._deps = deps
         self._on_recovery = on_recovery
         self._times: dict[str, str] = {}
@@ -67,7 +67,9 @@ class ControllerMonitor:
         had_failed = self._probe_error is not None
         try:
             with translate_adapter_errors("probe the controller"):
-                self.health = Health(*(clean_text(text, 128) for text in await deps.adapter.probe(deps.client)))
+                self.health = ControllerHealth(
+                    *(clean_text(text, 128) for text in await deps.adapter.probe(deps.client))
+                )
             self._times["lastSuccessfulConnectionTime"] = to_rfc3339(deps.clock.wall())
             deps.adapter.require_release(self.health.controller_version)
             self._probe_error = None
@@ -103,7 +105,7 @@ class ControllerMonitor:
         self._publisher.trigger()
         return INVENTORY_INTERVAL_S * (0.9 + 0.2 * deps.kube.draw())
 
-    async def _adopt(self, adapter: AdoptingAdapter, inventory: Inventory | None) -> tuple[bool, str]:
+    async def _adopt(self, adapter: AdoptingAdapter, inventory: ControllerInventory | None) -> tuple[bool, str]:
         deps = self._deps
         if not deps.controller.spec.adopts_devices:
             return False, "spec.deviceAdoption.enabled is not set"

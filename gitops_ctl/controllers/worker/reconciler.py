@@ -22,13 +22,13 @@ from gitops_ctl.controllers.worker.health import find_spec_problem
 from gitops_ctl.controllers.worker.leases import LeaseLost
 from gitops_ctl.controllers.worker.plan.checkpoint import Checkpoint, resume_checkpoint
 from gitops_ctl.controllers.worker.plan.journal import decode_journal, encode_journal
-from gitops_ctl.controllers.worker.plan.model import DesiredState, PlanPolicy, Progress
-from gitops_ctl.controllers.worker.plan.operations import compute_next_check_s, use_request
+from gitops_ctl.controllers.worker.plan.model import DesiredState, PlanPolicy, ReconcileProgress
+from gitops_ctl.controllers.worker.plan.operations import compute_next_check_s, handle_reconcile_request
 from gitops_ctl.controllers.worker.plan.upgrade_hold import start_upgrade_hold
 from gitops_ctl.controllers.worker.source import build_desired_state, fetch_source
 from gitops_ctl.controllers.worker.status import (
     ConfigResult,
-    Verdict,
+    ReconcileVerdict,
     build_refused_status,
     build_status,
     build_stopped_status,
@@ -185,7 +185,7 @@ class ConfigReconciler:
             task_timeout_s=to_seconds(spec.task_timeout),
         )
         journal = start_upgrade_hold(journal, obj, policy, desired.revision)
-        return ConfigResult(config, Progress(desired, policy, journal), owners, self._view.get_api_version())
+        return ConfigResult(config, ReconcileProgress(desired, policy, journal), owners, self._view.get_api_version())
 
     async def _load(self, state: _ConfigState, adapter: ConfigAdapter) -> DesiredState:
         deps, config, ref = self._deps, state.config, state.config.spec.source.config_map_ref
@@ -209,7 +209,7 @@ class ConfigReconciler:
         # A comparison that began before a request does not answer it, so another one follows.
         is_answer = not is_requested or checkpoint.request == store.request
         if is_requested and is_answer:
-            progress.journal = use_request(progress.journal, store.request, progress.policy)
+            progress.journal = handle_reconcile_request(progress.journal, store.request, progress.policy)
         publish = partial(self._publish_result, store, result, is_final=False)
         save = partial(self._save_checkpoint, store, result, checkpoint)
         hooks = ApplyHooks(publish, is_interrupted, checkpoint, save, partial(self._find_hold, state, store.obj))
@@ -223,9 +223,11 @@ class ConfigReconciler:
                 if progress.plan is None and error.reason in ("RateLimited", "Unreachable"):
                     result = replace(result, checkpoint=checkpoint.encode())
             except LeaseLost as error:
-                result = replace(result, error=Verdict("LeaseBlocked", ConfigReason.LEASE_LOST, str(error)))
+                result = replace(result, error=ReconcileVerdict("LeaseBlocked", ConfigReason.LEASE_LOST, str(error)))
             except WritesHeld as held:
-                result = replace(result, error=Verdict("Pending", ConfigReason(held.hold.reason), held.hold.message))
+                result = replace(
+                    result, error=ReconcileVerdict("Pending", ConfigReason(held.hold.reason), held.hold.message)
+                )
             await self._publish_result(store, result, is_final=is_answer or result.error is not None)
         except Exception:
             if progress.policy.applies:
@@ -242,7 +244,9 @@ class ConfigReconciler:
         if has_current_result(store.obj, result.progress.desired.digest):
             await store.save_checkpoint(checkpoint.encode())
             return
-        verdict = Verdict("Planning", ConfigReason.COMPARING, f"entries read so far: {len(checkpoint.results)}")
+        verdict = ReconcileVerdict(
+            "Planning", ConfigReason.COMPARING, f"entries read so far: {len(checkpoint.results)}"
+        )
         await self._publish_result(
             store, replace(result, error=verdict, checkpoint=checkpoint.encode()), is_final=False
         )
@@ -272,7 +276,7 @@ class ConfigReconciler:
             log.info("config changed state", config=name, phase=status["phase"], reason=reason)
             self._emit(store.obj, reason, message)
 
-    def _announce_writes(self, obj: JsonObject, progress: Progress) -> None:
+    def _announce_writes(self, obj: JsonObject, progress: ReconcileProgress) -> None:
         if progress.accepted.total():
             counts = ", ".join(f"{change} {count}" for change, count in sorted(progress.accepted.items()) if count)
             self._emit(obj, "Applied", f"the controller accepted these operations: {counts}")
@@ -292,8 +296,10 @@ def _is_retained(obj: JsonObject) -> bool:
     )
 
 
-def _judge_error(error: ControllerError, progress: Progress) -> Verdict:
+def _judge_error(error: ControllerError, progress: ReconcileProgress) -> ReconcileVerdict:
     if error.reason == "UnsupportedRelease":
-        return Verdict("Failed", ConfigReason.CONTROLLER_NOT_READY, error.message)
+        return ReconcileVerdict("Failed", ConfigReason.CONTROLLER_NOT_READY, error.message)
     reason = ConfigReason.OBSERVE_FAILED if progress.plan is None else ConfigReason.APPLY_FAILED
-    return Verdict("Failed", ConfigReason.UNREACHABLE if error.reason == "Unreachable" else reason, error.message)
+    return ReconcileVerdict(
+        "Failed", ConfigReason.UNREACHABLE if error.reason == "Unreachable" else reason, error.message
+    )

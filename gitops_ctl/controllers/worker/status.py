@@ -18,8 +18,8 @@ from gitops_ctl.api.cisco.network_controller_config_status import (
     ConfigReason,
     SectionState,
 )
-from gitops_ctl.controllers.worker.plan.journal import Attempt, encode_journal
-from gitops_ctl.controllers.worker.plan.model import Difference, Plan, Progress
+from gitops_ctl.controllers.worker.plan.journal import OperationAttempt, encode_journal
+from gitops_ctl.controllers.worker.plan.model import ControllerPlan, Difference, ReconcileProgress
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import Condition, Status, format_causes, format_list, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
@@ -36,7 +36,7 @@ _KEPT: Final = (
 _CONTROL: Final = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
 
 
-class Verdict(NamedTuple):
+class ReconcileVerdict(NamedTuple):
     """The phase of a config, and the reason and message of its Ready condition."""
 
     phase: ConfigPhase
@@ -60,10 +60,10 @@ class ConfigResult:
     """
 
     config: NetworkControllerConfig
-    progress: Progress
+    progress: ReconcileProgress
     owners: Mapping[str, str]
     api_version: str
-    error: Verdict | None = None
+    error: ReconcileVerdict | None = None
     checkpoint: str = ""
 
 
@@ -73,7 +73,7 @@ def clean_text(text: str, limit: int = MAX_MESSAGE_LENGTH) -> str:
 
 
 def build_stopped_status(
-    obj: JsonObject, verdict: Verdict, conditions: Sequence[Condition], now: datetime
+    obj: JsonObject, verdict: ReconcileVerdict, conditions: Sequence[Condition], now: datetime
 ) -> JsonObject:
     """Return the status of a config that was not compared. It keeps the journal and drops the last comparison."""
     previous, generation = get_object(obj, "status"), get_int(obj, "metadata", "generation")
@@ -88,7 +88,9 @@ def build_stopped_status(
 
 def build_refused_status(obj: JsonObject, refusal: Condition, now: datetime) -> JsonObject:
     """Return the status of a config that did not pass the gate."""
-    status = dict(build_stopped_status(obj, Verdict("Failed", refusal.reason, refusal.message), [refusal], now))
+    status = dict(
+        build_stopped_status(obj, ReconcileVerdict("Failed", refusal.reason, refusal.message), [refusal], now)
+    )
     if status["observedGeneration"] != get_int(obj, "status", "observedGeneration"):
         # The upgrade hold would take it for a comparison of this spec by an earlier release.
         status.pop("lastControllerCheck", None)
@@ -137,14 +139,14 @@ def _get_content(status: JsonObject) -> JsonObject:
     return {name: value for name, value in status.items() if value and name != "lastControllerCheck"}
 
 
-def _describe_attempt(attempt: Attempt) -> str:
+def _describe_attempt(attempt: OperationAttempt) -> str:
     return f"{attempt.change} of {attempt.key}" + (f": {attempt.message}" if attempt.message else "")
 
 
-def _judge_attempts(progress: Progress, now_s: float) -> Verdict | None:
+def _judge_attempts(progress: ReconcileProgress, now_s: float) -> ReconcileVerdict | None:
     attempts = list(progress.journal.attempts.values()) if progress.policy.applies else []
     if progress.is_sending:
-        return Verdict("Applying", ConfigReason.TASK_RUNNING, "sending changes to the controller")
+        return ReconcileVerdict("Applying", ConfigReason.TASK_RUNNING, "sending changes to the controller")
     if failed := [item for item in attempts if item.phase == "Failed"]:
         reason = ConfigReason.TASK_TIMEOUT if failed[0].is_timed_out else ConfigReason.APPLY_FAILED
         message = format_list([_describe_attempt(item) for item in failed], limit=3)
@@ -152,34 +154,36 @@ def _judge_attempts(progress: Progress, now_s: float) -> Verdict | None:
             message += (
                 "; the device may have it already, so check it before you send it again with `gitops-ctl reconcile`"
             )
-        return Verdict("Failed", reason, message)
+        return ReconcileVerdict("Failed", reason, message)
     running = [item for item in attempts if item.is_running]
     if late := [item for item in running if now_s - item.submitted_s >= progress.policy.task_timeout_s]:
         message = f"task {late[0].task_id} is still running after spec.taskTimeout ({_describe_attempt(late[0])})"
-        return Verdict("Failed", ConfigReason.TASK_TIMEOUT, message)
+        return ReconcileVerdict("Failed", ConfigReason.TASK_TIMEOUT, message)
     if unknown := [item for item in attempts if item.phase == "Unknown"]:
         message = f"the outcome is not known, so it is not sent again before spec.taskTimeout: {_describe_attempt(unknown[0])}"
-        return Verdict("Waiting", ConfigReason.TASK_UNKNOWN, message)
+        return ReconcileVerdict("Waiting", ConfigReason.TASK_UNKNOWN, message)
     if running:
-        return Verdict("Waiting", ConfigReason.TASK_RUNNING, f"tasks running on the controller: {len(running)}")
+        return ReconcileVerdict(
+            "Waiting", ConfigReason.TASK_RUNNING, f"tasks running on the controller: {len(running)}"
+        )
     message = "waiting for the controller to show the changes"
-    return Verdict("Verifying", ConfigReason.TASK_RUNNING, message) if attempts else None
+    return ReconcileVerdict("Verifying", ConfigReason.TASK_RUNNING, message) if attempts else None
 
 
-def _judge_comparison(result: ConfigResult) -> Verdict:
+def _judge_comparison(result: ConfigResult) -> ReconcileVerdict:
     progress, ownership = result.progress, _build_ownership_condition(result)
     if progress.unleased or progress.plan is None:
-        return Verdict("LeaseBlocked", ownership.reason, ownership.message)
+        return ReconcileVerdict("LeaseBlocked", ownership.reason, ownership.message)
     if differences := progress.plan.differences:
         total = sum(len(difference.paths) or 1 for difference in differences)
         cut = f"; status.drift lists {MAX_DRIFT_ENTRIES} of {total} differences" if total > MAX_DRIFT_ENTRIES else ""
-        return Verdict("Drifted", ConfigReason.DRIFTED, _count_changes(differences) + cut)
+        return ReconcileVerdict("Drifted", ConfigReason.DRIFTED, _count_changes(differences) + cut)
     if result.owners:
-        return Verdict("Failed", ownership.reason, ownership.message)
+        return ReconcileVerdict("Failed", ownership.reason, ownership.message)
     if unsupported := [pointer for pointers in progress.desired.unsupported.values() for pointer in pointers]:
         message = f"no drift in the supported keys; not compared: {format_list(unsupported)}"
-        return Verdict("Failed", ConfigReason.UNSUPPORTED, message)
-    return Verdict("InSync", ConfigReason.IN_SYNC, "the controller matches the document")
+        return ReconcileVerdict("Failed", ConfigReason.UNSUPPORTED, message)
+    return ReconcileVerdict("InSync", ConfigReason.IN_SYNC, "the controller matches the document")
 
 
 def _count_changes(differences: Sequence[Difference]) -> str:
@@ -199,7 +203,7 @@ def _build_ownership_condition(result: ConfigResult) -> Condition:
     return Condition(condition, "True", ConfigReason.LEASE_HELD if is_held else ConfigReason.OWNER_ELECTED)
 
 
-def _list_conditions(result: ConfigResult, verdict: Verdict) -> Iterator[Condition]:
+def _list_conditions(result: ConfigResult, verdict: ReconcileVerdict) -> Iterator[Condition]:
     secrets = ConfigReason.PROJECTED if result.config.spec.secret_refs else ConfigReason.NO_SECRET_REFS
     yield Condition(ConfigCondition.INTENT_VALID, "True", ConfigReason.VALIDATED)
     yield Condition(ConfigCondition.INTENT_SECRETS_READY, "True", secrets)
@@ -254,7 +258,7 @@ def _hash_comparison(desired_digest: str, differences: Sequence[Difference]) -> 
     return digest([desired_digest, *(f"{item.change} {item.key} {item.paths}" for item in differences)])
 
 
-def _describe_leaf(plan: Plan, difference: Difference, path: str) -> str:
+def _describe_leaf(plan: ControllerPlan, difference: Difference, path: str) -> str:
     """Name the obstacle, and what an update changes beyond the path itself."""
     if not difference.is_visible:
         cause = (
@@ -267,7 +271,7 @@ def _describe_leaf(plan: Plan, difference: Difference, path: str) -> str:
     return "; ".join(filter(None, (difference.obstacle, (notes or {}).get(path), resent)))
 
 
-def _list_drift(plan: Plan, previous: JsonObject, now: datetime) -> list[JsonValue]:
+def _list_drift(plan: ControllerPlan, previous: JsonObject, now: datetime) -> list[JsonValue]:
     names = ("resource", "path", "change")
     detected = {
         tuple(get_str(item, name) for name in names): item.get("detected") for item in get_objects(previous, "drift")
@@ -287,7 +291,7 @@ def _list_drift(plan: Plan, previous: JsonObject, now: datetime) -> list[JsonVal
     return drift
 
 
-def _list_tasks(progress: Progress) -> list[JsonValue]:
+def _list_tasks(progress: ReconcileProgress) -> list[JsonValue]:
     """Return a readable view of the journal. An operation without a task id is listed under its entry id."""
     attempts = sorted(progress.journal.attempts.items(), key=lambda item: (item[1].phase == "Succeeded", item[0]))
     tasks: dict[str, JsonValue] = {}

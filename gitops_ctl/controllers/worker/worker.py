@@ -18,7 +18,7 @@ from gitops_ctl.controllers.worker.health import ControllerMonitor
 from gitops_ctl.controllers.worker.leases import SectionLeaser
 from gitops_ctl.controllers.worker.material import MaterialPaths, MaterialWatcher
 from gitops_ctl.controllers.worker.reconciler import ConfigReconciler, WorkerView
-from gitops_ctl.controllers.worker.status import Verdict, build_stopped_status
+from gitops_ctl.controllers.worker.status import ReconcileVerdict, build_stopped_status
 from gitops_ctl.controllers.worker.store import FIELD_MANAGER
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
@@ -142,7 +142,7 @@ class ControllerWorker(ManagedController):
         """Replace results that nothing will refresh, if the worker stops because the controller is paused."""
         kube = self.deps.kube
         live = await kube.find(NETWORK_CONTROLLER.path(self._namespace, self.deps.controller.metadata.name))
-        verdict = Verdict("Paused", ConfigReason.PAUSED, "the NetworkController is paused")
+        verdict = ReconcileVerdict("Paused", ConfigReason.PAUSED, "the NetworkController is paused")
         for config in list(self._list_configs()) if get_bool(live or {}, "spec", "paused") else ():
             if obj := await kube.find(NETWORK_CONTROLLER_CONFIG.path(self._namespace, config.name)):
                 status = build_stopped_status(obj, verdict, [], self.deps.clock.wall())

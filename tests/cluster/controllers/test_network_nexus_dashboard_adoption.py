@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.controllers.adapters.model import Inventory
+from gitops_ctl.controllers.adapters.model import ControllerInventory
 from gitops_ctl.controllers.adapters.nexus_dashboard.adapter import NexusDashboardAdapter
 from gitops_ctl.controllers.adapters.nexus_dashboard.plan import OWNER_LABEL
 from gitops_ctl.controllers.roles import ADOPTION_ROLE, PRUNING_ROLE
@@ -97,7 +97,7 @@ async def test_a_switch_is_adopted_and_followed_and_no_device_worker_gets_its_ad
     switch = build_switch("FDO1", "leaf-1", "192.0.2.11", fabricName="east")
 
     async def adopt() -> set[str]:
-        summary = await NexusDashboardAdapter().adopt_devices(client, controller, Inventory("", [switch]))
+        summary = await NexusDashboardAdapter().adopt_devices(client, controller, ControllerInventory("", [switch]))
         return {count for count in summary.split(", ") if not count.endswith(": 0")}
 
     assert await adopt() == {"created: 1"}
@@ -166,7 +166,7 @@ async def test_a_device_is_pruned_when_its_fabric_has_lacked_it_for_the_grace_pe
     async with KubeClient(config, component="controller-worker", clock=SystemClock()) as client:
 
         async def adopt(*switches: Any, hour: int) -> list[str]:
-            inventory = Inventory("", switches, ["east"], hour * 3600.0)
+            inventory = ControllerInventory("", switches, ["east"], hour * 3600.0)
             summary = await NexusDashboardAdapter().adopt_devices(client, controller, inventory)
             return [count.removesuffix(": 1") for count in summary.split(", ") if not count.endswith(": 0")]
 

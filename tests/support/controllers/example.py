@@ -14,16 +14,16 @@ from aiohttp import web
 from gitops_ctl.controllers.adapters.api import ControllerApi, Paging, Reply, Request, Send
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
 from gitops_ctl.controllers.adapters.model import (
+    ControllerHealth,
+    ControllerInventory,
     Entry,
     EntryKind,
-    Health,
+    EntryOperation,
     Intent,
-    Inventory,
+    IntentProblem,
     Key,
     Observed,
     ObserveScope,
-    Operation,
-    Problem,
     TaskState,
 )
 from gitops_ctl.controllers.adapters.registry import Descriptor, Registration
@@ -51,11 +51,11 @@ class ExampleAdapter(ConfigAdapter):
     async def log_out(self, send: Send, headers: Mapping[str, str]) -> None:
         await send(Request("POST", "/logout", headers=headers))
 
-    async def probe(self, api: ControllerApi) -> Health:
-        return Health(str((await api.get("/version")).json_object()["version"]), "v1")
+    async def probe(self, api: ControllerApi) -> ControllerHealth:
+        return ControllerHealth(str((await api.get("/version")).json_object()["version"]), "v1")
 
-    async def read_inventory(self, api: ControllerApi) -> Inventory:
-        return Inventory(f"{len(await api.list_all('/device', PAGING))} devices")
+    async def read_inventory(self, api: ControllerApi) -> ControllerInventory:
+        return ControllerInventory(f"{len(await api.list_all('/device', PAGING))} devices")
 
     def parse(self, sections: Any, managed: Collection[str]) -> Intent:
         intent = Intent()
@@ -64,7 +64,7 @@ class ExampleAdapter(ConfigAdapter):
             for index, item in enumerate(sections[section]):
                 pointer = f"/{section}/{index}"
                 if not isinstance(item, dict) or not isinstance(item.get("name"), str):
-                    intent.problems.append(Problem(pointer, "name must be a string"))
+                    intent.problems.append(IntentProblem(pointer, "name must be a string"))
                     continue
                 intent.unsupported += [f"{pointer}/{name}" for name in item.keys() - _KEYS[kind]]
                 values = {name: value for name, value in item.items() if name in _KEYS[kind]}
@@ -79,14 +79,14 @@ class ExampleAdapter(ConfigAdapter):
         }
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         if operation.change == "Add":
             return Request("POST", f"/{operation.key.kind}", json=operation.values)
         path = f"/{operation.key.kind}/{observed[operation.key].id}"
         return Request("PUT", path, json=operation.values) if operation.values else Request("DELETE", path)
 
-    def read_task_id(self, operation: Operation, reply: Reply) -> str:
+    def read_task_id(self, operation: EntryOperation, reply: Reply) -> str:
         return str(reply.json_object()["task"]) if operation.key.kind == "team" else ""
 
     async def poll_task(self, api: ControllerApi, task_id: str) -> TaskState:

@@ -9,11 +9,11 @@ from typing import Any
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.controllers.adapters.intent import parse_intent
-from gitops_ctl.controllers.adapters.model import Key, Operation
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key
 from gitops_ctl.controllers.worker.client import ControllerClient
 from gitops_ctl.controllers.worker.material import MaterialPaths
 from gitops_ctl.controllers.worker.plan.journal import Journal
-from gitops_ctl.controllers.worker.plan.model import DesiredState, Difference, Plan, PlanPolicy
+from gitops_ctl.controllers.worker.plan.model import ControllerPlan, DesiredState, Difference, PlanPolicy
 from gitops_ctl.controllers.worker.plan.operations import build_scope, compute_plan
 from gitops_ctl.server.workers.volumes import write_volume
 from tests.support.controllers.engine import AdapterCase
@@ -56,7 +56,7 @@ class WriteBench:
         assert (intent.problems, intent.unsupported) == ([], [])
         self._desired = DesiredState({entry.key: entry for entry in intent.entries})
 
-    async def plan(self) -> Plan:
+    async def plan(self) -> ControllerPlan:
         every = frozenset(self._descriptor.apply_sections)
         kinds = {kind.name: kind for kind in self._adapter.kinds}
         policy = PlanPolicy(
@@ -65,9 +65,9 @@ class WriteBench:
         observed = await self._adapter.observe(self._client, build_scope(self._desired, Journal(), policy))
         return compute_plan(self._desired, observed, Journal(), policy, 0)
 
-    async def send(self, plan: Plan, difference: Difference) -> None:
+    async def send(self, plan: ControllerPlan, difference: Difference) -> None:
         entry = self._desired.entries[difference.key]
-        operation = Operation(difference.change, entry.key, entry.values, entry.needs)
+        operation = EntryOperation(difference.change, entry.key, entry.values, entry.needs)
         await self._client.submit(await self._adapter.build_request(self._client, operation, plan.observed), _allow)
 
     async def converge(self) -> None:

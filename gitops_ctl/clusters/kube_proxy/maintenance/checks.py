@@ -4,10 +4,10 @@ from collections.abc import Iterator
 
 from msgspec.structs import replace
 
-from gitops_ctl.clusters.kube_proxy.maintenance.quorum import check_quorum, check_size
+from gitops_ctl.clusters.kube_proxy.maintenance.quorum import check_etcd_size, check_quorum
 from gitops_ctl.clusters.kube_proxy.maintenance.spec import ConfigRollout
 from gitops_ctl.clusters.kube_proxy.model import Machine, Mode
-from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedMachine, Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ClusterProblem, ObservedMachine
 from gitops_ctl.clusters.kube_proxy.plan.preflight import check_machine, unobserved_problem
 from gitops_ctl.clusters.kube_proxy.plan.step import StepInputs
 from gitops_ctl.core.conditions import format_list
@@ -53,11 +53,11 @@ def describe_result(machine: Machine, observed: ClusterObservation) -> str:
     return next((f"{machine.name}: {gate.message}" for gate in gates if gate.name == "version" and not gate.passed), "")
 
 
-def run_checks(inputs: StepInputs, observed: ClusterObservation) -> Iterator[Problem]:
+def run_checks(inputs: StepInputs, observed: ClusterObservation) -> Iterator[ClusterProblem]:
     """Yield what rules the operation out, before any machine is changed."""
     yield from observed.problems
     if not any(machine.is_control_plane for machine in inputs.machines):
-        yield Problem("NoControlPlane", "no TalosMachine of this cluster is a control plane")
+        yield ClusterProblem("NoControlPlane", "no TalosMachine of this cluster is a control plane")
     yield from _check_selectors(inputs)
     voters = _list_voters(observed)
     for machine in inputs.machines:
@@ -68,11 +68,13 @@ def run_checks(inputs: StepInputs, observed: ClusterObservation) -> Iterator[Pro
             yield unobserved_problem(machine, actual)
         elif (problem := check_change(inputs, machine, actual)) is not None:
             yield problem
-        elif machine.is_control_plane and voters and needs_reboot(inputs, actual) and (small := check_size(voters)):
+        elif (
+            machine.is_control_plane and voters and needs_reboot(inputs, actual) and (small := check_etcd_size(voters))
+        ):
             yield small
 
 
-def check_change(inputs: StepInputs, machine: Machine, actual: ObservedMachine) -> Problem | None:
+def check_change(inputs: StepInputs, machine: Machine, actual: ObservedMachine) -> ClusterProblem | None:
     """Return why a reachable machine must not get its change."""
     rollout = inputs.operation.maintenance
     is_ours = isinstance(rollout, ConfigRollout) and is_staged(actual)
@@ -80,28 +82,28 @@ def check_change(inputs: StepInputs, machine: Machine, actual: ObservedMachine) 
     if (problem := check_machine(machine, settled)) is not None or not needs_change(actual):
         return problem
     if machine.has_base:
-        return Problem(
+        return ClusterProblem(
             "ConfigManagedElsewhere",
             f"{machine.name}: another tool renders its configuration and would undo the change; make the change "
             "there, or remove spec.configSecretRef",
         )
     if machine.is_control_plane and inputs.cluster.record.mode is Mode.REPLACED and actual.proxy != "disabled":
-        return Problem(
+        return ClusterProblem(
             "ControlPlaneStillRenders",
             f"{machine.name}: its configuration enables kube-proxy although the cluster was migrated to Cilium, so a "
             "change could bring kube-proxy back; finish the migration first",
         )
     if isinstance(rollout, ConfigRollout) and rollout.reboot == "never" and needs_reboot(inputs, actual):
         paths = format_list([item.path for item in actual.pending if item.cls == "reboot"]) or "the staged change"
-        return Problem(
+        return ClusterProblem(
             "RebootRequired", f"{machine.name}: {paths} needs a reboot, but spec.machineConfig.reboot is never"
         )
     return None
 
 
-def check_others(
+def check_other_machines(
     inputs: StepInputs, machine: Machine, observed: ClusterObservation, *, reboots: bool
-) -> Problem | None:
+) -> ClusterProblem | None:
     """Return why the rest of the cluster cannot spare this machine now."""
     others = [other for other in inputs.machines if other.name != machine.name]
     if machine.is_control_plane:
@@ -113,7 +115,9 @@ def check_others(
     sick = [text for other in others if not other.held and (text := describe_health(other, observed))]
     if not sick:
         return None
-    return Problem("ClusterNotHealthy", f"{machine.name} is not changed while another fails: {format_list(sick)}")
+    return ClusterProblem(
+        "ClusterNotHealthy", f"{machine.name} is not changed while another fails: {format_list(sick)}"
+    )
 
 
 def _has_healthy_services(actual: ObservedMachine) -> bool:
@@ -124,9 +128,9 @@ def _list_voters(observed: ClusterObservation) -> frozenset[str]:
     return frozenset(name for actual in observed.machines.values() for name in actual.etcd_voters)
 
 
-def _check_selectors(inputs: StepInputs) -> Iterator[Problem]:
+def _check_selectors(inputs: StepInputs) -> Iterator[ClusterProblem]:
     rollout, known = inputs.operation.maintenance, {machine.name for machine in inputs.machines}
     for patch in rollout.patches if isinstance(rollout, ConfigRollout) else ():
         if unknown := [name for name in patch.machines if name not in known]:
             message = f"the patch {patch.name} names {format_list(unknown)}, which is no TalosMachine of this cluster"
-            yield Problem("MachineUnknown", message)
+            yield ClusterProblem("MachineUnknown", message)

@@ -41,7 +41,7 @@ def add_config_patches(
     return {ConfigRollout.kind: replace(rollout, patches=patches), **others} if patches else others
 
 
-def describe_misfit(patch: ConfigPatch, rollout: MaintenanceRequest) -> str:
+def describe_patch_problem(patch: ConfigPatch, rollout: MaintenanceRequest) -> str:
     """Describe why a TalosOperation cannot hold this patch of a rollout, or return an empty string."""
     assert isinstance(rollout, ConfigRollout)
     if len(patch.name) > _MAX_NAME_LENGTH or not re.fullmatch(patterns.LABEL, patch.name):

@@ -3,37 +3,41 @@
 from collections.abc import Collection
 from typing import Final
 
-from gitops_ctl.clusters.kube_proxy.observed import Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterProblem
 from gitops_ctl.core.conditions import format_list, pluralize
 
 REASON: Final = "EtcdQuorumAtRisk"
 _FEWEST_FOR_A_REBOOT: Final = 3
 
 
-def check_size(voters: Collection[str]) -> Problem | None:
+def check_etcd_size(voters: Collection[str]) -> ClusterProblem | None:
     """Return a problem if etcd loses its quorum whenever one member is down."""
     if len(voters) >= _FEWEST_FOR_A_REBOOT:
         return None
-    return Problem(
+    return ClusterProblem(
         REASON,
         f"etcd has {pluralize(len(voters), 'voting member')}, so it loses its quorum while a control plane reboots; "
         "add control planes, or limit the patch to the role worker and change the control planes by hand",
     )
 
 
-def check_quorum(node: str, *, voters: Collection[str], healthy: Collection[str], reboots: bool) -> Problem | None:
+def check_quorum(
+    node: str, *, voters: Collection[str], healthy: Collection[str], reboots: bool
+) -> ClusterProblem | None:
     """Return why the control plane `node` must not be changed now.
 
     `voters` are etcd's own voting members, so one without a TalosMachine counts as down. `healthy` are the Nodes of the
     control planes whose services, etcd among them, pass their health checks.
     """
     if not voters:
-        return Problem(REASON, "no control plane returned the members of etcd")
+        return ClusterProblem(REASON, "no control plane returned the members of etcd")
     known = {_to_member(name) for name in (*healthy, node)}
     down = sorted(name for name in voters if _to_member(name) not in known)
     if down:
-        return Problem(REASON, f"these members of etcd are unhealthy or have no TalosMachine: {format_list(down)}")
-    return check_size(voters) if reboots else None
+        return ClusterProblem(
+            REASON, f"these members of etcd are unhealthy or have no TalosMachine: {format_list(down)}"
+        )
+    return check_etcd_size(voters) if reboots else None
 
 
 def _to_member(name: str) -> str:

@@ -19,18 +19,18 @@ from gitops_ctl.clusters.kube_proxy.maintenance.spec import (
 from gitops_ctl.clusters.kube_proxy.model import (
     Cluster,
     ClusterAuthorization,
+    ClusterOperation,
     ClusterRecord,
     ConsentCommit,
-    Operation,
     Phase,
 )
-from gitops_ctl.clusters.kube_proxy.observed import Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterProblem
 from gitops_ctl.clusters.kube_proxy.plan.start import NOT_FROM_GIT
 from gitops_ctl.core.conditions import format_list
 
 
 def find_new_request(
-    cluster: Cluster, operations: Sequence[Operation], authorization: ClusterAuthorization
+    cluster: Cluster, operations: Sequence[ClusterOperation], authorization: ClusterAuthorization
 ) -> tuple[MaintenanceRequest, ConsentCommit] | None:
     """Return a signed request that the Sync has applied and that has no operation yet, and the commit to start it."""
     for kind, signed in authorization.maintenance.items():
@@ -47,20 +47,22 @@ def find_new_request(
     return None
 
 
-def is_still_requested(operation: Operation, authorization: ClusterAuthorization) -> bool:
+def is_still_requested(operation: ClusterOperation, authorization: ClusterAuthorization) -> bool:
     """Return True if the accepted revision has the request that the operation was created from."""
     signed = authorization.maintenance.get(operation.kind)
     return signed is not None and signed.request == operation.maintenance and operation.consent in signed.commits
 
 
-def check_unused(record: ClusterRecord, operation: Operation) -> Problem | None:
+def check_request_unused(record: ClusterRecord, operation: ClusterOperation) -> ClusterProblem | None:
     """Return a problem if an operation that does not hold the lock has a request that was already started."""
     if _is_recorded(record, operation.kind, operation.consent):
-        return Problem(NOT_FROM_GIT, "the request for this operation was already used by another one")
+        return ClusterProblem(NOT_FROM_GIT, "the request for this operation was already used by another one")
     return None
 
 
-def record_start(record: ClusterRecord, operation: Operation, authorization: ClusterAuthorization) -> ClusterRecord:
+def record_start(
+    record: ClusterRecord, operation: ClusterOperation, authorization: ClusterAuthorization
+) -> ClusterRecord:
     """Return the record with the commits of a maintenance operation's request marked as used."""
     request = operation.maintenance
     assert request is not None
@@ -73,7 +75,7 @@ def record_start(record: ClusterRecord, operation: Operation, authorization: Clu
     return replace(record, maintenance=(*others, started))
 
 
-def record_results(record: ClusterRecord, operations: Sequence[Operation]) -> ClusterRecord:
+def record_results(record: ClusterRecord, operations: Sequence[ClusterOperation]) -> ClusterRecord:
     """Return the record with the operations that succeeded marked, so that they may be deleted."""
     succeeded = {operation.uid for operation in operations if operation.state.phase is Phase.SUCCEEDED}
     entries = (
@@ -82,7 +84,7 @@ def record_results(record: ClusterRecord, operations: Sequence[Operation]) -> Cl
     return replace(record, maintenance=tuple(entries))
 
 
-def check_completed(cluster: Cluster, authorization: ClusterAuthorization) -> Problem | None:
+def check_completed(cluster: Cluster, authorization: ClusterAuthorization) -> ClusterProblem | None:
     """Return why a request of an idle cluster has not been carried out, or None if all have."""
     for kind, request in cluster.maintenance.items():
         entry = next((entry for entry in cluster.record.maintenance if entry.kind == kind), None)
@@ -94,12 +96,14 @@ def check_completed(cluster: Cluster, authorization: ClusterAuthorization) -> Pr
             continue
         if is_current:
             message = f"the operation for {name} ended before it finished; to run it again, increase {name}.rerun"
-            return Problem("MaintenanceIncomplete", message)
+            return ClusterProblem("MaintenanceIncomplete", message)
         if is_signed:
-            return Problem(
+            return ClusterProblem(
                 "MaintenanceIncomplete", f"the operation for {name} has not run; `gitops-ctl status` shows why"
             )
-        return Problem("MaintenanceNotAuthorized", f"{name} starts nothing: {_describe_cause(request, authorization)}")
+        return ClusterProblem(
+            "MaintenanceNotAuthorized", f"{name} starts nothing: {_describe_cause(request, authorization)}"
+        )
     return None
 
 

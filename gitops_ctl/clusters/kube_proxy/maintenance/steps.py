@@ -12,7 +12,7 @@ from typing import Final
 from gitops_ctl.clusters.kube_proxy import messages
 from gitops_ctl.clusters.kube_proxy.maintenance.checks import (
     check_change,
-    check_others,
+    check_other_machines,
     describe_health,
     describe_result,
     is_staged,
@@ -23,7 +23,7 @@ from gitops_ctl.clusters.kube_proxy.maintenance.checks import (
 from gitops_ctl.clusters.kube_proxy.maintenance.patches import list_limited_effects, parse_patch
 from gitops_ctl.clusters.kube_proxy.maintenance.spec import ConfigPatch, ConfigRollout
 from gitops_ctl.clusters.kube_proxy.model import Action, Machine, MachinePhase, RequestResult, StatusMessage
-from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedMachine, Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ClusterProblem, ObservedMachine
 from gitops_ctl.clusters.kube_proxy.plan.preflight import unobserved_problem
 from gitops_ctl.clusters.kube_proxy.plan.step import (
     MINUTE_S,
@@ -62,7 +62,7 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     return conclude_checks(run_checks(inputs, observed))
 
 
-def conclude_checks(failures: Iterable[Problem]) -> StepOutcome:
+def conclude_checks(failures: Iterable[ClusterProblem]) -> StepOutcome:
     """Pause with all failed checks, or wait if all are transient."""
     problems = list(dict.fromkeys(failures))
     if not problems:
@@ -97,7 +97,7 @@ def change_machines(inputs: StepInputs, observed: ClusterObservation) -> StepOut
     context = read_receipts(inputs)
     if context.stop is not None or context.observe or context.requests:
         return context.outcome()
-    for machine in sorted(inputs.machines, key=lambda item: _rank(context, item, observed)):
+    for machine in sorted(inputs.machines, key=lambda item: _rank_machine(context, item, observed)):
         if context.progress[machine.name].state in _FINISHED:
             continue
         if context.progress[machine.name].state is not MachinePhase.VERIFYING:
@@ -139,7 +139,7 @@ def _list_limits(patch: ConfigPatch, inputs: StepInputs) -> list[LimitedEffect]:
     return list_limited_effects(parse_patch(patch.patch)) if is_used else []
 
 
-def _rank(context: MachinesContext, machine: Machine, observed: ClusterObservation) -> int:
+def _rank_machine(context: MachinesContext, machine: Machine, observed: ClusterObservation) -> int:
     """The machine in progress comes first, then one that is unhealthy, since its change may be the repair."""
     if context.progress[machine.name].state is not MachinePhase.PENDING:
         return 0
@@ -157,7 +157,7 @@ def _start(inputs: StepInputs, context: MachinesContext, machine: Machine, obser
         context.progress[entry.name] = replace(
             entry, state=MachinePhase.VERIFYING, hash_desired=actual.hash_desired, message="nothing to apply"
         )
-    elif (problem := check_others(inputs, machine, observed, reboots=needs_reboot(inputs, actual))) is not None:
+    elif (problem := check_other_machines(inputs, machine, observed, reboots=needs_reboot(inputs, actual))) is not None:
         _wait(context, problem, timer="gate/others", seconds=HEALTHY_S)
     else:
         _request_change(inputs, context, actual)
@@ -203,11 +203,16 @@ def _verify(inputs: StepInputs, context: MachinesContext, machine: Machine, obse
     if failing and _has_expired(inputs, _RETURN_TIMER):
         fail_machine(context, entry, "GateFailed", failing)  # so that a resume looks at the machine as it is
     elif failing:
-        _wait(context, Problem("GateFailed", failing), timer=_RETURN_TIMER, seconds=RETURN_S)
+        _wait(context, ClusterProblem("GateFailed", failing), timer=_RETURN_TIMER, seconds=RETURN_S)
     elif actual is not None and actual.cordoned:  # also by an operation that ended before the machine was healthy
         context.add_request(new_request(inputs, Action.UNCORDON, machine=entry.name))
     elif ready_s and not _has_expired(inputs, _READY_TIMER):
-        _wait(context, Problem("GateFailed", f"{entry.name} must stay healthy"), timer=_READY_TIMER, seconds=ready_s)
+        _wait(
+            context,
+            ClusterProblem("GateFailed", f"{entry.name} must stay healthy"),
+            timer=_READY_TIMER,
+            seconds=ready_s,
+        )
     else:
         context.progress[entry.name] = replace(entry, state=MachinePhase.DONE, message="")
         context.message = f"{entry.name} is done"
@@ -220,6 +225,6 @@ def _has_expired(inputs: StepInputs, name: str) -> bool:
     return timer is not None and inputs.now >= timer.deadline
 
 
-def _wait(context: MachinesContext, problem: Problem, *, timer: str, seconds: float) -> None:
+def _wait(context: MachinesContext, problem: ClusterProblem, *, timer: str, seconds: float) -> None:
     context.message = f"waiting: {problem.message}"
     context.timeouts.append(Timeout(timer, seconds, problem.reason, problem.message))

@@ -12,7 +12,7 @@ from gitops_ctl.clusters.kube_proxy.maintenance.checks import describe_health, r
 from gitops_ctl.clusters.kube_proxy.maintenance.releases import KUBERNETES_BY_TALOS, REMOVED
 from gitops_ctl.clusters.kube_proxy.maintenance.spec import KubernetesUpgrade
 from gitops_ctl.clusters.kube_proxy.model import Action, Mode
-from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ClusterProblem
 from gitops_ctl.clusters.kube_proxy.plan.mode import check_kube_proxy
 from gitops_ctl.clusters.kube_proxy.plan.step import (
     VERIFY_S,
@@ -39,24 +39,26 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     return steps.conclude_checks(problems)
 
 
-def check_versions(version: str, observed: ClusterObservation) -> Iterator[Problem]:
+def check_versions(version: str, observed: ClusterObservation) -> Iterator[ClusterProblem]:
     """Yield why this cluster cannot go to `version`."""
     target, lowest = parse_minor(version), parse_minor(observed.lowest_version)
     if target is None or target not in REMOVED:
-        yield Problem(_UNSUPPORTED, f"gitops-ctl knows the upgrades to 1.{min(REMOVED)} through 1.{max(REMOVED)} only")
+        yield ClusterProblem(
+            _UNSUPPORTED, f"gitops-ctl knows the upgrades to 1.{min(REMOVED)} through 1.{max(REMOVED)} only"
+        )
         return
     if lowest is None and not observed.problems:
-        yield Problem(_UNSUPPORTED, "no Pod of the control plane shows which version runs now")
+        yield ClusterProblem(_UNSUPPORTED, "no Pod of the control plane shows which version runs now")
     elif lowest is not None and target not in (lowest, lowest + 1):
         message = f"the cluster runs {observed.lowest_version}, so spec.kubernetes.version must be in 1.{lowest}"
-        yield Problem(_UNSUPPORTED, f"{message} or 1.{lowest + 1}, not {version}")
+        yield ClusterProblem(_UNSUPPORTED, f"{message} or 1.{lowest + 1}, not {version}")
     for actual in (actual for actual in observed.machines.values() if actual.version):
         if target not in KUBERNETES_BY_TALOS.get(parse_minor(actual.version) or 0, ()):
             message = f"{actual.name} runs Talos {actual.version}, which is not known to support Kubernetes {version}"
-            yield Problem(_UNSUPPORTED, message)
+            yield ClusterProblem(_UNSUPPORTED, message)
         if actual.removed_settings:
             names = format_list(actual.removed_settings)
-            yield Problem("SettingRemoved", f"{actual.name}: {version} no longer has {names}; remove that first")
+            yield ClusterProblem("SettingRemoved", f"{actual.name}: {version} no longer has {names}; remove that first")
 
 
 def upgrade_component(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
@@ -95,7 +97,7 @@ def _runs_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> bool:
     return inputs.cluster.record.mode is not Mode.REPLACED and proxy is not None and proxy.present and proxy.rendered
 
 
-def _check_holds(inputs: StepInputs) -> Problem | None:
+def _check_holds(inputs: StepInputs) -> ClusterProblem | None:
     held = [machine.name for machine in inputs.machines if machine.held and machine.is_control_plane]
     message = f"on hold: {format_list(held)}; no component may be newer than an API server, so remove the hold first"
-    return Problem("ControlPlaneOnHold", message) if held else None
+    return ClusterProblem("ControlPlaneOnHold", message) if held else None

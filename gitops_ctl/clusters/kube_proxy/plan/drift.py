@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.clusters.kube_proxy.model import Cluster, Drift, Machine, Mode, Operation
+from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterOperation, Machine, Mode, ModeDrift
 from gitops_ctl.clusters.kube_proxy.observed import ObservedCilium
 from gitops_ctl.clusters.kube_proxy.plan.mode import format_live_value, is_configured_for
 from gitops_ctl.clusters.kube_proxy.plan.start import is_mode_reached, newest_operation
@@ -18,8 +18,8 @@ REASON: Final = "KubeProxyDrift"
 
 
 def detect_drift(
-    cluster: Cluster, machines: Sequence[Machine], operations: Sequence[Operation], *, now: datetime
-) -> Drift | None:
+    cluster: Cluster, machines: Sequence[Machine], operations: Sequence[ClusterOperation], *, now: datetime
+) -> ModeDrift | None:
     """Return the drift from the mode that the last migration reached, or None if there is none.
 
     A failed observation does not clear known drift, because unknown never counts as healthy (guarantee 6).
@@ -35,7 +35,7 @@ def detect_drift(
         return None
     known = cluster.record.drift
     since = known.since if known is not None else to_rfc3339(now)
-    return Drift(REASON, message, since)
+    return ModeDrift(REASON, message, since)
 
 
 def _describe_drift(

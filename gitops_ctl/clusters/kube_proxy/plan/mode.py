@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.clusters.kube_proxy.model import Baseline, Cluster, Mode
+from gitops_ctl.clusters.kube_proxy.model import AgentBaseline, Cluster, Mode
 from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedCilium, ObservedKubeProxy
 
 RESTART: Final = "kubectl -n kube-system rollout restart daemonset/cilium"
@@ -19,7 +19,7 @@ _TRUE = frozenset({"true", "strict"})
 _FALSE = frozenset({"false", "disabled", ""})
 
 
-class Replacement(enum.Enum):
+class ReplacementValue(enum.Enum):
     """The meaning of a `kube-proxy-replacement` value."""
 
     TRUE = "true"
@@ -27,19 +27,19 @@ class Replacement(enum.Enum):
     MIXED = "mixed"
 
 
-def parse_replacement(value: str | None) -> Replacement:
+def parse_replacement(value: str | None) -> ReplacementValue:
     """Parse a `kube-proxy-replacement` value. A missing key counts as false."""
     normalized = (value or "").strip().lower()
     if normalized in _TRUE:
-        return Replacement.TRUE
-    return Replacement.FALSE if normalized in _FALSE else Replacement.MIXED
+        return ReplacementValue.TRUE
+    return ReplacementValue.FALSE if normalized in _FALSE else ReplacementValue.MIXED
 
 
 def current_mode(cluster: Cluster, observed: ClusterObservation | None) -> Mode:
     """Return the mode in effect: the live Cilium value, else the mode set by a migration, else the spec."""
     cilium = observed.cilium if observed is not None else None
     if cilium is not None and cilium.present:
-        return Mode.REPLACED if parse_replacement(cilium.value) is Replacement.TRUE else Mode.ENABLED
+        return Mode.REPLACED if parse_replacement(cilium.value) is ReplacementValue.TRUE else Mode.ENABLED
     return cluster.record.mode or cluster.mode
 
 
@@ -48,10 +48,10 @@ def is_configured_for(cilium: ObservedCilium | None, target: Mode) -> bool:
     if cilium is None or not cilium.present:
         return False
     replacement = parse_replacement(cilium.value)
-    return replacement is (Replacement.TRUE if target is Mode.REPLACED else Replacement.FALSE)
+    return replacement is (ReplacementValue.TRUE if target is Mode.REPLACED else ReplacementValue.FALSE)
 
 
-def check_cilium(observed: ClusterObservation | None, target: Mode, baseline: Baseline | None) -> tuple[str, ...]:
+def check_cilium(observed: ClusterObservation | None, target: Mode, baseline: AgentBaseline | None) -> tuple[str, ...]:
     """Return the reasons why not every agent runs the target mode yet; empty if all do. None contains a counter."""
     cilium = observed.cilium if observed is not None else None
     if cilium is None:
@@ -59,7 +59,7 @@ def check_cilium(observed: ClusterObservation | None, target: Mode, baseline: Ba
     return tuple(_find_cilium_problems(cilium, target, baseline))
 
 
-def _find_cilium_problems(cilium: ObservedCilium, target: Mode, baseline: Baseline | None) -> Iterator[str]:
+def _find_cilium_problems(cilium: ObservedCilium, target: Mode, baseline: AgentBaseline | None) -> Iterator[str]:
     if not is_configured_for(cilium, target):
         yield f"live kube-proxy-replacement is {format_live_value(cilium)}"
         return
@@ -83,7 +83,7 @@ def _find_cilium_problems(cilium: ObservedCilium, target: Mode, baseline: Baseli
             yield f"CiliumNodeConfig {override.object} sets {override.value} for {', '.join(override.nodes) or 'nodes'}"
 
 
-def find_restart_proof(cilium: ObservedCilium, baseline: Baseline | None) -> str:
+def find_restart_proof(cilium: ObservedCilium, baseline: AgentBaseline | None) -> str:
     """Return the evidence that the agents have read the current configuration, or an empty string.
 
     The evidence is a changed template `checksum`, `containers` that started after the change, or a newer template
@@ -106,15 +106,15 @@ def _truncate_to_second(timestamp: datetime | None) -> datetime | None:
 
 
 def next_baseline(
-    known: Baseline | None, cilium: ObservedCilium | None, target: Mode, *, now: datetime
-) -> Baseline | None:
+    known: AgentBaseline | None, cilium: ObservedCilium | None, target: Mode, *, now: datetime
+) -> AgentBaseline | None:
     """Return the pod template as last observed before the value matched the target.
 
     If the value matched from the start, the first observation is the baseline.
     """
     if cilium is None or (known is not None and is_configured_for(cilium, target)):
         return known
-    fresh = Baseline(cilium.checksum, cilium.template_generation, now)
+    fresh = AgentBaseline(cilium.checksum, cilium.template_generation, now)
     return known if known is not None and replace(fresh, at=known.at) == known else fresh
 
 

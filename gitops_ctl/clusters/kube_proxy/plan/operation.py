@@ -11,7 +11,7 @@ from typing import Final
 from gitops_ctl.clusters.kube_proxy import messages
 from gitops_ctl.clusters.kube_proxy.maintenance.spec import MaintenanceRequest
 from gitops_ctl.clusters.kube_proxy.maintenance.start import (
-    check_unused,
+    check_request_unused,
     find_new_request,
     record_results,
     record_start,
@@ -22,12 +22,12 @@ from gitops_ctl.clusters.kube_proxy.model import (
     Action,
     Cluster,
     ClusterAuthorization,
+    ClusterOperation,
     ClusterRecord,
     ConsentCommit,
     ConsumedConsent,
     Machine,
     MachineProgress,
-    Operation,
     OperationControls,
     OperationState,
     Phase,
@@ -35,7 +35,7 @@ from gitops_ctl.clusters.kube_proxy.model import (
     Timer,
     WorkerRequest,
 )
-from gitops_ctl.clusters.kube_proxy.observed import Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterProblem
 from gitops_ctl.clusters.kube_proxy.plan import lock
 from gitops_ctl.clusters.kube_proxy.plan.controls import (
     check_cancellation,
@@ -47,7 +47,7 @@ from gitops_ctl.clusters.kube_proxy.plan.controls import (
 from gitops_ctl.clusters.kube_proxy.plan.drift import detect_drift
 from gitops_ctl.clusters.kube_proxy.plan.mode import next_baseline
 from gitops_ctl.clusters.kube_proxy.plan.sequence import (
-    Step,
+    OperationStep,
     current_step,
     list_steps,
     next_step,
@@ -91,7 +91,7 @@ class MigrationInputs:
 
     cluster: Cluster
     machines: tuple[Machine, ...]
-    operations: tuple[Operation, ...]
+    operations: tuple[ClusterOperation, ...]
     authorization: ClusterAuthorization
     now: datetime
     location: ValuesStatus = DEFAULT_LOCATION
@@ -111,9 +111,9 @@ class MigrationDecision:
 
     create: ConsentCommit | None = None
     record: ClusterRecord | None = None
-    states: tuple[tuple[Operation, OperationState], ...] = ()
+    states: tuple[tuple[ClusterOperation, OperationState], ...] = ()
     requeue_at: datetime | None = None
-    problem: Problem | None = None
+    problem: ClusterProblem | None = None
     maintenance: MaintenanceRequest | None = None
 
 
@@ -137,9 +137,9 @@ def plan(inputs: MigrationInputs) -> MigrationDecision:
         if not operation.is_finished and operation is not current
     )
     decision = _plan_current(inputs, current) if current is not None else _plan_idle(inputs)
-    problem = consent if isinstance(consent, Problem) else None
+    problem = consent if isinstance(consent, ClusterProblem) else None
     if (orphan := lock.find_orphan(cluster, operations)) is not None:
-        problem = Problem("LockOrphaned", messages.describe_orphan(orphan))
+        problem = ClusterProblem("LockOrphaned", messages.describe_orphan(orphan))
     return replace(decision, states=(*decision.states, *others), problem=problem)
 
 
@@ -163,7 +163,7 @@ def _plan_idle(inputs: MigrationInputs) -> MigrationDecision:
     return MigrationDecision(record=replace(inputs.cluster.record, drift=drift))
 
 
-def _plan_queued(operation: Operation, cluster: Cluster) -> tuple[Operation, OperationState]:
+def _plan_queued(operation: ClusterOperation, cluster: Cluster) -> tuple[ClusterOperation, OperationState]:
     """Return the state of an operation that is waiting for another one."""
     held = cluster.record.lock
     message = (
@@ -172,7 +172,7 @@ def _plan_queued(operation: Operation, cluster: Cluster) -> tuple[Operation, Ope
     return operation, replace(operation.state, status=StatusMessage("Locked", message))
 
 
-def _plan_current(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+def _plan_current(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
     record, authorization = inputs.cluster.record, inputs.authorization
     if not authorization.revision and not authorization.unavailable_reason:
         return MigrationDecision()  # this process has not polled the sources yet
@@ -188,7 +188,7 @@ def _plan_current(inputs: MigrationInputs, operation: Operation) -> MigrationDec
     return _decide(inputs, operation, _pause(inputs, operation, status))
 
 
-def _plan_pending(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+def _plan_pending(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
     """Move from Pending to the first step: record the consent, check the controls, then take the lock."""
     record, state, controls = inputs.cluster.record, operation.state, inputs.authorization.controls
     if not inputs.authorization.revision:
@@ -202,9 +202,9 @@ def _plan_pending(inputs: MigrationInputs, operation: Operation) -> MigrationDec
     if request is None:
         consent = check_consent_recorded(inputs.cluster, operation, inputs.authorization)
     else:
-        consent = check_unused(record, operation)
+        consent = check_request_unused(record, operation)
     finished = check_target_changed(_step_inputs(inputs, operation))
-    if isinstance(consent, Problem):
+    if isinstance(consent, ClusterProblem):
         finished = replace(state, phase=Phase.CANCELLED, status=StatusMessage(consent.reason, consent.message))
     if finished is not None:
         return _decide(inputs, operation, finished)
@@ -216,7 +216,7 @@ def _plan_pending(inputs: MigrationInputs, operation: Operation) -> MigrationDec
     return MigrationDecision(record=lock.acquire(record, operation, now=inputs.now))
 
 
-def _plan_running(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+def _plan_running(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
     state, controls = operation.state, inputs.authorization.controls
     if not inputs.authorization.revision:
         return _decide(inputs, operation, _suspend(inputs, operation))
@@ -245,7 +245,7 @@ def _plan_running(inputs: MigrationInputs, operation: Operation) -> MigrationDec
     return _step_within_deadline(inputs, replace(operation, state=state))
 
 
-def _step_within_deadline(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+def _step_within_deadline(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
     state = operation.state
     overall = _operation_timer(inputs, state)
     if inputs.now >= overall.deadline:
@@ -265,7 +265,7 @@ def _operation_timer(inputs: MigrationInputs, state: OperationState) -> Timer:
     return state.timer(OPERATION_TIMER) or start_timer(OPERATION_TIMER, seconds, now=inputs.now)
 
 
-def _recover_step(inputs: MigrationInputs, operation: Operation) -> OperationState:
+def _recover_step(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
     """Recover from an unknown step name by restarting at the first step; every step begins with an observation.
 
     If the mode is already set, this operation may have set it. Its machines are then listed so that it counts as
@@ -281,7 +281,7 @@ def _recover_step(inputs: MigrationInputs, operation: Operation) -> OperationSta
     return _enter_step(inputs, operation, first)
 
 
-def _run_step(inputs: MigrationInputs, operation: Operation) -> MigrationDecision:
+def _run_step(inputs: MigrationInputs, operation: ClusterOperation) -> MigrationDecision:
     """Evaluate the current step, and either advance or wait."""
     step, step_inputs = current_step(operation), _step_inputs(inputs, operation)
     if steps_since_mode(operation) >= 0 and inputs.cluster.record.mode is not operation.target:
@@ -301,7 +301,7 @@ def _run_step(inputs: MigrationInputs, operation: Operation) -> MigrationDecisio
     return _decide(inputs, operation, _apply_outcome(inputs, operation, outcome))
 
 
-def _wait_for_worker(inputs: MigrationInputs, operation: Operation) -> OperationState:
+def _wait_for_worker(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
     """Return the state while the worker has not delivered the requested observation."""
     state = operation.state
     request = state.request(Action.OBSERVE)
@@ -314,7 +314,7 @@ def _wait_for_worker(inputs: MigrationInputs, operation: Operation) -> Operation
     return state if state.status.message else replace(state, status=waiting)
 
 
-def _apply_outcome(inputs: MigrationInputs, operation: Operation, outcome: StepOutcome) -> OperationState:
+def _apply_outcome(inputs: MigrationInputs, operation: ClusterOperation, outcome: StepOutcome) -> OperationState:
     """Return the state that follows from a step's outcome."""
     before, operation = operation, replace(operation, state=_merge_outcome(operation, outcome))
     match outcome.verdict:
@@ -330,7 +330,7 @@ def _apply_outcome(inputs: MigrationInputs, operation: Operation, outcome: StepO
             return _wait(inputs, operation, outcome, before=before)
 
 
-def _merge_outcome(operation: Operation, outcome: StepOutcome) -> OperationState:
+def _merge_outcome(operation: ClusterOperation, outcome: StepOutcome) -> OperationState:
     """Merge an outcome's progress and requests into the state. Claimed requests without a receipt always stay."""
     state = operation.state
     requested = frozenset(request.id for request in outcome.requests)
@@ -339,7 +339,9 @@ def _merge_outcome(operation: Operation, outcome: StepOutcome) -> OperationState
     return replace(state, requests=requests, progress=state.progress if outcome.progress is None else outcome.progress)
 
 
-def _wait(inputs: MigrationInputs, operation: Operation, outcome: StepOutcome, *, before: Operation) -> OperationState:
+def _wait(
+    inputs: MigrationInputs, operation: ClusterOperation, outcome: StepOutcome, *, before: ClusterOperation
+) -> OperationState:
     state, now = operation.state, inputs.now
     expired = find_expired(state, outcome.timeouts, now=now)
     if expired is not None:
@@ -351,7 +353,7 @@ def _wait(inputs: MigrationInputs, operation: Operation, outcome: StepOutcome, *
     return _request_observation(inputs, before, waiting) if outcome.observe or is_silent or dropped else waiting
 
 
-def _advance(inputs: MigrationInputs, operation: Operation, passed: StepOutcome) -> OperationState:
+def _advance(inputs: MigrationInputs, operation: ClusterOperation, passed: StepOutcome) -> OperationState:
     following = next_step(operation)
     if following is not None:
         return _enter_step(inputs, operation, following)
@@ -360,7 +362,7 @@ def _advance(inputs: MigrationInputs, operation: Operation, passed: StepOutcome)
     return finish(operation.state, Phase.SUCCEEDED, status)
 
 
-def _enter_step(inputs: MigrationInputs, operation: Operation, step: Step) -> OperationState:
+def _enter_step(inputs: MigrationInputs, operation: ClusterOperation, step: OperationStep) -> OperationState:
     """Return the initial state of a step, also on a retry: no step timers, and a new observe request.
 
     Claimed requests stay until their receipt has been processed.
@@ -385,14 +387,14 @@ def _enter_step(inputs: MigrationInputs, operation: Operation, step: Step) -> Op
     return _request_observation(inputs, operation, state) if step.evaluate is not None else state
 
 
-def _request_observation(inputs: MigrationInputs, operation: Operation, state: OperationState) -> OperationState:
+def _request_observation(inputs: MigrationInputs, operation: ClusterOperation, state: OperationState) -> OperationState:
     """Return the state with a new observe request, numbered after all earlier requests."""
     everything = replace(state, requests=(*operation.state.requests, *state.requests))
     request = new_request(_step_inputs(inputs, replace(operation, state=everything)), Action.OBSERVE)
     return with_observe_request(state, request, now=inputs.now)
 
 
-def _pause(inputs: MigrationInputs, operation: Operation, status: StatusMessage) -> OperationState:
+def _pause(inputs: MigrationInputs, operation: ClusterOperation, status: StatusMessage) -> OperationState:
     """Pause the operation: stop its timers and withdraw unclaimed requests."""
     state = operation.state
     if state.phase is Phase.PAUSED:
@@ -403,7 +405,7 @@ def _pause(inputs: MigrationInputs, operation: Operation, status: StatusMessage)
     return replace(kept, phase=Phase.PAUSED, timers=(), status=StatusMessage(status.reason, message), note="")
 
 
-def _suspend(inputs: MigrationInputs, operation: Operation) -> OperationState:
+def _suspend(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
     """Suspend while no accepted revision allows effects: request nothing new and withdraw unclaimed requests."""
     kept = _withdraw_unclaimed(inputs, operation)
     if kept.phase is Phase.PAUSED:
@@ -413,7 +415,7 @@ def _suspend(inputs: MigrationInputs, operation: Operation) -> OperationState:
     return replace(kept, timers=timers, status=StatusMessage("NoAcceptedRevision", _describe_suspension(inputs)))
 
 
-def _withdraw_unclaimed(inputs: MigrationInputs, operation: Operation) -> OperationState:
+def _withdraw_unclaimed(inputs: MigrationInputs, operation: ClusterOperation) -> OperationState:
     """Return the state without unclaimed effects. Their request numbers are never reused.
 
     The step's timers are dropped too, so that a repeated request gets its full time.
@@ -427,12 +429,12 @@ def _withdraw_unclaimed(inputs: MigrationInputs, operation: Operation) -> Operat
     return _request_observation(inputs, operation, replace(state, requests=kept, timers=()))
 
 
-def _is_open(operation: Operation, request: WorkerRequest) -> bool:
+def _is_open(operation: ClusterOperation, request: WorkerRequest) -> bool:
     """Return True if the worker has claimed the request but not written a receipt."""
     return request.action.is_effect and request.id in operation.claims and request.id not in operation.receipts
 
 
-def _is_unused(operation: Operation, request: WorkerRequest) -> bool:
+def _is_unused(operation: ClusterOperation, request: WorkerRequest) -> bool:
     """Return True if an effect was requested and has neither a claim nor a receipt."""
     return request.action.is_effect and request.id not in operation.claims and request.id not in operation.receipts
 
@@ -441,11 +443,11 @@ def _describe_suspension(inputs: MigrationInputs) -> str:
     return f"no change is allowed now ({inputs.authorization.unavailable_reason}); nothing is undone"
 
 
-def _step_inputs(inputs: MigrationInputs, operation: Operation) -> StepInputs:
+def _step_inputs(inputs: MigrationInputs, operation: ClusterOperation) -> StepInputs:
     return StepInputs(inputs.cluster, inputs.machines, operation, inputs.authorization, inputs.now, inputs.location)
 
 
-def _decide(inputs: MigrationInputs, operation: Operation, state: OperationState) -> MigrationDecision:
+def _decide(inputs: MigrationInputs, operation: ClusterOperation, state: OperationState) -> MigrationDecision:
     """Return a decision for one operation that requeues when its next timer expires."""
     stored = next(item for item in inputs.operations if item.uid == operation.uid)
     deadlines = [timer.deadline for timer in state.timers if timer.deadline > inputs.now]

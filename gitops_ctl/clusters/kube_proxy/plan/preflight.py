@@ -9,9 +9,9 @@ from typing import Final
 from gitops_ctl.clusters.kube_proxy.cilium_features import describe_blocking
 from gitops_ctl.clusters.kube_proxy.messages import prism_port
 from gitops_ctl.clusters.kube_proxy.model import Cluster, Machine, Mode
-from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ObservedMachine, Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation, ClusterProblem, ObservedMachine
 from gitops_ctl.clusters.kube_proxy.plan.mode import (
-    Replacement,
+    ReplacementValue,
     check_cilium,
     check_kube_proxy,
     current_mode,
@@ -32,12 +32,12 @@ _DOCUMENTS_SINCE: Final = (1, 14, 0)
 
 def run_preflight_checks(
     cluster: Cluster, machines: Sequence[Machine], observed: ClusterObservation, *, target: Mode
-) -> list[Problem]:
+) -> list[ClusterProblem]:
     """Return every problem that prevents the migration from starting."""
     problems = [*observed.problems]
     if cluster.preset != "cilium":
         problems.append(
-            Problem(
+            ClusterProblem(
                 "PresetNotReadable", f"the CNI preset {cluster.preset} cannot be read, so its mode cannot be verified"
             )
         )
@@ -52,7 +52,7 @@ def run_preflight_checks(
     return list(dict.fromkeys(problems))
 
 
-def check_features(cluster: Cluster, observed: ClusterObservation) -> Problem | None:
+def check_features(cluster: Cluster, observed: ClusterObservation) -> ClusterProblem | None:
     """Return why the replacement must stay on. Once it is off, kube-proxy is urgently needed, so nothing blocks."""
     cilium = observed.cilium
     if cilium is None or not is_configured_for(cilium, Mode.REPLACED):
@@ -61,7 +61,7 @@ def check_features(cluster: Cluster, observed: ClusterObservation) -> Problem | 
     features = cluster.helm.dependent_features if cluster.helm is not None else cilium.dependent_features
     blocking = describe_blocking(features, ignored=cluster.ignored_features)
     remedy = "turn them off before kubeProxyReplacement is changed, or list them in spec.cni.ignoredFeatures"
-    return Problem("FeatureNeedsReplacement", f"{blocking}; {remedy}") if blocking else None
+    return ClusterProblem("FeatureNeedsReplacement", f"{blocking}; {remedy}") if blocking else None
 
 
 def is_done_already(
@@ -83,19 +83,19 @@ def is_machine_current(actual: ObservedMachine, target: Mode) -> bool:
     return actual.hash_desired == actual.hash_active or actual.proxy == target.proxy_state
 
 
-def check_machine(machine: Machine, actual: ObservedMachine | None) -> Problem | None:
+def check_machine(machine: Machine, actual: ObservedMachine | None) -> ClusterProblem | None:
     """Return why a reachable machine must not be changed now, or None if it may be changed or is unreachable."""
     name = machine.name
     if actual is None or not actual.reachable:
         return None
     if actual.problem is not None:
-        return Problem(actual.problem.reason, f"{name}: {actual.problem.message}")
+        return ClusterProblem(actual.problem.reason, f"{name}: {actual.problem.message}")
     if actual.type != machine.role:
-        return Problem(
+        return ClusterProblem(
             "WrongMachine", f"{name} is declared as {machine.role}, but the machine reports {actual.type or 'nothing'}"
         )
     if not actual.hash_active or actual.hash_active != actual.hash_persistent:
-        return Problem(
+        return ClusterProblem(
             "StagedConfigPending",
             f"{name}: the active machine configuration may differ from the persistent one because a change was "
             "staged or tried; apply the intended configuration, or reboot the machine",
@@ -103,31 +103,35 @@ def check_machine(machine: Machine, actual: ObservedMachine | None) -> Problem |
     unrelated = [item.path for item in actual.pending if item.cls not in _SAFE_CLASSES]
     if unrelated:
         paths = format_list(unrelated)
-        return Problem(
+        return ClusterProblem(
             "UnrelatedPendingChange", f"{name}: unrelated pending configuration change at {paths}: converge it first"
         )
-    return None if actual.hash_desired else Problem("ConfigUnknown", f"{name}: its configuration was not computed")
+    return (
+        None if actual.hash_desired else ClusterProblem("ConfigUnknown", f"{name}: its configuration was not computed")
+    )
 
 
-def unreachable_problem(machine: Machine) -> Problem:
+def unreachable_problem(machine: Machine) -> ClusterProblem:
     """Return the problem for a machine that does not respond."""
-    return Problem("MachineUnreachable", f"{machine.name}: the Talos API does not respond")
+    return ClusterProblem("MachineUnreachable", f"{machine.name}: the Talos API does not respond")
 
 
-def check_holds(machines: Sequence[Machine]) -> Problem | None:
+def check_holds(machines: Sequence[Machine]) -> ClusterProblem | None:
     """Return a problem if a control plane is on hold: it still renders kube-proxy and would recreate it."""
     held = [machine.name for machine in machines if machine.held and machine.is_control_plane]
     if not held:
         return None
-    return Problem(
+    return ClusterProblem(
         "ControlPlaneOnHold",
         f"on hold and still rendering kube-proxy: {format_list(held)}; remove the hold annotation first",
     )
 
 
-def _check_machines(machines: Sequence[Machine], observed: ClusterObservation, *, target: Mode) -> Iterator[Problem]:
+def _check_machines(
+    machines: Sequence[Machine], observed: ClusterObservation, *, target: Mode
+) -> Iterator[ClusterProblem]:
     if not any(machine.is_control_plane for machine in machines):
-        yield Problem("NoControlPlane", "no TalosMachine of this cluster is a control plane")
+        yield ClusterProblem("NoControlPlane", "no TalosMachine of this cluster is a control plane")
     held = check_holds(machines) if target is Mode.REPLACED else None
     if held is not None:
         yield held
@@ -143,26 +147,30 @@ def _check_machines(machines: Sequence[Machine], observed: ClusterObservation, *
             yield failure
 
 
-def unobserved_problem(machine: Machine, actual: ObservedMachine | None) -> Problem:
+def unobserved_problem(machine: Machine, actual: ObservedMachine | None) -> ClusterProblem:
     """Return why a machine could not be observed."""
     problem = actual.problem if actual is not None else None
-    return Problem(problem.reason, f"{machine.name}: {problem.message}") if problem else unreachable_problem(machine)
+    return (
+        ClusterProblem(problem.reason, f"{machine.name}: {problem.message}")
+        if problem
+        else unreachable_problem(machine)
+    )
 
 
-def _check_cilium(observed: ClusterObservation) -> Iterator[Problem]:
+def _check_cilium(observed: ClusterObservation) -> Iterator[ClusterProblem]:
     cilium = observed.cilium
     if cilium is None or observed.proxy is None:
         if not observed.problems:
-            yield Problem("ClusterNotReadable", "the CNI and the kube-proxy objects were not read")
+            yield ClusterProblem("ClusterNotReadable", "the CNI and the kube-proxy objects were not read")
         return
-    if cilium.present and parse_replacement(cilium.value) is Replacement.MIXED:
-        yield Problem(
+    if cilium.present and parse_replacement(cilium.value) is ReplacementValue.MIXED:
+        yield ClusterProblem(
             "CiliumModeMixed",
             f"kube-proxy-replacement is {cilium.value}, which is neither mode; set true or false first",
         )
     for override in cilium.overrides:
         nodes = format_list(override.nodes) or "some nodes"
-        yield Problem(
+        yield ClusterProblem(
             "NodeOverridePresent",
             f"CiliumNodeConfig {override.object} sets kube-proxy-replacement: {override.value} for {nodes}; remove it first",
         )
@@ -175,7 +183,7 @@ def _is_target_serving(observed: ClusterObservation, target: Mode) -> bool:
     return not check_kube_proxy(observed.proxy)
 
 
-def _check_kube_prism(machines: Sequence[Machine], observed: ClusterObservation) -> Iterator[Problem]:
+def _check_kube_prism(machines: Sequence[Machine], observed: ClusterObservation) -> Iterator[ClusterProblem]:
     """Check that KubePrism listens on every node where Cilium will look for the API server. Unknown fails."""
     host = observed.cilium.service_host if observed.cilium is not None else ""
     if host.lower() not in _LOOPBACK:
@@ -191,8 +199,10 @@ def _check_kube_prism(machines: Sequence[Machine], observed: ClusterObservation)
             yield _kube_prism_problem(machine, f"listens on port {actual.prism_port or 'unknown'}, not on {port}")
 
 
-def _kube_prism_problem(machine: Machine, description: str) -> Problem:
-    return Problem("KubePrismNotHealthy", f"{machine.name}: KubePrism {description}, and Cilium would depend on it")
+def _kube_prism_problem(machine: Machine, description: str) -> ClusterProblem:
+    return ClusterProblem(
+        "KubePrismNotHealthy", f"{machine.name}: KubePrism {description}, and Cilium would depend on it"
+    )
 
 
 def _desired_port(observed: ClusterObservation) -> int:
@@ -202,7 +212,9 @@ def _desired_port(observed: ClusterObservation) -> int:
     return int(kept) if kept.isdecimal() else prism_port(observed)
 
 
-def _check_contract(cluster: Cluster, machines: Sequence[Machine], observed: ClusterObservation) -> Iterator[Problem]:
+def _check_contract(
+    cluster: Cluster, machines: Sequence[Machine], observed: ClusterObservation
+) -> Iterator[ClusterProblem]:
     """Check that every machine supports the configuration form to be written. `spec.contract` overrides the form."""
     known = [
         actual
@@ -215,16 +227,18 @@ def _check_contract(cluster: Cluster, machines: Sequence[Machine], observed: Clu
     for actual in known:
         version = parse_version(actual.version)
         if written == "v1.14" and (version is None or version < _DOCUMENTS_SINCE):
-            yield Problem(
+            yield ClusterProblem(
                 "ContractMismatch",
                 f"{actual.name} runs Talos {actual.version or 'unknown'}, which does not support KubeProxyConfig "
                 "documents",
             )
     if len(forms) > 1 and not cluster.contract:
-        yield Problem("ContractMismatch", f"the machines use different forms of configuration: {', '.join(forms)}")
+        yield ClusterProblem(
+            "ContractMismatch", f"the machines use different forms of configuration: {', '.join(forms)}"
+        )
 
 
-def check_denied_versions(cluster: Cluster, observed: ClusterObservation) -> Iterator[Problem]:
+def check_denied_versions(cluster: Cluster, observed: ClusterObservation) -> Iterator[ClusterProblem]:
     """Yield a problem for each denied version. With a Helm Job, the version that it deploys counts for Cilium."""
     cilium = observed.cilium.version if observed.cilium is not None else ""
     cilium = cluster.helm.version if cluster.helm is not None else cilium
@@ -236,9 +250,9 @@ def check_denied_versions(cluster: Cluster, observed: ClusterObservation) -> Ite
             suffix = f" on {machine}" if machine else ""
             is_denied = is_in_range(version, entry.versions) if version is not None else None
             if is_denied is None:
-                yield Problem(
+                yield ClusterProblem(
                     "VersionDenied",
                     f"{entry.component} {text or 'of unknown version'}{suffix} cannot be compared with {entry.versions}",
                 )
             elif is_denied:
-                yield Problem("VersionDenied", f"{entry.component} {text}{suffix} is denied: {entry.reason}")
+                yield ClusterProblem("VersionDenied", f"{entry.component} {text}{suffix} is denied: {entry.reason}")

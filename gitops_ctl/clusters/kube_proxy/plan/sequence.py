@@ -5,7 +5,7 @@ from typing import Final
 
 from gitops_ctl.clusters.kube_proxy.maintenance import steps as maintenance
 from gitops_ctl.clusters.kube_proxy.maintenance import upgrade
-from gitops_ctl.clusters.kube_proxy.model import Mode, Operation, Phase
+from gitops_ctl.clusters.kube_proxy.model import ClusterOperation, Mode, Phase
 from gitops_ctl.clusters.kube_proxy.plan.step import StepFunction
 from gitops_ctl.clusters.kube_proxy.plan.steps_cni import preflight, verify_cni
 from gitops_ctl.clusters.kube_proxy.plan.steps_helm import change_cni
@@ -15,12 +15,12 @@ from gitops_ctl.clusters.kube_proxy.plan.steps_objects import (
     remove_kube_proxy,
     require_kube_proxy,
     restore_kube_proxy,
-    verify_both,
+    verify_both_dataplanes,
 )
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class OperationStep:
     """One step of an operation. `evaluate` is None for the step that sets the cluster's mode."""
 
     name: str
@@ -28,72 +28,72 @@ class Step:
     evaluate: StepFunction | None
 
 
-STEPS: Final[dict[Mode, tuple[Step, ...]]] = {
+STEPS: Final[dict[Mode, tuple[OperationStep, ...]]] = {
     Mode.REPLACED: (
-        Step("replaced/1-preflight", Phase.PREFLIGHT, preflight),
-        Step("replaced/2-await-cni", Phase.AWAITING, change_cni),
-        Step("replaced/3-verify-cni", Phase.VERIFYING, verify_cni),
-        Step("replaced/4-set-mode", Phase.SWITCHING, None),
-        Step("replaced/5-switch-machines", Phase.SWITCHING, migrate_machines),
-        Step("replaced/6-remove-kube-proxy", Phase.REMOVING, remove_kube_proxy),
-        Step("replaced/7-probe-service", Phase.VERIFYING, probe_service),
+        OperationStep("replaced/1-preflight", Phase.PREFLIGHT, preflight),
+        OperationStep("replaced/2-await-cni", Phase.AWAITING, change_cni),
+        OperationStep("replaced/3-verify-cni", Phase.VERIFYING, verify_cni),
+        OperationStep("replaced/4-set-mode", Phase.SWITCHING, None),
+        OperationStep("replaced/5-switch-machines", Phase.SWITCHING, migrate_machines),
+        OperationStep("replaced/6-remove-kube-proxy", Phase.REMOVING, remove_kube_proxy),
+        OperationStep("replaced/7-probe-service", Phase.VERIFYING, probe_service),
     ),
     Mode.ENABLED: (
-        Step("enabled/1-preflight", Phase.PREFLIGHT, preflight),
-        Step("enabled/2-set-mode", Phase.SWITCHING, None),
-        Step("enabled/3-switch-machines", Phase.SWITCHING, migrate_machines),
-        Step("enabled/4-verify-kube-proxy", Phase.VERIFYING, restore_kube_proxy),
-        Step("enabled/5-await-cni", Phase.AWAITING, require_kube_proxy(change_cni)),
-        Step("enabled/6-verify-cni", Phase.VERIFYING, require_kube_proxy(verify_both)),
+        OperationStep("enabled/1-preflight", Phase.PREFLIGHT, preflight),
+        OperationStep("enabled/2-set-mode", Phase.SWITCHING, None),
+        OperationStep("enabled/3-switch-machines", Phase.SWITCHING, migrate_machines),
+        OperationStep("enabled/4-verify-kube-proxy", Phase.VERIFYING, restore_kube_proxy),
+        OperationStep("enabled/5-await-cni", Phase.AWAITING, require_kube_proxy(change_cni)),
+        OperationStep("enabled/6-verify-cni", Phase.VERIFYING, require_kube_proxy(verify_both_dataplanes)),
     ),
 }
 
-MAINTENANCE_STEPS: Final[dict[str, tuple[Step, ...]]] = {
+MAINTENANCE_STEPS: Final[dict[str, tuple[OperationStep, ...]]] = {
     "config": (
-        Step("config/1-preflight", Phase.PREFLIGHT, maintenance.preflight),
-        Step("config/2-dry-run", Phase.PREFLIGHT, maintenance.prepare),
-        Step("config/3-configure-machines", Phase.CONFIGURING, maintenance.change_machines),
-        Step("config/4-verify", Phase.CONFIGURING, maintenance.verify_machines),
+        OperationStep("config/1-preflight", Phase.PREFLIGHT, maintenance.preflight),
+        OperationStep("config/2-dry-run", Phase.PREFLIGHT, maintenance.prepare),
+        OperationStep("config/3-configure-machines", Phase.CONFIGURING, maintenance.change_machines),
+        OperationStep("config/4-verify", Phase.CONFIGURING, maintenance.verify_machines),
     ),
     # The worker takes the component to change from the name of the step.
     "kubernetes": (
-        Step("kubernetes/1-preflight", Phase.PREFLIGHT, upgrade.preflight),
-        Step("kubernetes/2-pull-images", Phase.PREFLIGHT, maintenance.prepare),
-        Step("kubernetes/3-kube-apiserver", Phase.UPGRADING, upgrade.upgrade_component),
-        Step("kubernetes/4-kube-controller-manager", Phase.UPGRADING, upgrade.upgrade_component),
-        Step("kubernetes/5-kube-scheduler", Phase.UPGRADING, upgrade.upgrade_component),
-        Step("kubernetes/6-kube-proxy", Phase.UPGRADING, upgrade.upgrade_component),
-        Step("kubernetes/7-kubelet", Phase.UPGRADING, upgrade.upgrade_kubelets),
-        Step("kubernetes/8-sync-kube-proxy", Phase.UPGRADING, upgrade.sync_kube_proxy),
-        Step("kubernetes/9-verify", Phase.UPGRADING, upgrade.verify_upgrade),
+        OperationStep("kubernetes/1-preflight", Phase.PREFLIGHT, upgrade.preflight),
+        OperationStep("kubernetes/2-pull-images", Phase.PREFLIGHT, maintenance.prepare),
+        OperationStep("kubernetes/3-kube-apiserver", Phase.UPGRADING, upgrade.upgrade_component),
+        OperationStep("kubernetes/4-kube-controller-manager", Phase.UPGRADING, upgrade.upgrade_component),
+        OperationStep("kubernetes/5-kube-scheduler", Phase.UPGRADING, upgrade.upgrade_component),
+        OperationStep("kubernetes/6-kube-proxy", Phase.UPGRADING, upgrade.upgrade_component),
+        OperationStep("kubernetes/7-kubelet", Phase.UPGRADING, upgrade.upgrade_kubelets),
+        OperationStep("kubernetes/8-sync-kube-proxy", Phase.UPGRADING, upgrade.sync_kube_proxy),
+        OperationStep("kubernetes/9-verify", Phase.UPGRADING, upgrade.verify_upgrade),
     ),
 }
 
 
-def list_steps(operation: Operation) -> tuple[Step, ...]:
+def list_steps(operation: ClusterOperation) -> tuple[OperationStep, ...]:
     """Return all steps of an operation."""
     return STEPS[operation.target] if operation.maintenance is None else MAINTENANCE_STEPS[operation.kind]
 
 
-def current_step(operation: Operation) -> Step:
+def current_step(operation: ClusterOperation) -> OperationStep:
     """Return the step that the operation is in."""
     return next(step for step in list_steps(operation) if step.name == operation.state.step)
 
 
-def next_step(operation: Operation) -> Step | None:
+def next_step(operation: ClusterOperation) -> OperationStep | None:
     """Return the step after the current one, or None after the last."""
     steps = list_steps(operation)
     number = steps.index(current_step(operation)) + 1
     return steps[number] if number < len(steps) else None
 
 
-def previous_step(operation: Operation) -> Step:
+def previous_step(operation: ClusterOperation) -> OperationStep:
     """Return the step before the current one."""
     steps = list_steps(operation)
     return steps[steps.index(current_step(operation)) - 1]
 
 
-def steps_since_mode(operation: Operation) -> int:
+def steps_since_mode(operation: ClusterOperation) -> int:
     """Return how many steps the operation is past the one that sets the mode; negative before it or without one."""
     if operation.maintenance is not None:
         return -1

@@ -14,12 +14,12 @@ from gitops_ctl.clusters.kube_proxy.helm.reasons import NOT_AUTHORIZED
 from gitops_ctl.clusters.kube_proxy.model import (
     Cluster,
     ClusterAuthorization,
+    ClusterOperation,
     ConsentCommit,
     ConsumedConsent,
-    Operation,
     Phase,
 )
-from gitops_ctl.clusters.kube_proxy.observed import Problem
+from gitops_ctl.clusters.kube_proxy.observed import ClusterProblem
 
 NOT_FROM_GIT = "NotFromGit"
 _BROKEN = "LockBroken"
@@ -44,13 +44,13 @@ def detect_inherited_consent(cluster: Cluster, authorization: ClusterAuthorizati
 
 
 def find_usable_consent(
-    cluster: Cluster, operations: Sequence[Operation], authorization: ClusterAuthorization
-) -> ConsentCommit | Problem | None:
+    cluster: Cluster, operations: Sequence[ClusterOperation], authorization: ClusterAuthorization
+) -> ConsentCommit | ClusterProblem | None:
     """Return the consent for a new operation, a Problem if it is not usable, or None if none is requested."""
     if cluster.deleted or not authorization.revision or not _is_requested(cluster, operations, authorization):
         return None
     if authorization.mode is not cluster.mode or authorization.consent != cluster.consent:
-        return Problem(
+        return ClusterProblem(
             NOT_FROM_GIT,
             f"the accepted revision {authorization.revision[:12]} has spec.cni.kubeProxy {authorization.mode} "
             f"and the consent {authorization.consent or 'none'}; the live object has different values, which "
@@ -62,24 +62,30 @@ def find_usable_consent(
             "no signer with the verb consent has introduced the current value of the annotation since the "
             "pinned root; remove it, then add it again in a later commit"
         )
-        return Problem("ConsentMissing" if authorization.void_reason else NOT_FROM_GIT, message)
+        return ClusterProblem("ConsentMissing" if authorization.void_reason else NOT_FROM_GIT, message)
     return None if authorization.held else _check_unused(cluster, operations, introduced)
 
 
 def _check_unused(
-    cluster: Cluster, operations: Sequence[Operation], introduced: ConsentCommit
-) -> ConsentCommit | Problem | None:
+    cluster: Cluster, operations: Sequence[ClusterOperation], introduced: ConsentCommit
+) -> ConsentCommit | ClusterProblem | None:
     given = f"the consent that {introduced.person} gave in {introduced.commit}"
     if is_consumed(cluster, operations, introduced.commit):
         message = f"{given} has already been used; remove it, then add it again in a later commit"
-        return Problem("ConsentMissing", message) if all(operation.is_finished for operation in operations) else None
+        return (
+            ClusterProblem("ConsentMissing", message)
+            if all(operation.is_finished for operation in operations)
+            else None
+        )
     if introduced.commit == cluster.record.inherited:
         remedy = "remove it, and to migrate add it again in a later commit"
-        return Problem("ConsentMissing", f"{given} predates this object and may have been used already; {remedy}")
+        return ClusterProblem(
+            "ConsentMissing", f"{given} predates this object and may have been used already; {remedy}"
+        )
     return introduced
 
 
-def is_consumed(cluster: Cluster, operations: Sequence[Operation], commit: str) -> bool:
+def is_consumed(cluster: Cluster, operations: Sequence[ClusterOperation], commit: str) -> bool:
     """Return True if an operation has already used the consent that `commit` introduced."""
     consumed = cluster.record.consumed
     return (consumed is not None and consumed.commit == commit) or any(
@@ -88,8 +94,8 @@ def is_consumed(cluster: Cluster, operations: Sequence[Operation], commit: str) 
 
 
 def check_consent_recorded(
-    cluster: Cluster, operation: Operation, authorization: ClusterAuthorization
-) -> ConsumedConsent | Problem | None:
+    cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization
+) -> ConsumedConsent | ClusterProblem | None:
     """Return the consent to record before the operation may start, or None if it is already recorded.
 
     Return a Problem if the operation was not created by this controller from a valid consent.
@@ -99,15 +105,15 @@ def check_consent_recorded(
         return None
     introduced = authorization.introduced
     if introduced is None or introduced.commit != operation.consent or authorization.consent != operation.target.value:
-        return Problem(NOT_FROM_GIT, "the accepted revision contains no consent for this operation")
+        return ClusterProblem(NOT_FROM_GIT, "the accepted revision contains no consent for this operation")
     if consumed is not None and consumed.commit == operation.consent:
-        return Problem(NOT_FROM_GIT, "the consent for this operation was already used by another one")
+        return ClusterProblem(NOT_FROM_GIT, "the consent for this operation was already used by another one")
     if operation.consent == cluster.record.inherited:
-        return Problem(NOT_FROM_GIT, "the consent for this operation predates this TalosCluster")
+        return ClusterProblem(NOT_FROM_GIT, "the consent for this operation predates this TalosCluster")
     return ConsumedConsent(operation.consent, operation.target, operation.uid)
 
 
-def check_helm_authorized(cluster: Cluster, authorization: ClusterAuthorization) -> Problem | None:
+def check_helm_authorized(cluster: Cluster, authorization: ClusterAuthorization) -> ClusterProblem | None:
     """Return why the live `spec.cni.helm` must not be deployed, or None if it may be or does not exist."""
     if cluster.helm is None or cluster.helm.hash == cluster.record.authorized_helm:
         return None
@@ -120,15 +126,15 @@ def check_helm_authorized(cluster: Cluster, authorization: ClusterAuthorization)
             "no signer with the verb install has introduced its current value since the pinned root; remove it, then "
             "add it again in a later commit"
         )
-    return Problem(NOT_AUTHORIZED, f"spec.cni.helm is not deployed: {cause}")
+    return ClusterProblem(NOT_AUTHORIZED, f"spec.cni.helm is not deployed: {cause}")
 
 
-def newest_operation(operations: Iterable[Operation]) -> Operation | None:
+def newest_operation(operations: Iterable[ClusterOperation]) -> ClusterOperation | None:
     """Return the most recently created operation."""
     return max(operations, key=lambda item: (item.created, item.key.name), default=None)
 
 
-def is_mode_reached(cluster: Cluster, operations: Sequence[Operation]) -> bool:
+def is_mode_reached(cluster: Cluster, operations: Sequence[ClusterOperation]) -> bool:
     """Return True if a migration to the recorded mode succeeded and no later one has changed anything."""
     last = newest_operation(
         operation
@@ -138,11 +144,13 @@ def is_mode_reached(cluster: Cluster, operations: Sequence[Operation]) -> bool:
     return last is not None and last.state.phase is Phase.SUCCEEDED and last.target is cluster.record.mode
 
 
-def _list_migrations(operations: Sequence[Operation]) -> list[Operation]:
+def _list_migrations(operations: Sequence[ClusterOperation]) -> list[ClusterOperation]:
     return [operation for operation in operations if operation.maintenance is None]
 
 
-def _is_requested(cluster: Cluster, operations: Sequence[Operation], authorization: ClusterAuthorization) -> bool:
+def _is_requested(
+    cluster: Cluster, operations: Sequence[ClusterOperation], authorization: ClusterAuthorization
+) -> bool:
     if cluster.consent != cluster.mode.value:
         return False
     return (
@@ -152,7 +160,9 @@ def _is_requested(cluster: Cluster, operations: Sequence[Operation], authorizati
     )
 
 
-def _is_requested_again(cluster: Cluster, operations: Sequence[Operation], authorization: ClusterAuthorization) -> bool:
+def _is_requested_again(
+    cluster: Cluster, operations: Sequence[ClusterOperation], authorization: ClusterAuthorization
+) -> bool:
     """Return True if a new consent resumes a half-done migration, even one that was deleted or cancelled."""
     if cluster.record.consumed is None or authorization.introduced is None or authorization.consent != cluster.consent:
         return False
@@ -160,7 +170,7 @@ def _is_requested_again(cluster: Cluster, operations: Sequence[Operation], autho
     return is_incomplete and not is_consumed(cluster, operations, authorization.introduced.commit)
 
 
-def _was_lock_broken(cluster: Cluster, operations: Sequence[Operation]) -> bool:
+def _was_lock_broken(cluster: Cluster, operations: Sequence[ClusterOperation]) -> bool:
     """Return True if the lock was broken. The same target may then be requested again although its mode is set."""
     newest = newest_operation(_list_migrations(operations))
     if newest is None or newest.state.phase is not Phase.CANCELLED:

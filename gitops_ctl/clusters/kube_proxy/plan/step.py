@@ -15,10 +15,10 @@ from gitops_ctl.clusters.kube_proxy.model import (
     Action,
     Cluster,
     ClusterAuthorization,
+    ClusterOperation,
     Machine,
     MachineProgress,
     Mode,
-    Operation,
     OperationState,
     StatusMessage,
     Timer,
@@ -98,7 +98,7 @@ class StepInputs:
 
     cluster: Cluster
     machines: tuple[Machine, ...]
-    operation: Operation
+    operation: ClusterOperation
     authorization: ClusterAuthorization
     now: datetime
     location: ValuesStatus = DEFAULT_LOCATION
@@ -143,7 +143,7 @@ def new_request(
     return WorkerRequest(request_id, action, inputs.target, machine, hashes[0], hashes[1])
 
 
-def next_request_number(operation: Operation) -> int:
+def next_request_number(operation: ClusterOperation) -> int:
     """Return a number greater than every request number in the operation's status."""
     request_ids = [request.id for request in operation.state.requests]
     request_ids += [*operation.claims, *operation.receipts]

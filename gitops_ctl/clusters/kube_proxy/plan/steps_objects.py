@@ -72,7 +72,7 @@ def require_kube_proxy(step: StepFunction) -> StepFunction:
     return lambda inputs, observed: StepOutcome(StepVerdict.BACK) if _is_absent(observed) else step(inputs, observed)
 
 
-def verify_both(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
+def verify_both_dataplanes(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """Wait until every agent has turned the replacement off and kube-proxy is still ready."""
     missing = check_kube_proxy(observed.proxy)
     return wait_for_agents(inputs, observed) or (

@@ -6,7 +6,7 @@ from typing import Final
 from gitops_ctl.api.names import ICHOR_GROUP
 from gitops_ctl.clusters.kube_proxy.maintenance.config_patches import (
     add_config_patches,
-    describe_misfit,
+    describe_patch_problem,
     get_target_cluster,
     parse_config_patch,
 )
@@ -72,7 +72,7 @@ def check_rollouts(documents: Sequence[Document], namespace: str) -> Iterator[Di
                 hint = "correct the name, or move the patch into the namespace and the Sync of its TalosCluster"
                 pointer = "/spec/targets/clusterRef/name"
                 yield member.to_diagnostic(ObjectDiagnostic(ErrorCode.REFERENCE, message, pointer, hint=hint))
-            elif misfit := describe_misfit(parse_config_patch(member.tree), rollout):
+            elif misfit := describe_patch_problem(parse_config_patch(member.tree), rollout):
                 yield member.to_diagnostic(ObjectDiagnostic(ErrorCode.RULE, f"the patch {member.id.name} {misfit}"))
 
 

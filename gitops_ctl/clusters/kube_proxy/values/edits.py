@@ -93,7 +93,7 @@ def chart_version(written: str, live: str | None) -> tuple[int, int] | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Setting:
+class LayerSetting:
     """A layer that sets a key, and its value."""
 
     layer: ValuesLayer
@@ -117,9 +117,9 @@ class LayerStack:
         for index, layer in enumerate(self._layers):
             self._index_layer(index, layer)
 
-    def setters(self, key: str) -> list[Setting]:
+    def setters(self, key: str) -> list[LayerSetting]:
         """Return the layers that set a key, highest precedence first."""
-        return [Setting(self._layers[index], value) for index, value in self._set.get(key, ())]
+        return [LayerSetting(self._layers[index], value) for index, value in self._set.get(key, ())]
 
     def lookup(self, name: str) -> JsonValue:
         """Return the effective value of a dotted name in the layers that can be read, or None if none sets it."""

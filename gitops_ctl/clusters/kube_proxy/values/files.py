@@ -46,7 +46,7 @@ class YamlDocument:
 
 
 @dataclass(frozen=True, slots=True)
-class Origin:
+class RepositoryOrigin:
     """The repository that the files come from. `branch` is empty if a tag is tracked."""
 
     url: str
@@ -56,7 +56,7 @@ class Origin:
 class RepositoryFiles:
     """File contents by path relative to the root; never reads from disk. `origin` is None if it is unknown."""
 
-    def __init__(self, files: Mapping[str, bytes], origin: Origin | None = None) -> None:
+    def __init__(self, files: Mapping[str, bytes], origin: RepositoryOrigin | None = None) -> None:
         self.origin = origin
         self._files = files
         self._texts: dict[str, YamlReader] = {}

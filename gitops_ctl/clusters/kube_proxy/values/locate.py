@@ -18,7 +18,7 @@ from gitops_ctl.clusters.kube_proxy.values.edits import (
     chart_version,
     compute_changes,
 )
-from gitops_ctl.clusters.kube_proxy.values.files import Origin, RepositoryFiles
+from gitops_ctl.clusters.kube_proxy.values.files import RepositoryFiles, RepositoryOrigin
 from gitops_ctl.clusters.kube_proxy.values.flux import find_flux
 from gitops_ctl.clusters.kube_proxy.values.helm import build_umbrella_deployment, find_kustomize, find_umbrellas
 from gitops_ctl.clusters.kube_proxy.values.layers import file_layer
@@ -42,7 +42,15 @@ _CILIUM_KEYS: Final = frozenset(
 )
 """Keys that identify a file as Cilium values."""
 
-__all__ = ["DesiredValues", "Origin", "ValuesLocation", "ValuesLocator", "ValuesPlan", "ValuesRefused", "plan_values"]
+__all__ = [
+    "DesiredValues",
+    "RepositoryOrigin",
+    "ValuesLocation",
+    "ValuesLocator",
+    "ValuesPlan",
+    "ValuesRefused",
+    "plan_values",
+]
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +75,11 @@ class ValuesPlan:
 
 
 def plan_values(
-    files: Mapping[str, bytes], *, locator: ValuesLocator | None, desired: DesiredValues, origin: Origin | None = None
+    files: Mapping[str, bytes],
+    *,
+    locator: ValuesLocator | None,
+    desired: DesiredValues,
+    origin: RepositoryOrigin | None = None,
 ) -> ValuesPlan:
     """Locate the values and compute the edits.
 

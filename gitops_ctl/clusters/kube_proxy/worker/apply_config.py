@@ -19,8 +19,8 @@ from gitops_ctl.clusters.kube_proxy.worker.observe.machine import (
     read_configuration,
 )
 from gitops_ctl.clusters.kube_proxy.worker.operation_store import (
-    Claim,
     PreconditionFailed,
+    RequestClaim,
     RequestOutcome,
     refused_outcome,
 )
@@ -66,7 +66,7 @@ async def apply_mode(
     *,
     desired_mode: DesiredMode,
     snapshots: Iterable[MachineSnapshot],
-    claim: Callable[[], Awaitable[Claim]],
+    claim: Callable[[], Awaitable[RequestClaim]],
     settle: Callable[[ApplyAttempt], Awaitable[RequestOutcome]],
 ) -> RequestOutcome:
     """Execute an apply request. The caller must hold the machine's lock.

@@ -15,7 +15,7 @@ import structlog
 from gitops_ctl.api.talos.observed import ServiceObservation
 from gitops_ctl.clusters.kube_proxy.decode import parse_operation
 from gitops_ctl.clusters.kube_proxy.helm.reasons import APPLIED, IN_PROGRESS
-from gitops_ctl.clusters.kube_proxy.model import Action, Mode, Operation, RequestResult, WorkerRequest
+from gitops_ctl.clusters.kube_proxy.model import Action, ClusterOperation, Mode, RequestResult, WorkerRequest
 from gitops_ctl.clusters.kube_proxy.worker.credentials import MountedCredentials
 from gitops_ctl.clusters.kube_proxy.worker.desired import DesiredMode, build_desired_mode, build_machine_observation
 from gitops_ctl.clusters.kube_proxy.worker.edits import MaintenanceEdit, find_edit
@@ -119,7 +119,7 @@ class ClusterRunner:
         self._requested_s: dict[str, float] = {}
         self._written_s = -deps.intervals.write_s
         self._statuses = ObservedStatusWriter(deps.own)
-        self._parsed: tuple[Sequence[JsonObject], Sequence[Operation]] = ((), ())
+        self._parsed: tuple[Sequence[JsonObject], Sequence[ClusterOperation]] = ((), ())
         self._admin_kubeconfig = b""
         self._target_snapshot: TargetSnapshot | None = None
         self._service: ServiceObservation | None = None
@@ -226,14 +226,14 @@ class ClusterRunner:
     def _cluster(self) -> JsonObject:
         return self._caches.cluster(self.key) or EMPTY
 
-    def _operation(self) -> Operation | None:
+    def _operation(self) -> ClusterOperation | None:
         """Return the operation to observe. This is called often, so operations are parsed only when they change."""
         objects = self._caches.operations(self.key)
         if objects != self._parsed[0]:
             self._parsed = objects, [operation for obj in objects if (operation := parse_operation(obj)) is not None]
         return select_operation(self._parsed[1], lock=get_str(self._cluster(), "status", "lock", "operationUID"))
 
-    def _store(self, operation: Operation) -> OperationStore:
+    def _store(self, operation: ClusterOperation) -> OperationStore:
         return OperationStore(self._deps.own, operation.key, worker=self._deps.worker)
 
     def _interval_s(self) -> float:
@@ -285,7 +285,7 @@ class ClusterRunner:
             self._watches[name] = watch
             self._start(f"machine {name}", watch.task.run(interval_s=self._interval_s))
 
-    def _sync_requests(self, operation: Operation) -> None:
+    def _sync_requests(self, operation: ClusterOperation) -> None:
         for watch in self._watches.values():
             watch.for_maintenance = operation.maintenance is not None and not operation.is_finished
         pending = {request.id: request for request in operation.state.requests} if not operation.is_finished else {}
@@ -305,7 +305,7 @@ class ClusterRunner:
         for watch in self._watches.values():
             watch.task.trigger()
 
-    def _start_request(self, request: WorkerRequest, operation: Operation) -> None:
+    def _start_request(self, request: WorkerRequest, operation: ClusterOperation) -> None:
         if request.id in self._executions or self._retry_at_s.get(request.id, 0.0) > self._clock.boot_s():
             return
         if request.id not in operation.claims and not self._has_observed_all():
@@ -337,7 +337,7 @@ class ClusterRunner:
             self._target_task.trigger()
             self.trigger()
 
-    async def _settle_orphans(self, operation: Operation) -> None:
+    async def _settle_orphans(self, operation: ClusterOperation) -> None:
         """Write a receipt for each claim whose request was withdrawn, since no worker will act on it."""
         pending = {request.id for request in operation.state.requests} if not operation.is_finished else set()
         for orphan in operation.claims - operation.receipts.keys() - pending - self._executions.keys():
@@ -406,7 +406,7 @@ class ClusterRunner:
 
     # The probe.
 
-    def _sync_probe(self, operation: Operation) -> None:
+    def _sync_probe(self, operation: ClusterOperation) -> None:
         request = operation.state.request(Action.PROBE) if not operation.is_finished else None
         request_id = request.id if request is not None else ""
         if self._service is not None and self._service.request != request_id:
@@ -447,14 +447,14 @@ class ClusterRunner:
         if self._target_snapshot is not None and self._target_snapshot.cilium is not None:
             await self._statuses.write_cluster(self._cluster(), live_mode(self._target_snapshot.cilium.config))
 
-    async def _write_operation(self, operation: Operation) -> None:
+    async def _write_operation(self, operation: ClusterOperation) -> None:
         is_due = self._clock.boot_s() - self._written_s >= self._deps.intervals.write_s
         if self._target_snapshot is None or not is_due or self._is_observation_imminent():
             return
         snapshots, target, fulfilled = self.snapshots(), self._target_snapshot, self._fulfilled_request()
         desired_mode = self.desired_mode(operation.target, find_edit(operation))
 
-        def write(obj: JsonObject, _: Operation, owned: WorkerFields) -> bool:
+        def write(obj: JsonObject, _: ClusterOperation, owned: WorkerFields) -> bool:
             old = get_object(obj, "status", "observed")
             new = build_observation(
                 target,

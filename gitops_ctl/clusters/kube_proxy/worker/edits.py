@@ -12,7 +12,7 @@ from gitops_ctl.clusters.kube_proxy.maintenance.spec import (
     KubernetesUpgrade,
     MaintenanceRequest,
 )
-from gitops_ctl.clusters.kube_proxy.model import Mode, Operation
+from gitops_ctl.clusters.kube_proxy.model import ClusterOperation, Mode
 from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineSpec
 from gitops_ctl.clusters.kube_proxy.worker.upgrade import build_image_patches, select_components
 from gitops_ctl.clusters.talos.components import KubernetesComponent, list_component_versions
@@ -49,7 +49,7 @@ class MaintenanceEdit:
         return _patch_config(active, patches, self.mode)
 
 
-def find_edit(operation: Operation) -> MaintenanceEdit | None:
+def find_edit(operation: ClusterOperation) -> MaintenanceEdit | None:
     """Return the edit of a maintenance operation, or None for a migration."""
     request = operation.maintenance
     return MaintenanceEdit(request, operation.target, operation.state.step) if request is not None else None

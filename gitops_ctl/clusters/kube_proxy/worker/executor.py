@@ -12,7 +12,7 @@ from typing import Protocol
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.clusters.kube_proxy.decode import parse_observation
 from gitops_ctl.clusters.kube_proxy.maintenance.spec import ConfigRollout
-from gitops_ctl.clusters.kube_proxy.model import Action, Mode, Operation, RequestResult, WorkerRequest
+from gitops_ctl.clusters.kube_proxy.model import Action, ClusterOperation, Mode, RequestResult, WorkerRequest
 from gitops_ctl.clusters.kube_proxy.plan.mode import check_cilium
 from gitops_ctl.clusters.kube_proxy.plan.step import VERIFY_S
 from gitops_ctl.clusters.kube_proxy.worker.apply_config import ApplyAttempt, MachineUnavailable, apply_mode, read_back
@@ -146,7 +146,7 @@ class RequestExecutor:
                 raise RequestWithdrawn("the worker is stopping; the next one will continue")
             await clock.sleep(self._timeouts.retry_s)
 
-    async def _dispatch(self, request: WorkerRequest, operation: Operation) -> RequestOutcome:
+    async def _dispatch(self, request: WorkerRequest, operation: ClusterOperation) -> RequestOutcome:
         await self._require_no_hold()
         edit = find_edit(operation)
         if request.action is Action.HELM and edit is None:  # it may precede the mode's step, and has its own checks
@@ -173,7 +173,7 @@ class RequestExecutor:
         if hold := await fetch_hold(self._own, self._cluster, sync):
             raise RequestWithdrawn(hold.message)
 
-    async def _require_allowed(self, request: WorkerRequest, operation: Operation) -> None:
+    async def _require_allowed(self, request: WorkerRequest, operation: ClusterOperation) -> None:
         """Require that this operation holds the cluster lock and, for a migration, has set the request's mode."""
         cluster = await read_cluster(self._own, self._cluster)
         require_lock(cluster, operation)
@@ -184,7 +184,7 @@ class RequestExecutor:
         if operation.maintenance is None:
             _require_mode(cluster, request)
 
-    async def _recover_claim(self, request: WorkerRequest, operation: Operation) -> RequestOutcome:
+    async def _recover_claim(self, request: WorkerRequest, operation: ClusterOperation) -> RequestOutcome:
         """Determine the result of a request that an earlier worker process claimed."""
         match request.action:
             case Action.APPLY | Action.CONFIGURE | Action.STAGE | Action.REBOOT:
@@ -215,7 +215,7 @@ class RequestExecutor:
             claim=lambda: self._store.claim(request.id, checked_s=checked_s),
         )
 
-    async def _change_node(self, request: WorkerRequest, operation: Operation, *, node: str) -> RequestOutcome:
+    async def _change_node(self, request: WorkerRequest, operation: ClusterOperation, *, node: str) -> RequestOutcome:
         async def require_pending() -> None:
             if self._access.is_stopping:  # such as when the drain has evicted this worker
                 raise RequestWithdrawn("the worker is stopping; the next one will continue")
@@ -230,7 +230,7 @@ class RequestExecutor:
             client, node, operation=operation.key.name, timeout_s=timeout_s, require_pending=require_pending
         )
 
-    async def _change_machine(self, request: WorkerRequest, operation: Operation) -> RequestOutcome:
+    async def _change_machine(self, request: WorkerRequest, operation: ClusterOperation) -> RequestOutcome:
         watch = self._access.machine(request.machine)
         if watch is None:
             return refused_outcome(
@@ -269,7 +269,7 @@ class RequestExecutor:
         settle_s = extra_s + (self._timeouts.shutdown_s if request.action is Action.REBOOT else self._timeouts.settle_s)
         return await read_back(request, watch, attempt=attempt, clock=self._own.clock, settle_s=settle_s)
 
-    async def _remove(self, request: WorkerRequest, operation: Operation) -> RequestOutcome:
+    async def _remove(self, request: WorkerRequest, operation: ClusterOperation) -> RequestOutcome:
         try:
             client = await self._access.target.client()
             checked_s = self._own.clock.boot_s()
@@ -290,7 +290,7 @@ class RequestExecutor:
             )
         return await self._wait_until_gone(RequestOutcome(RequestResult.UNKNOWN, "", removed=changed.objects))
 
-    async def _require_cilium_ready(self, client: KubeClient, operation: Operation) -> None:
+    async def _require_cilium_ready(self, client: KubeClient, operation: ClusterOperation) -> None:
         helm = uses_helm(await read_cluster(self._own, self._cluster))
         snapshot = await observe_target(client, nodes=self._access.nodes(), helm=helm)
         cilium = observe_cilium(snapshot.cilium).to_dict() if snapshot.cilium is not None else {}

@@ -19,7 +19,7 @@ from gitops_ctl.clusters.kube_proxy.helm.job import (
 )
 from gitops_ctl.clusters.kube_proxy.helm.reasons import APPLIED, FAILED, LOCKED, RUNNING
 from gitops_ctl.clusters.kube_proxy.helm.spec import parse_helm_spec
-from gitops_ctl.clusters.kube_proxy.model import Mode, Operation, RequestResult, WorkerRequest
+from gitops_ctl.clusters.kube_proxy.model import ClusterOperation, Mode, RequestResult, WorkerRequest
 from gitops_ctl.clusters.kube_proxy.observed import ObservedKubeProxy
 from gitops_ctl.clusters.kube_proxy.plan.mode import check_kube_proxy
 from gitops_ctl.clusters.kube_proxy.worker.helm_plan import find_job, find_mode_to_keep, plan_run, require_spec
@@ -28,9 +28,9 @@ from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy import KubeProxySt
 from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineSnapshot, error_to_problem
 from gitops_ctl.clusters.kube_proxy.worker.observe.target_cluster import JOBS, SYSTEM, TargetCluster, observe_target
 from gitops_ctl.clusters.kube_proxy.worker.operation_store import (
-    Claim,
     OperationStore,
     PreconditionFailed,
+    RequestClaim,
     RequestOutcome,
     read_cluster,
     refused_outcome,
@@ -80,7 +80,7 @@ class HelmRelease:
             checked_s = self._own.clock.boot_s()
             cluster = await read_cluster(self._own, self._key)
             try:
-                status = await self._reconcile(cluster, Claim(self._own.clock, checked_s, checked_s))
+                status = await self._reconcile(cluster, RequestClaim(self._own.clock, checked_s, checked_s))
             except TransientError:
                 raise
             except GitopsError as error:
@@ -93,7 +93,7 @@ class HelmRelease:
         await ObservedStatusWriter(self._own).write_helm(cluster, status)
         return status.reason if status is not None else APPLIED
 
-    async def _reconcile(self, cluster: JsonObject, claim: Claim) -> HelmStatus | None:
+    async def _reconcile(self, cluster: JsonObject, claim: RequestClaim) -> HelmStatus | None:
         client, cilium, proxy = await self._observe()
         if (running := _find_running(cilium)) is not None:
             return _describe_running(running.name)
@@ -114,7 +114,9 @@ class HelmRelease:
             return HelmStatus(reason=FAILED, message=truncate(message, limit=MESSAGE_LIMIT), job=job.name)
         return HelmStatus(reason=APPLIED, job=job.name, applied_values_hash=run.spec.hash)
 
-    async def switch(self, request: WorkerRequest, operation: Operation, *, store: OperationStore) -> RequestOutcome:
+    async def switch(
+        self, request: WorkerRequest, operation: ClusterOperation, *, store: OperationStore
+    ) -> RequestOutcome:
         """Start the Job that gives Cilium the mode of a migration. `Done` says that it exists, not that it succeeded."""
         async with self._lock:
             checked_s = self._own.clock.boot_s()
@@ -161,7 +163,13 @@ class HelmRelease:
         return client, snapshot.cilium, snapshot.kube_proxy
 
     async def _replace_jobs(
-        self, client: KubeClient, run: HelmRun, *, previous: Sequence[JsonObject], claim: Claim, request: str = ""
+        self,
+        client: KubeClient,
+        run: HelmRun,
+        *,
+        previous: Sequence[JsonObject],
+        claim: RequestClaim,
+        request: str = "",
     ) -> None:
         """Delete the finished Jobs first, so that none of them is adopted later when its values return."""
         for job in previous:

@@ -12,8 +12,8 @@ from gitops_ctl.clusters.kube_proxy.worker.edits import MaintenanceEdit
 from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy import read_kube_proxy, restore_objects
 from gitops_ctl.clusters.kube_proxy.worker.observe.machine import MachineWatch, read_configuration
 from gitops_ctl.clusters.kube_proxy.worker.operation_store import (
-    Claim,
     PreconditionFailed,
+    RequestClaim,
     RequestOutcome,
     refused_outcome,
 )
@@ -66,7 +66,11 @@ async def _prepare_machine(watch: MachineWatch, edit: MaintenanceEdit) -> Gitops
 
 
 async def sync_kube_proxy(
-    client: KubeClient, rendered: Mapping[ObjectId, JsonObject], *, version: str, claim: Callable[[], Awaitable[Claim]]
+    client: KubeClient,
+    rendered: Mapping[ObjectId, JsonObject],
+    *,
+    version: str,
+    claim: Callable[[], Awaitable[RequestClaim]],
 ) -> RequestOutcome:
     """Apply the kube-proxy objects that Talos renders for `version`. A DaemonSet that is gone is not recreated.
 
@@ -110,7 +114,7 @@ async def reboot_machine(
     watch: MachineWatch,
     *,
     control_planes: Sequence[MachineWatch],
-    claim: Callable[[], Awaitable[Claim]],
+    claim: Callable[[], Awaitable[RequestClaim]],
     settle: Callable[[], Awaitable[RequestOutcome]],
 ) -> RequestOutcome:
     """Reboot a machine into its staged configuration. The caller must hold the machine's lock.

@@ -13,7 +13,7 @@ from typing import Final
 from gitops_ctl.api.names import FIELD_MANAGER_CNI_WORKER
 from gitops_ctl.api.talos.operation import WORKER_FIELDS
 from gitops_ctl.clusters.kube_proxy.decode import parse_operation
-from gitops_ctl.clusters.kube_proxy.model import Operation, RequestResult, parse_request_number
+from gitops_ctl.clusters.kube_proxy.model import ClusterOperation, RequestResult, parse_request_number
 from gitops_ctl.clusters.kube_proxy.worker.observe.kube_proxy import ProxyObject
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, truncate
@@ -36,7 +36,7 @@ CHECKED_S: Final = 60.0
 """A claim is valid only if written within this time after its checks began, since their results go stale."""
 
 WorkerFields = dict[str, JsonValue]
-StatusUpdate = Callable[[JsonObject, Operation, WorkerFields], bool]
+StatusUpdate = Callable[[JsonObject, ClusterOperation, WorkerFields], bool]
 """Modifies the worker's fields, given the stored object. Returns False if there is nothing to write."""
 
 # Transient errors are retried too: after a lost reply, the next read shows whether the write succeeded.
@@ -56,7 +56,7 @@ class PreconditionFailed(BlockedError):
 
 
 @dataclass(frozen=True, slots=True)
-class Claim:
+class RequestClaim:
     """A written claim. `checked_s` is when its checks began, `written_s` its first attempt, on the boot clock."""
 
     clock: Clock
@@ -118,7 +118,7 @@ class OperationStore:
         self._path = TALOS_OPERATION.path(key.namespace, key.name)
         self._write_lock = asyncio.Lock()
 
-    async def get_pending(self, request_id: str) -> Operation:
+    async def get_pending(self, request_id: str) -> ClusterOperation:
         """Return the stored operation, provided that the request is still pending and has no receipt.
 
         Raises:
@@ -127,7 +127,7 @@ class OperationStore:
         """
         return _require_pending(_parse_operation(await self._client.get(self._path)), request_id)
 
-    async def claim(self, request_id: str, *, checked_s: float, removing: Sequence[ProxyObject] = ()) -> Claim:
+    async def claim(self, request_id: str, *, checked_s: float, removing: Sequence[ProxyObject] = ()) -> RequestClaim:
         """Write the claim. Once this returns, the effect may be executed once, while the claim is fresh.
 
         The objects in `removing` are listed as removed in the same write, so the list is complete even if this process
@@ -139,7 +139,7 @@ class OperationStore:
         clock = self._client.clock
         attempts: list[float] = []
 
-        def add(obj: JsonObject, operation: Operation, owned: WorkerFields) -> bool:
+        def add(obj: JsonObject, operation: ClusterOperation, owned: WorkerFields) -> bool:
             if attempts and self._is_ours(obj, request_id):
                 return False  # the reply to the first attempt was lost
             _require_pending(operation, request_id)
@@ -155,7 +155,7 @@ class OperationStore:
             return True
 
         await self.update(add)
-        return Claim(clock, checked_s, attempts[0])
+        return RequestClaim(clock, checked_s, attempts[0])
 
     async def settle(self, request_id: str, outcome: RequestOutcome) -> None:
         """Write the receipt unless there already is one. A claimed request gets one even if it was withdrawn.
@@ -164,7 +164,7 @@ class OperationStore:
             RequestWithdrawn: the request was not claimed and is no longer pending.
         """
 
-        def add(obj: JsonObject, operation: Operation, owned: WorkerFields) -> bool:
+        def add(obj: JsonObject, operation: ClusterOperation, owned: WorkerFields) -> bool:
             if request_id in operation.receipts:
                 return False
             if request_id not in operation.claims:
@@ -221,14 +221,14 @@ class OperationStore:
         return to_rfc3339(self._client.clock.wall())
 
 
-def _parse_operation(obj: JsonObject) -> Operation:
+def _parse_operation(obj: JsonObject) -> ClusterOperation:
     operation = parse_operation(obj)
     if operation is None:
         raise RequestWithdrawn(f"the operation {get_str(obj, 'metadata', 'name')} is of another kind")
     return operation
 
 
-def _require_pending(operation: Operation, request_id: str) -> Operation:
+def _require_pending(operation: ClusterOperation, request_id: str) -> ClusterOperation:
     is_pending = any(request.id == request_id for request in operation.state.requests)
     if not is_pending or operation.is_finished or request_id in operation.receipts:
         raise RequestWithdrawn(f"the request {request_id} is no longer pending")
@@ -258,7 +258,7 @@ def retained_request_ids(status: JsonObject, *, step: str, keep: int = 50) -> fr
     return frozenset(running) | frozenset(others[-keep:])
 
 
-def _prune_history(obj: JsonObject, operation: Operation, owned: WorkerFields) -> None:
+def _prune_history(obj: JsonObject, operation: ClusterOperation, owned: WorkerFields) -> None:
     """Drop old claims and receipts, except those of pending requests and claims without a receipt."""
     # Maintenance has several requests for each machine in one step, which would not all fit into the status.
     step = operation.state.step if operation.maintenance is None else ""
@@ -272,7 +272,7 @@ def _prune_history(obj: JsonObject, operation: Operation, owned: WorkerFields) -
             owned[field_name] = [item for id, item in entries if id in kept or id not in receipts]
 
 
-def require_lock(cluster: JsonObject, operation: Operation) -> None:
+def require_lock(cluster: JsonObject, operation: ClusterOperation) -> None:
     """Require that this operation holds the cluster lock.
 
     Raises:

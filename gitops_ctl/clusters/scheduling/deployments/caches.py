@@ -8,9 +8,9 @@ from gitops_ctl.api.predicates import strip_managed_fields
 from gitops_ctl.clusters.scheduling.deployments import names
 from gitops_ctl.clusters.scheduling.deployments.model import (
     Deployment,
-    Member,
     QueuedWorkload,
     Replica,
+    ReplicaMember,
     collect_replicas,
 )
 from gitops_ctl.core.ids import NamespacedName
@@ -31,7 +31,7 @@ class DeploymentCaches:
     deployments: Informer[JsonObject]
     workloads: Informer[QueuedWorkload]
     checks: Informer[JsonObject]
-    pods: dict[str, Informer[Member]]
+    pods: dict[str, Informer[ReplicaMember]]
 
     def get_owner(self, workload: NamespacedName) -> NamespacedName | None:
         """Return the ModelDeployment of a Workload, if the cache has one of its Pods."""
@@ -65,8 +65,8 @@ class DeploymentCaches:
         owned = (member for member in members if member.owner == key.name)
         return collect_replicas(owned, {workload.name: workload for workload in workloads.items}.get, deployment)
 
-    async def _fetch_members(self, namespace: str, selector: str) -> list[Member]:
-        listed = await self.client.collect(POD.path(namespace), keep=Member.from_json, label_selector=selector)
+    async def _fetch_members(self, namespace: str, selector: str) -> list[ReplicaMember]:
+        listed = await self.client.collect(POD.path(namespace), keep=ReplicaMember.from_json, label_selector=selector)
         return [member for member in listed.items if member.owner]
 
 
@@ -74,7 +74,12 @@ def build_caches(client: KubeClient, namespaces: Collection[str], timing: Inform
     """Return the informers, not yet running."""
     pods = {
         namespace: Informer(
-            client, POD, trim=Member.from_json, selector=names.DEPLOYMENT_LABEL, namespace=namespace, timing=timing
+            client,
+            POD,
+            trim=ReplicaMember.from_json,
+            selector=names.DEPLOYMENT_LABEL,
+            namespace=namespace,
+            timing=timing,
         )
         for namespace in namespaces
     }

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
 from gitops_ctl.clusters.scheduling.deployments.caches import DeploymentCaches, build_caches
 from gitops_ctl.clusters.scheduling.deployments.joint_check import CHECK_KEY, JointCheckReconciler, needs_answer
-from gitops_ctl.clusters.scheduling.deployments.model import Member, QueuedWorkload
+from gitops_ctl.clusters.scheduling.deployments.model import QueuedWorkload, ReplicaMember
 from gitops_ctl.clusters.scheduling.deployments.reconciler import DeploymentReconciler
 from gitops_ctl.clusters.scheduling.deployments.writer import ReplicaWriter
 from gitops_ctl.core.ids import NamespacedName
@@ -50,7 +50,7 @@ class _EventHandlers:
     add_deployment: Callable[[NamespacedName], None]
     add_workload: Callable[[NamespacedName], None]
 
-    def on_pod(self, change: CacheChange[Member]) -> None:
+    def on_pod(self, change: CacheChange[ReplicaMember]) -> None:
         old, new = change.values
         if old == new:
             return

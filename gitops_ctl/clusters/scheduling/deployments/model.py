@@ -16,7 +16,7 @@ from gitops_ctl.core.timestamps import from_rfc3339
 
 
 @dataclass(frozen=True)
-class Role:
+class DeploymentRole:
     """One role. `level` is the required topology level, or empty."""
 
     name: str
@@ -45,14 +45,14 @@ class Deployment:
     uid: str
     queue: str
     digests: tuple[str, ...]
-    roles: tuple[Role, ...]
+    roles: tuple[DeploymentRole, ...]
     attempt: str
 
     @classmethod
     def from_json(cls, obj: JsonObject) -> Self:
         metadata, spec = get_object(obj, "metadata"), get_object(obj, "spec")
         roles = (
-            Role(
+            DeploymentRole(
                 name=get_str(role, "name"),
                 replicas=get_int(role, "replicas", default=1),
                 size=get_int(role, "size", default=1),
@@ -76,18 +76,18 @@ class Deployment:
         """True if the replicas are admitted as one set."""
         return len(self.roles) > 1
 
-    def iterate_slots(self) -> Iterator[tuple[Role, int]]:
+    def iterate_slots(self) -> Iterator[tuple[DeploymentRole, int]]:
         """Yield the role and index of every desired replica."""
         return ((role, index) for role in self.roles for index in range(role.replicas))
 
-    def format_group(self, role: Role, index: int) -> str:
+    def format_group(self, role: DeploymentRole, index: int) -> str:
         """Return the name of a replica's Pod group and Workload. With a member's index, it fits a host name."""
         suffix = digest([self.uid, self.queue, role.revision])[-10:]
         return f"{self.name[:24].replace('.', '-')}-{role.name[:18]}-{index}-{suffix}"
 
 
 @dataclass(frozen=True, slots=True)
-class Member:
+class ReplicaMember:
     """A Pod of a replica.
 
     Attributes:
@@ -135,7 +135,7 @@ class Member:
             has_ended=get_str(status, "phase") in ("Failed", "Succeeded"),
             affinity=get_object(obj, "spec", "affinity") if is_gated else EMPTY,
             problem=_describe_problem(status),
-            is_on_preferred_host=_judge_placement(get_object(obj, "spec")),
+            is_on_preferred_host=_is_on_preferred_host(get_object(obj, "spec")),
         )
 
 
@@ -144,7 +144,7 @@ def _is_deployment_owner(owner: JsonObject) -> bool:
     return is_ours and get_bool(owner, "controller")
 
 
-def _judge_placement(spec: JsonObject) -> bool | None:
+def _is_on_preferred_host(spec: JsonObject) -> bool | None:
     """Kueue names its choice in the node selector. Without a topology, the Node's name has to stand for its host."""
     host = get_str(spec, "nodeSelector", HOSTNAME) or get_str(spec, "nodeName")
     preferred = {
@@ -234,7 +234,7 @@ class Replica:
     group: str
     role: str
     index: int
-    members: tuple[Member, ...]
+    members: tuple[ReplicaMember, ...]
     workload: QueuedWorkload | None
 
     @property
@@ -255,10 +255,12 @@ class Replica:
 
 
 def collect_replicas(
-    members: Iterable[Member], get_workload: Callable[[str], QueuedWorkload | None], deployment: Deployment | None
+    members: Iterable[ReplicaMember],
+    get_workload: Callable[[str], QueuedWorkload | None],
+    deployment: Deployment | None,
 ) -> list[Replica]:
     """Group Pods into replicas, and add the Workloads of `deployment` that have outlived their Pods."""
-    groups: dict[str, list[Member]] = {}
+    groups: dict[str, list[ReplicaMember]] = {}
     for member in members:
         groups.setdefault(member.group, []).append(member)
     replicas = [

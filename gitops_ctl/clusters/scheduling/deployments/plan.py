@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.clusters.scheduling.deployments.model import Deployment, Replica, Role
+from gitops_ctl.clusters.scheduling.deployments.model import Deployment, DeploymentRole, Replica
 from gitops_ctl.core.json_value import JsonObject
 
 MIN_LIFETIME_S: Final = 30.0
@@ -17,10 +17,10 @@ MIN_LIFETIME_S: Final = 30.0
 
 
 @dataclass(frozen=True, slots=True)
-class Creation:
+class ReplicaCreation:
     """Pods to create for one replica. `affinity` is that of its existing members, or None if it has none."""
 
-    role: Role
+    role: DeploymentRole
     index: int
     members: tuple[int, ...]
     affinity: JsonObject | None = None
@@ -37,7 +37,7 @@ class ReplicaPlan:
         wait_s: when to plan again although nothing has changed.
     """
 
-    create: list[Creation] = field(default_factory=list)
+    create: list[ReplicaCreation] = field(default_factory=list)
     remove: list[Replica] = field(default_factory=list)
     update: list[Replica] = field(default_factory=list)
     keep: list[Replica] = field(default_factory=list)
@@ -72,10 +72,15 @@ def plan_replicas(deployment: Deployment | None, replicas: Sequence[Replica], *,
 
 
 def _plan_slot(
-    plan: ReplicaPlan, deployment: Deployment, role: Role, index: int, existing: Sequence[Replica], now: datetime
+    plan: ReplicaPlan,
+    deployment: Deployment,
+    role: DeploymentRole,
+    index: int,
+    existing: Sequence[Replica],
+    now: datetime,
 ) -> None:
     if not existing:
-        plan.create.append(Creation(role, index, tuple(range(role.size))))
+        plan.create.append(ReplicaCreation(role, index, tuple(range(role.size))))
         return
     replica, *duplicates = existing
     plan.remove += duplicates
@@ -95,10 +100,10 @@ def _plan_slot(
     else:
         plan.keep.append(replica)
         if missing:
-            plan.create.append(Creation(role, index, missing, replica.members[0].affinity))
+            plan.create.append(ReplicaCreation(role, index, missing, replica.members[0].affinity))
 
 
-def _select_outdated(deployment: Deployment, role: Role, kept: Sequence[Replica]) -> list[Replica]:
+def _select_outdated(deployment: Deployment, role: DeploymentRole, kept: Sequence[Replica]) -> list[Replica]:
     """Return the outdated replicas that serve nothing or, if the whole role is ready, the last outdated one."""
     outdated = [replica for replica in kept if replica.group != deployment.format_group(role, replica.index)]
     if len(kept) == role.replicas and all(replica.is_ready for replica in kept):

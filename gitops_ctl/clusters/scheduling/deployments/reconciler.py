@@ -12,14 +12,14 @@ import structlog
 
 from gitops_ctl.clusters.scheduling.deployments.admission import AdmissionPlan, plan_admission
 from gitops_ctl.clusters.scheduling.deployments.caches import DeploymentCaches
-from gitops_ctl.clusters.scheduling.deployments.model import Deployment, Replica, Role
+from gitops_ctl.clusters.scheduling.deployments.model import Deployment, DeploymentRole, Replica
 from gitops_ctl.clusters.scheduling.deployments.names import JOINT_CHECK
 from gitops_ctl.clusters.scheduling.deployments.plan import ReplicaPlan, plan_replicas
 from gitops_ctl.clusters.scheduling.deployments.spec_rules import check_spec
 from gitops_ctl.clusters.scheduling.deployments.status import (
     NOT_ENABLED,
     PARKED,
-    Obstacle,
+    DeploymentObstacle,
     build_blocked_status,
     build_status,
 )
@@ -73,13 +73,15 @@ class DeploymentReconciler:
         delays = (plan.replicas.wait_s, plan.admission.wait_s, RETRY_S if obstacle else None)
         return min(filter(None, delays), default=None)
 
-    def _check_caches(self, namespace: str) -> Obstacle | None:
+    def _check_caches(self, namespace: str) -> DeploymentObstacle | None:
         if namespace not in self._caches.pods:
             return NOT_ENABLED
         if not self._caches.workloads.synced.is_set():
-            return Obstacle("Unavailable", "Workloads cannot be read; install a Kueue that serves v1beta2")
+            return DeploymentObstacle("Unavailable", "Workloads cannot be read; install a Kueue that serves v1beta2")
         if not self._caches.pods[namespace].synced.is_set():
-            return Obstacle("Unavailable", "Pods cannot be read; check the Role gitops-ctl-models in this namespace")
+            return DeploymentObstacle(
+                "Unavailable", "Pods cannot be read; check the Role gitops-ctl-models in this namespace"
+            )
         return None
 
     def _plan(self, obj: JsonObject | None, deployment: Deployment | None, replicas: Sequence[Replica]) -> _Plan:
@@ -91,7 +93,7 @@ class DeploymentReconciler:
         staying = [replica for replica in plan.keep if replica not in plan.update]
         return _Plan(obj, deployment, plan, plan_admission(deployment, staying, now=now))
 
-    async def _execute(self, namespace: str, plan: _Plan) -> Obstacle | None:
+    async def _execute(self, namespace: str, plan: _Plan) -> DeploymentObstacle | None:
         writer, admission = self._writer, plan.admission
         for replica in plan.replicas.remove:
             await writer.remove_replica(namespace, replica)
@@ -107,17 +109,17 @@ class DeploymentReconciler:
             return None
         return await self._check_queue(plan.deployment) or await self._add_replicas(plan.deployment, plan.replicas)
 
-    async def _check_queue(self, deployment: Deployment) -> Obstacle | None:
+    async def _check_queue(self, deployment: Deployment) -> DeploymentObstacle | None:
         """Return an obstacle if the queue is missing, or would admit the roles separately."""
         local = await self._client.find(LOCAL_QUEUE.path(deployment.namespace, deployment.queue))
         if local is None:
-            return Obstacle("QueueUnusable", f"the LocalQueue {deployment.queue} does not exist; create it")
+            return DeploymentObstacle("QueueUnusable", f"the LocalQueue {deployment.queue} does not exist; create it")
         if not deployment.is_joint:
             return None
         name = get_str(local, "spec", "clusterQueue")
         queue = await self._client.find(CLUSTER_QUEUE.path("", name)) if name else None
         if queue is None:
-            return Obstacle("QueueUnusable", f"the ClusterQueue {name} does not exist; create it")
+            return DeploymentObstacle("QueueUnusable", f"the ClusterQueue {name} does not exist; create it")
         checks = get_objects(queue, "spec", "admissionChecksStrategy", "admissionChecks")
         if any(get_str(check, "name") == JOINT_CHECK and not get_list(check, "onFlavors") for check in checks):
             return None
@@ -125,9 +127,9 @@ class DeploymentReconciler:
             f"the ClusterQueue {name} would admit the roles separately; add the admission check {JOINT_CHECK} to it, "
             "for all flavors"
         )
-        return Obstacle("QueueUnusable", message)
+        return DeploymentObstacle("QueueUnusable", message)
 
-    async def _add_replicas(self, deployment: Deployment, plan: ReplicaPlan) -> Obstacle | None:
+    async def _add_replicas(self, deployment: Deployment, plan: ReplicaPlan) -> DeploymentObstacle | None:
         """Create the missing Pods, and remove outdated replicas if the API server would accept their successors."""
         roles = {role.name: role for role in deployment.roles}
         try:
@@ -137,28 +139,30 @@ class DeploymentReconciler:
                 await self._writer.remove_replica(deployment.namespace, replica)
             await self._writer.create_pods(deployment, plan.create)
         except _REFUSALS as error:
-            return Obstacle("PodRefused", f"a Pod cannot be created: {error.message}")
+            return DeploymentObstacle("PodRefused", f"a Pod cannot be created: {error.message}")
         return None
 
-    async def _try_successor(self, deployment: Deployment, role: Role, replica: Replica) -> None:
+    async def _try_successor(self, deployment: Deployment, role: DeploymentRole, replica: Replica) -> None:
         try:
             await self._writer.try_pod(deployment, role, replica.index)
         except QuotaExceeded as error:  # the outdated replica still counts against it
             log.debug("the successor exceeds a quota until its predecessor is gone", error=error.message)
 
-    async def _write_result(self, plan: _Plan, obstacle: Obstacle | None) -> None:
+    async def _write_result(self, plan: _Plan, obstacle: DeploymentObstacle | None) -> None:
         obj, now = plan.obj, self._clock.wall()
         if obj is None or is_terminating(obj):
             return
         if plan.deployment is None:
             problem = next(check_spec(obj))
-            obstacle = Obstacle("InvalidSpec", f"{problem.pointer}: {problem.message}; {problem.hint}", is_stalled=True)
+            obstacle = DeploymentObstacle(
+                "InvalidSpec", f"{problem.pointer}: {problem.message}; {problem.hint}", is_stalled=True
+            )
             await self._report(obj, build_blocked_status(obj, obstacle, now=now), obstacle)
             return
         obstacle = PARKED if plan.admission.is_parked else obstacle
         await self._report(obj, build_status(obj, plan.replicas.keep, obstacle, now=now), obstacle)
 
-    async def _report(self, obj: JsonObject, status: JsonObject, obstacle: Obstacle | None) -> None:
+    async def _report(self, obj: JsonObject, status: JsonObject, obstacle: DeploymentObstacle | None) -> None:
         await self._writer.report(obj, status, obstacle, emit=self._emit)
 
 

@@ -8,7 +8,7 @@ from typing import Final
 from gitops_ctl.api.gitops.model_deployment import MAX_WAITING
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
 from gitops_ctl.clusters.scheduling.deployments.admission import HELD, PARK_AFTER_S
-from gitops_ctl.clusters.scheduling.deployments.model import Deployment, Replica, Role
+from gitops_ctl.clusters.scheduling.deployments.model import Deployment, DeploymentRole, Replica
 from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object
 
@@ -16,7 +16,7 @@ _MESSAGE_LIMIT: Final = 1000
 
 
 @dataclass(frozen=True, slots=True)
-class Obstacle:
+class DeploymentObstacle:
     """Why a ModelDeployment makes no progress. `is_stalled` means that waiting does not help."""
 
     reason: str
@@ -24,13 +24,13 @@ class Obstacle:
     is_stalled: bool = False
 
 
-PARKED: Final = Obstacle(
+PARKED: Final = DeploymentObstacle(
     "Parked",
     f"the roles did not all get quota within {PARK_AFTER_S / 60:g} minutes, so the waiting replicas released theirs; "
     f"to try again, change the spec or the annotation {ANNOTATION_REQUESTED_AT}",
     is_stalled=True,
 )
-NOT_ENABLED: Final = Obstacle(
+NOT_ENABLED: Final = DeploymentObstacle(
     "NamespaceNotEnabled",
     "the manager may not create Pods in this namespace; add it to scheduling.options.model-namespaces in the chart",
     is_stalled=True,
@@ -39,7 +39,7 @@ NOT_ENABLED: Final = Obstacle(
 
 @dataclass(frozen=True, slots=True)
 class _Slot:
-    role: Role
+    role: DeploymentRole
     index: int
     replica: Replica | None
     is_updated: bool
@@ -58,7 +58,7 @@ class _Slot:
 
 
 def build_status(
-    obj: JsonObject, replicas: Sequence[Replica], obstacle: Obstacle | None, *, now: datetime
+    obj: JsonObject, replicas: Sequence[Replica], obstacle: DeploymentObstacle | None, *, now: datetime
 ) -> JsonObject:
     """Return the whole status, given the intact replicas."""
     deployment = Deployment.from_json(obj)
@@ -84,7 +84,7 @@ def build_status(
 
 
 def build_blocked_status(
-    obj: JsonObject, obstacle: Obstacle | None, *, conditions: Sequence[Condition] = (), now: datetime
+    obj: JsonObject, obstacle: DeploymentObstacle | None, *, conditions: Sequence[Condition] = (), now: datetime
 ) -> JsonObject:
     """Return a status that has only conditions. An obstacle replaces the Ready condition among `conditions`."""
     desired = {condition.type: condition for condition in conditions}
@@ -97,7 +97,7 @@ def build_blocked_status(
     return {"observedGeneration": generation, "conditions": merged}
 
 
-def _count_replicas(role: Role, slots: Sequence[_Slot]) -> JsonObject:
+def _count_replicas(role: DeploymentRole, slots: Sequence[_Slot]) -> JsonObject:
     return {
         "name": role.name,
         "replicas": role.replicas,
@@ -107,7 +107,7 @@ def _count_replicas(role: Role, slots: Sequence[_Slot]) -> JsonObject:
     }
 
 
-def _build_quota_condition(slots: Sequence[_Slot], obstacle: Obstacle | None) -> Condition:
+def _build_quota_condition(slots: Sequence[_Slot], obstacle: DeploymentObstacle | None) -> Condition:
     if obstacle == PARKED:
         return Condition("QuotaReserved", "False", PARKED.reason, PARKED.message)
     if lacking := [slot for slot in slots if not slot.has_quota]:

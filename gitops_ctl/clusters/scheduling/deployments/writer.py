@@ -6,10 +6,10 @@ from dataclasses import dataclass
 
 from gitops_ctl.clusters.scheduling.deployments import names
 from gitops_ctl.clusters.scheduling.deployments.admission import CheckAnswer
-from gitops_ctl.clusters.scheduling.deployments.model import Deployment, QueuedWorkload, Replica, Role
-from gitops_ctl.clusters.scheduling.deployments.plan import Creation
+from gitops_ctl.clusters.scheduling.deployments.model import Deployment, DeploymentRole, QueuedWorkload, Replica
+from gitops_ctl.clusters.scheduling.deployments.plan import ReplicaCreation
 from gitops_ctl.clusters.scheduling.deployments.preference import fetch_terms
-from gitops_ctl.clusters.scheduling.deployments.status import Obstacle
+from gitops_ctl.clusters.scheduling.deployments.status import DeploymentObstacle
 from gitops_ctl.clusters.scheduling.queues.model import FIELD_MANAGER
 from gitops_ctl.clusters.scheduling.validation.workloads import QUEUE_NAME, REQUIRED_TOPOLOGY
 from gitops_ctl.core.conditions import get_condition
@@ -29,7 +29,7 @@ class ReplicaWriter:
     client: KubeClient
     require_leader: Callable[[], None]
 
-    async def create_pods(self, deployment: Deployment, creations: Sequence[Creation]) -> None:
+    async def create_pods(self, deployment: Deployment, creations: Sequence[ReplicaCreation]) -> None:
         """Create Pods. All members of a replica get the same affinity, because Kueue reads it from only one."""
         terms = await fetch_terms(self.client, deployment.digests) if creations else []
         for item in creations:
@@ -39,7 +39,7 @@ class ReplicaWriter:
                 self.require_leader()
                 await self.client.create(POD.path(deployment.namespace), pod, manager=FIELD_MANAGER)
 
-    async def try_pod(self, deployment: Deployment, role: Role, index: int) -> None:
+    async def try_pod(self, deployment: Deployment, role: DeploymentRole, index: int) -> None:
         """Create the first Pod of a replica in a dry run."""
         pod = build_pod(deployment, role, index=index, member=0, affinity=build_affinity(role, ()))
         await self.client.create(POD.path(deployment.namespace), pod, manager=FIELD_MANAGER, dry_run=True)
@@ -79,7 +79,9 @@ class ReplicaWriter:
         with suppress(NotFound):
             await self.client.patch_merge(KUEUE_WORKLOAD.path(namespace, workload.name), patch, manager=FIELD_MANAGER)
 
-    async def report(self, obj: JsonObject, status: JsonObject, obstacle: Obstacle | None, *, emit: Emit) -> None:
+    async def report(
+        self, obj: JsonObject, status: JsonObject, obstacle: DeploymentObstacle | None, *, emit: Emit
+    ) -> None:
         """Write the status of a ModelDeployment, and an Event if the obstacle is new."""
         self.require_leader()
         await write_status(self.client, MODEL_DEPLOYMENT, obj, status, manager=FIELD_MANAGER)
@@ -88,7 +90,7 @@ class ReplicaWriter:
             emit(obj, "Warning", obstacle.reason, obstacle.message)
 
 
-def build_affinity(role: Role, terms: Sequence[JsonObject]) -> JsonObject:
+def build_affinity(role: DeploymentRole, terms: Sequence[JsonObject]) -> JsonObject:
     """Return the template's affinity with these preferred node affinity terms added."""
     affinity = get_object(role.template, "spec", "affinity")
     # Kueue's balanced placement ignores affinity scores for a PodSet with a preferred topology.
@@ -101,7 +103,9 @@ def build_affinity(role: Role, terms: Sequence[JsonObject]) -> JsonObject:
     }
 
 
-def build_pod(deployment: Deployment, role: Role, *, index: int, member: int, affinity: JsonObject) -> JsonObject:
+def build_pod(
+    deployment: Deployment, role: DeploymentRole, *, index: int, member: int, affinity: JsonObject
+) -> JsonObject:
     """Return one Pod of the replica `index`."""
     group = deployment.format_group(role, index)
     labels = {

@@ -24,7 +24,7 @@ from gitops_ctl.clusters.scheduling.queues.migration import CONDITION, DesiredQu
 from gitops_ctl.clusters.scheduling.queues.model import ManagedQueue, flavor_quotas, is_managed
 from gitops_ctl.clusters.scheduling.queues.plan import QueueInputs, QueuePlan, plan_queue, pool_nodes
 from gitops_ctl.clusters.scheduling.queues.workload import (
-    Workload,
+    KueueWorkload,
     holding_quota,
     map_local_queues,
     uncovered_resources,
@@ -69,7 +69,7 @@ def queue_lines(
     """Explain one managed queue: policy, pool, plan, what blocks a drain, and what can never be admitted."""
     queue = ManagedQueue.from_json(obj)
     desired = compute_desired(queue, live, now=now, options=options)
-    workloads = tuple(map(Workload.from_json, live.workloads))
+    workloads = tuple(map(KueueWorkload.from_json, live.workloads))
     pending = waiting_for_quota(workloads, queue.name, map_local_queues(live.local_queues))
     return (
         *_state_lines(obj, queue, now),
@@ -230,7 +230,7 @@ def _totals(obj: JsonObject, name: str) -> Mapping[str, str]:
     }
 
 
-def _holding_lines(workloads: tuple[Workload, ...], now: datetime) -> Iterator[ExplanationLine]:
+def _holding_lines(workloads: tuple[KueueWorkload, ...], now: datetime) -> Iterator[ExplanationLine]:
     """Describe the Workloads that a drain waits for, oldest first."""
     for workload in workloads:
         flavors = f", flavors {format_list(sorted(workload.flavors))}" if workload.flavors else ""
@@ -245,7 +245,9 @@ def _holding_lines(workloads: tuple[Workload, ...], now: datetime) -> Iterator[E
         )
 
 
-def _waiting_lines(queue: ManagedQueue, pending: tuple[Workload, ...], live: LiveCluster) -> Iterator[ExplanationLine]:
+def _waiting_lines(
+    queue: ManagedQueue, pending: tuple[KueueWorkload, ...], live: LiveCluster
+) -> Iterator[ExplanationLine]:
     """Describe the Workloads that wait for a resource or level that the queue does not have."""
     for resource, names in uncovered_resources(pending, queue).items():
         text = f"no group covers it; Kueue leaves {format_list(names)} pending, unless its configuration excludes the resource"

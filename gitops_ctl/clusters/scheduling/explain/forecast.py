@@ -33,7 +33,7 @@ from gitops_ctl.clusters.scheduling.queues.model import (
     is_managed,
 )
 from gitops_ctl.clusters.scheduling.queues.workload import (
-    Workload,
+    KueueWorkload,
     count_workloads,
     holding_quota,
     map_local_queues,
@@ -149,7 +149,7 @@ class LabelChange:
 class Eviction:
     """A Workload that would be evicted."""
 
-    workload: Workload
+    workload: KueueWorkload
     reason: str
 
 
@@ -167,7 +167,7 @@ class Forecast:
     preview: SchedulingPreview
     queues: tuple[tuple[str, DocumentChange], ...]
     evicted: tuple[Eviction, ...]
-    stranded: tuple[tuple[Workload, str], ...]
+    stranded: tuple[tuple[KueueWorkload, str], ...]
 
     @property
     def has_changes(self) -> bool:
@@ -203,7 +203,7 @@ def forecast(live: LiveCluster, proposed: ProposedDocuments, *, now: datetime, o
         replace(TopologySource.from_json(obj), ready=evaluated[name].ready).as_of(now) for name, obj in objects.items()
     )
     queues = dict(_merge(live.queues, tuple(map(move_policy_to_annotation, proposed.queues)), owners))
-    workloads = tuple(map(Workload.from_json, live.workloads))
+    workloads = tuple(map(KueueWorkload.from_json, live.workloads))
     staying = [
         count_workloads(ManagedQueue.from_json(obj), workloads)
         for change, obj in queues.values()
@@ -439,7 +439,9 @@ def _label_changes(before: Mapping[str, Labels], after: Mapping[str, Labels]) ->
 
 
 def _find_evictions(
-    queues: Mapping[str, tuple[DocumentChange, JsonObject]], preview: SchedulingPreview, workloads: tuple[Workload, ...]
+    queues: Mapping[str, tuple[DocumentChange, JsonObject]],
+    preview: SchedulingPreview,
+    workloads: tuple[KueueWorkload, ...],
 ) -> Iterator[Eviction]:
     drained = {change.queue for change in preview.drained}
     for name, (change, obj) in sorted(queues.items()):
@@ -458,8 +460,8 @@ def _find_evictions(
 
 
 def _find_stranded(
-    preview: SchedulingPreview, workloads: tuple[Workload, ...], live: LiveCluster
-) -> Iterator[tuple[Workload, str]]:
+    preview: SchedulingPreview, workloads: tuple[KueueWorkload, ...], live: LiveCluster
+) -> Iterator[tuple[KueueWorkload, str]]:
     """Yield the Workloads that would wait forever for a level that no flavor of their queue has."""
     cluster_queues = map_local_queues(live.local_queues)
     for change in preview.queues:

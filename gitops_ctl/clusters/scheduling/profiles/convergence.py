@@ -24,7 +24,7 @@ class PublishedLabels:
 
 
 @dataclass(frozen=True, slots=True)
-class Convergence:
+class PoolConvergence:
     """The labels that the Nodes of a pool lack.
 
     Attributes:
@@ -38,7 +38,7 @@ class Convergence:
 
 def check_convergence(
     pool: Mapping[str, Labels], *, profiles: Mapping[str, str], published: Iterable[PublishedLabels], now_s: float
-) -> Convergence:
+) -> PoolConvergence:
     """Check the Nodes of a pool.
 
     Args:
@@ -56,7 +56,7 @@ def check_convergence(
             timed_out[feature.node] = missing
         else:
             pending.setdefault(feature.node, missing)
-    return Convergence(tuple(sorted(pending.items())), tuple(sorted(timed_out.items())))
+    return PoolConvergence(tuple(sorted(pending.items())), tuple(sorted(timed_out.items())))
 
 
 def remaining_wait_s(age_s: float | None) -> float:

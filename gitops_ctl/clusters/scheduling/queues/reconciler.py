@@ -11,7 +11,7 @@ from typing import Final
 
 from gitops_ctl.clusters.scheduling.caches import cluster_key
 from gitops_ctl.clusters.scheduling.dependencies import SchedulingDependencies
-from gitops_ctl.clusters.scheduling.profiles.convergence import Convergence, PublishedLabels, check_convergence
+from gitops_ctl.clusters.scheduling.profiles.convergence import PoolConvergence, PublishedLabels, check_convergence
 from gitops_ctl.clusters.scheduling.queues.drain import vacated_flavors
 from gitops_ctl.clusters.scheduling.queues.migration import (
     CONDITION,
@@ -166,7 +166,7 @@ class QueueReconciler:
         node, missing = convergence.pending[0]
         return UnsettledNodes(node, missing, now_s - state.unsettled_since_s)
 
-    def _check_convergence(self, pool: Mapping[str, Labels]) -> Convergence:
+    def _check_convergence(self, pool: Mapping[str, Labels]) -> PoolConvergence:
         caches, profiles = self._deps.caches, self._deps.profiles
         active: dict[str, Labels] = {}
         expected: dict[str, str] = {}
@@ -186,7 +186,7 @@ class QueueReconciler:
         ]
         return check_convergence(active, profiles=expected, published=published, now_s=self._deps.clock.boot_s())
 
-    def _warn_timed_out(self, convergence: Convergence, state: _QueueState) -> None:
+    def _warn_timed_out(self, convergence: PoolConvergence, state: _QueueState) -> None:
         """Emit one Warning per Node whose labels have timed out, up to a limit."""
         timed_out = frozenset(convergence.timed_out)
         new = sorted(timed_out - state.timed_out)

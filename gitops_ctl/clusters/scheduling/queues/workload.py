@@ -16,7 +16,7 @@ _PODS: Final = "pods"
 
 
 @dataclass(frozen=True, slots=True)
-class Workload:
+class KueueWorkload:
     """A parsed Workload.
 
     Attributes:
@@ -61,13 +61,13 @@ class Workload:
         )
 
 
-def holding_quota(workloads: Iterable[Workload], queue: str) -> tuple[Workload, ...]:
+def holding_quota(workloads: Iterable[KueueWorkload], queue: str) -> tuple[KueueWorkload, ...]:
     """Return the Workloads that hold quota in a queue, oldest first."""
     matching = (workload for workload in workloads if workload.queue == queue and not workload.is_finished)
     return tuple(sorted(matching, key=lambda item: (item.since, item.name)))
 
 
-def count_workloads(queue: ManagedQueue, workloads: Iterable[Workload]) -> ManagedQueue:
+def count_workloads(queue: ManagedQueue, workloads: Iterable[KueueWorkload]) -> ManagedQueue:
     """Return the queue with all quota holders counted, because Kueue's counters lag behind admissions."""
     holders = holding_quota(workloads, queue.name)
     usage = queue.usage
@@ -76,8 +76,8 @@ def count_workloads(queue: ManagedQueue, workloads: Iterable[Workload]) -> Manag
 
 
 def waiting_for_quota(
-    workloads: Iterable[Workload], queue: str, local_queues: Mapping[str, str]
-) -> tuple[Workload, ...]:
+    workloads: Iterable[KueueWorkload], queue: str, local_queues: Mapping[str, str]
+) -> tuple[KueueWorkload, ...]:
     """Return the Workloads that wait for quota in a queue, sorted by name.
 
     Args:
@@ -99,7 +99,7 @@ def map_local_queues(objects: Iterable[JsonObject]) -> Mapping[str, str]:
     }
 
 
-def uncovered_resources(workloads: Iterable[Workload], queue: ManagedQueue) -> Mapping[str, tuple[str, ...]]:
+def uncovered_resources(workloads: Iterable[KueueWorkload], queue: ManagedQueue) -> Mapping[str, tuple[str, ...]]:
     """Return the resources that no group of the queue covers, each with the Workloads that request it.
 
     Kueue does not admit such a Workload unless its configuration excludes the resource.

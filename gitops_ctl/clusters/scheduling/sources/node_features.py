@@ -41,7 +41,7 @@ class FeaturePlan:
 
 
 @dataclass(frozen=True, slots=True)
-class Overlap:
+class SourceOverlap:
     """The Nodes that other writing sources also select.
 
     Attributes:
@@ -103,10 +103,12 @@ def plan_features(
     return FeaturePlan(deletes, tuple(creates), tuple(updates), tuple(foreign))
 
 
-def find_overlap(source: TopologySource, others: Iterable[TopologySource], nodes: Mapping[str, Labels]) -> Overlap:
+def find_overlap(
+    source: TopologySource, others: Iterable[TopologySource], nodes: Mapping[str, Labels]
+) -> SourceOverlap:
     """Return the sources that write a shared level to this source's Nodes, even if unhealthy or terminating."""
     if not source.writes:
-        return Overlap()
+        return SourceOverlap()
     names: set[str] = set()
     shared: set[str] = set()
     own_nodes = {name: labels for name, labels in nodes.items() if source.selects(labels)}
@@ -117,7 +119,7 @@ def find_overlap(source: TopologySource, others: Iterable[TopologySource], nodes
         if common:
             names.add(other.name)
             shared |= common
-    return Overlap(tuple(sorted(names)), tuple(sorted(shared)))
+    return SourceOverlap(tuple(sorted(names)), tuple(sorted(shared)))
 
 
 def _is_desired(feature: JsonObject, desired: Mapping[str, tuple[str, Labels]]) -> bool:

@@ -20,7 +20,7 @@ from gitops_ctl.clusters.scheduling.sources.node_features import (
     is_owned,
     plan_features,
 )
-from gitops_ctl.clusters.scheduling.sources.snapshot import Snapshot, decode
+from gitops_ctl.clusters.scheduling.sources.snapshot import TopologySnapshot, decode
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import (
     ALLOW_NODE_DROP,
     SourceScope,
@@ -164,7 +164,7 @@ def _evaluate(
 
 def _evaluate_snapshot(
     obj: JsonObject,
-    snapshot: Snapshot,
+    snapshot: TopologySnapshot,
     scope: SourceScope,
     cluster: SourceInputs,
     notes: Sequence[str],

@@ -41,7 +41,7 @@ class SnapshotRule(enum.IntEnum):
     DROP_GUARD = enum.auto()
 
 
-class Position(NamedTuple):
+class SnapshotPosition(NamedTuple):
     """A one-based position in the text of a snapshot."""
 
     line: int = 1
@@ -62,11 +62,11 @@ class SnapshotProblem(NamedTuple):
     message: str
     node: str = ""
     level: int = 0
-    position: Position = Position()
+    position: SnapshotPosition = SnapshotPosition()
     hint: str = ""
 
     @property
-    def rank(self) -> tuple[int, str, int, Position, str]:
+    def rank(self) -> tuple[int, str, int, SnapshotPosition, str]:
         """The sort key: rule, then Node, then level."""
         return self.rule, self.node, self.level, self.position, self.message
 
@@ -75,7 +75,7 @@ Path = tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
+class TopologySnapshot:
     """A decoded snapshot.
 
     Attributes:
@@ -86,20 +86,20 @@ class Snapshot:
     api_version: str
     revision: str
     nodes: Mapping[str, Mapping[str, str]] | None
-    positions: Mapping[Path, Position] = field(default_factory=dict, repr=False)
+    positions: Mapping[Path, SnapshotPosition] = field(default_factory=dict, repr=False)
 
-    def position(self, *path: str) -> Position:
+    def position(self, *path: str) -> SnapshotPosition:
         """Return the position of a field, or of its nearest ancestor."""
         while path and path not in self.positions:
             path = path[:-1]
-        return self.positions.get(path, Position())
+        return self.positions.get(path, SnapshotPosition())
 
 
 @dataclass(frozen=True, slots=True)
 class DecodeResult:
     """Either a snapshot or the problems that prevent decoding it."""
 
-    snapshot: Snapshot | None
+    snapshot: TopologySnapshot | None
     problems: tuple[SnapshotProblem, ...] = ()
 
 
@@ -125,14 +125,14 @@ def decode(text: str | bytes) -> DecodeResult:
 
 @dataclass(frozen=True, slots=True)
 class _Scalar:
-    position: Position
+    position: SnapshotPosition
     text: str
     is_null: bool
 
 
 @dataclass(frozen=True, slots=True)
 class _Mapping:
-    position: Position
+    position: SnapshotPosition
     entries: tuple[tuple[_Scalar, "_Node"], ...]
 
 
@@ -140,7 +140,7 @@ class _Mapping:
 class _Other:
     """A list, or an alias that has already been rejected."""
 
-    position: Position
+    position: SnapshotPosition
     is_rejected: bool = False
 
 
@@ -173,10 +173,10 @@ class _EventReader:
             self._add(rule, message, _error_position(error))
             return None
         except UnicodeDecodeError:  # in the escapes of a tag
-            self._add(SnapshotRule.SYNTAX, "cannot be read as YAML", Position())
+            self._add(SnapshotRule.SYNTAX, "cannot be read as YAML", SnapshotPosition())
             return None
         except _TooDeepError:
-            self._add(SnapshotRule.SYNTAX, "is nested too deeply for a snapshot", Position())
+            self._add(SnapshotRule.SYNTAX, "is nested too deeply for a snapshot", SnapshotPosition())
             return None
         finally:
             parser.dispose()
@@ -191,7 +191,7 @@ class _EventReader:
                 return
             self._root = self._node(parser, parser.get_event(), 0)
         if self._root is None:
-            self._add(SnapshotRule.SYNTAX, "is empty", Position())
+            self._add(SnapshotRule.SYNTAX, "is empty", SnapshotPosition())
 
     def _node(self, parser: CParser, event: yaml.Event | None, depth: int) -> _Node:
         if depth > _MAX_DEPTH:
@@ -209,13 +209,13 @@ class _EventReader:
             self._node(parser, event, depth + 1)
         return _Other(position)
 
-    def _reject_anchor_and_tag(self, event: yaml.Event | None, position: Position) -> None:
+    def _reject_anchor_and_tag(self, event: yaml.Event | None, position: SnapshotPosition) -> None:
         if getattr(event, "anchor", None) is not None:
             self._add(SnapshotRule.SYNTAX, "an anchor is not allowed in a snapshot", position)
         if getattr(event, "tag", None) is not None:
             self._add(SnapshotRule.SYNTAX, "a tag is not allowed in a snapshot", position)
 
-    def _mapping(self, parser: CParser, position: Position, depth: int) -> _Node:
+    def _mapping(self, parser: CParser, position: SnapshotPosition, depth: int) -> _Node:
         entries: list[tuple[_Scalar, _Node]] = []
         lines: dict[str, int] = {}
         while not isinstance(event := parser.get_event(), yaml.MappingEndEvent):
@@ -235,7 +235,7 @@ class _EventReader:
             entries.append((key, value))
         return _Mapping(position, tuple(entries))
 
-    def _add(self, rule: SnapshotRule, message: str, position: Position) -> None:
+    def _add(self, rule: SnapshotRule, message: str, position: SnapshotPosition) -> None:
         self.problems.append(SnapshotProblem(rule, message, position=position))
 
 
@@ -244,9 +244,9 @@ class _SnapshotBuilder:
 
     def __init__(self, problems: list[SnapshotProblem]) -> None:
         self._problems = problems
-        self._positions: dict[Path, Position] = {}
+        self._positions: dict[Path, SnapshotPosition] = {}
 
-    def read(self, root: _Node) -> Snapshot:
+    def read(self, root: _Node) -> TopologySnapshot:
         entries = dict(self._members(root, ()))
         for name, (key, _) in entries.items():
             if name not in _FIELDS:
@@ -254,7 +254,7 @@ class _SnapshotBuilder:
                     SnapshotRule.UNKNOWN_FIELD, f"unknown field; a snapshot has {', '.join(_FIELDS)}", key.position
                 )
         nodes = entries.get("nodes")
-        return Snapshot(
+        return TopologySnapshot(
             self._text(entries.get("apiVersion")),
             self._text(entries.get("revision")),
             None if nodes is None or _is_null(nodes[1]) else self._nodes(nodes[1]),
@@ -289,7 +289,7 @@ class _SnapshotBuilder:
         if not (isinstance(node, _Other) and node.is_rejected):
             self._reject(SnapshotRule.SYNTAX, message, node.position)
 
-    def _reject(self, rule: SnapshotRule, message: str, position: Position) -> None:
+    def _reject(self, rule: SnapshotRule, message: str, position: SnapshotPosition) -> None:
         self._problems.append(SnapshotProblem(rule, message, position=position))
 
 
@@ -297,11 +297,11 @@ def _is_null(node: _Node) -> bool:
     return isinstance(node, _Scalar) and node.is_null
 
 
-def _event_position(event: yaml.Event | None) -> Position:
+def _event_position(event: yaml.Event | None) -> SnapshotPosition:
     mark = None if event is None else event.start_mark
-    return Position() if mark is None else Position(mark.line + 1, mark.column + 1)
+    return SnapshotPosition() if mark is None else SnapshotPosition(mark.line + 1, mark.column + 1)
 
 
-def _error_position(error: yaml.YAMLError) -> Position:
+def _error_position(error: yaml.YAMLError) -> SnapshotPosition:
     mark = error.problem_mark or error.context_mark if isinstance(error, yaml.MarkedYAMLError) else None
-    return Position() if mark is None else Position(mark.line + 1, mark.column + 1)
+    return SnapshotPosition() if mark is None else SnapshotPosition(mark.line + 1, mark.column + 1)

@@ -20,7 +20,12 @@ from gitops_ctl.clusters.scheduling.names import (
 )
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.selectors import Labels
-from gitops_ctl.clusters.scheduling.sources.snapshot import Snapshot, SnapshotProblem, SnapshotRule, sort_problems
+from gitops_ctl.clusters.scheduling.sources.snapshot import (
+    SnapshotProblem,
+    SnapshotRule,
+    TopologySnapshot,
+    sort_problems,
+)
 from gitops_ctl.core.name_formats import is_subdomain
 
 ALLOW_NODE_DROP: Final = "gitops-ctl.dev/allow-node-drop"
@@ -94,25 +99,25 @@ class ParentConflict:
 
 
 def content_problems(
-    snapshot: Snapshot, scope: SourceScope, *, options: SchedulingOptions
+    snapshot: TopologySnapshot, scope: SourceScope, *, options: SchedulingOptions
 ) -> tuple[SnapshotProblem, ...]:
     """Return the problems in a snapshot's content. Offline, Node names are checked only for their length."""
     return sort_problems(_check_content(snapshot, scope, options))
 
 
-def publish_problems(snapshot: Snapshot, scope: SourceScope) -> tuple[SnapshotProblem, ...]:
+def publish_problems(snapshot: TopologySnapshot, scope: SourceScope) -> tuple[SnapshotProblem, ...]:
     """Return a problem for each standard region or zone label that differs from the live Node."""
     return sort_problems(_check_published(snapshot, scope))
 
 
-def tolerated_nodes(snapshot: Snapshot, scope: SourceScope, *, options: SchedulingOptions) -> tuple[str, ...]:
+def tolerated_nodes(snapshot: TopologySnapshot, scope: SourceScope, *, options: SchedulingOptions) -> tuple[str, ...]:
     """Return the sorted Nodes of the snapshot that do not exist and are skipped (`tolerate-unknown-nodes`)."""
     if not options.tolerate_unknown_nodes or scope.selected is None:
         return ()
     return tuple(sorted(name for name in snapshot.nodes or {} if name not in scope.existing))
 
 
-def publishable_labels(snapshot: Snapshot, scope: SourceScope) -> Mapping[str, Labels]:
+def publishable_labels(snapshot: TopologySnapshot, scope: SourceScope) -> Mapping[str, Labels]:
     """Return the labels that a valid revision gives each selected Node, omitting Nodes without any."""
     selected = scope.selected or {}
     by_node = {
@@ -130,7 +135,9 @@ def is_writable(key: str, write_prefix: str) -> bool:
     return bool(write_prefix) and key.startswith(write_prefix)
 
 
-def _check_content(snapshot: Snapshot, scope: SourceScope, options: SchedulingOptions) -> Iterator[SnapshotProblem]:
+def _check_content(
+    snapshot: TopologySnapshot, scope: SourceScope, options: SchedulingOptions
+) -> Iterator[SnapshotProblem]:
     if snapshot.api_version != SNAPSHOT_API_VERSION:
         message = f"apiVersion must be {SNAPSHOT_API_VERSION}"
         yield SnapshotProblem(SnapshotRule.API_VERSION, message, position=snapshot.position("apiVersion"))
@@ -177,7 +184,9 @@ def _check_node(node: str, scope: SourceScope) -> str:
     return "does not match nodeSelector" if node in scope.existing else "does not exist"
 
 
-def _label_problems(snapshot: Snapshot, node: str, labels: Labels, scope: SourceScope) -> Iterator[SnapshotProblem]:
+def _label_problems(
+    snapshot: TopologySnapshot, node: str, labels: Labels, scope: SourceScope
+) -> Iterator[SnapshotProblem]:
     for key, value in labels.items():
         position = snapshot.position("nodes", node, key)
         level = scope.levels.index(key) if key in scope.levels else len(scope.levels)
@@ -230,7 +239,7 @@ def _build_conflict(nodes: Mapping[str, Labels], levels: tuple[str, ...], node: 
     )
 
 
-def _check_published(snapshot: Snapshot, scope: SourceScope) -> Iterator[SnapshotProblem]:
+def _check_published(snapshot: TopologySnapshot, scope: SourceScope) -> Iterator[SnapshotProblem]:
     for node, labels in (snapshot.nodes or {}).items():
         live = (scope.selected or {}).get(node)
         if live is None:

@@ -11,7 +11,7 @@ from typing import Final, Literal
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.profiles.plan import PROFILES_KEPT
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
-from gitops_ctl.clusters.scheduling.sources.node_features import Overlap
+from gitops_ctl.clusters.scheduling.sources.node_features import SourceOverlap
 from gitops_ctl.clusters.scheduling.sources.snapshot import SnapshotProblem, SnapshotRule
 from gitops_ctl.clusters.scheduling.sources.spec_rules import SpecProblem
 from gitops_ctl.core.conditions import Condition, merge_conditions
@@ -51,7 +51,7 @@ class SnapshotApplied:
 class OwnershipConflict:
     """The snapshot is valid, but another source writes to the same Nodes."""
 
-    overlap: Overlap
+    overlap: SourceOverlap
 
 
 @dataclass(frozen=True, slots=True)

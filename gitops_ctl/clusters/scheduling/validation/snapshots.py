@@ -10,7 +10,7 @@ from gitops_ctl.clusters.scheduling.names import SOURCE_KIND, WORKER_GROUP
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.selectors import Labels
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource
-from gitops_ctl.clusters.scheduling.sources.snapshot import Position, SnapshotProblem, decode
+from gitops_ctl.clusters.scheduling.sources.snapshot import SnapshotPosition, SnapshotProblem, decode
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import SourceScope, content_problems, publish_problems
 from gitops_ctl.clusters.scheduling.sources.spec_rules import source_problems
 from gitops_ctl.core.codes import ErrorCode
@@ -164,7 +164,7 @@ class _Block:
         indentation = next((len(line.rstrip("\r")) - len(text) for text, line in pairs if text.strip()), 0)
         return cls(first + 1 + document.offset, indentation)
 
-    def file_position(self, inside: Position) -> tuple[int, int]:
+    def file_position(self, inside: SnapshotPosition) -> tuple[int, int]:
         """Convert a position in the text to a line and column in the file."""
         if not self.is_mapped:
             return self.line, self.indentation + 1

@@ -24,17 +24,23 @@ from gitops_ctl.controllers.adapters.catalyst_center import (
     wireless,
 )
 from gitops_ctl.controllers.adapters.catalyst_center.client import PAGING, V1
-from gitops_ctl.controllers.adapters.catalyst_center.handler import FAMILIES, Declarations, Handler, Reading, find_key
+from gitops_ctl.controllers.adapters.catalyst_center.handler import (
+    FAMILIES,
+    ControllerReading,
+    Declarations,
+    Handler,
+    find_key,
+)
 from gitops_ctl.controllers.adapters.catalyst_center.inventory import InventoryParser
 from gitops_ctl.controllers.adapters.fields import read_fields, read_mapping
 from gitops_ctl.controllers.adapters.model import (
-    Health,
+    ControllerHealth,
+    ControllerInventory,
+    EntryOperation,
     Intent,
-    Inventory,
     Key,
     Observed,
     ObserveScope,
-    Operation,
     TaskState,
 )
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
@@ -90,11 +96,11 @@ class CatalystCenterAdapter(ConfigAdapter):
         except ControllerError:
             return ""
 
-    async def probe(self, api: ControllerApi) -> Health:
+    async def probe(self, api: ControllerApi) -> ControllerHealth:
         reply = await api.get(devices.DEVICES_PATH, {"limit": 1, "offset": 1})
         if not isinstance(reply.json_object().get("response"), list):
             raise ControllerError("ReplyInvalid", f"the reply to {reply.request} is not a list of devices")
-        return Health(await self.read_release(api), "v1")
+        return ControllerHealth(await self.read_release(api), "v1")
 
     async def read_release(self, api: ControllerApi) -> str:
         try:
@@ -106,10 +112,10 @@ class CatalystCenterAdapter(ConfigAdapter):
             release = {}
         return get_str(release, "response", "installedVersion")
 
-    async def read_inventory(self, api: ControllerApi) -> Inventory:
+    async def read_inventory(self, api: ControllerApi) -> ControllerInventory:
         items = await api.list_all(devices.DEVICES_PATH, PAGING)
         reachable = sum(item.get("reachabilityStatus") == "Reachable" for item in items)
-        return Inventory(f"{len(items)} devices, {reachable} reachable")
+        return ControllerInventory(f"{len(items)} devices, {reachable} reachable")
 
     def parse(self, sections: JsonObject, managed: Collection[str]) -> Intent:
         found = Declarations(Intent(), sections)
@@ -139,11 +145,11 @@ class CatalystCenterAdapter(ConfigAdapter):
             observed |= await pools.observe_pools(api, scope.entries)
         if scope.is_complete or pools.RESERVATION in scope.kinds:
             observed |= await pools.observe_reservations(api, scope.entries, observed)
-        await _observe_handled_kinds(Reading(api, scope, observed))
+        await _observe_handled_kinds(ControllerReading(api, scope, observed))
         return observed
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         if handler := HANDLERS.get(operation.key.kind):
             return await handler.build_request(api, operation, observed)
@@ -151,7 +157,7 @@ class CatalystCenterAdapter(ConfigAdapter):
             return pools.build_pool_request(operation, observed)
         return sites.build_site_request(operation, observed)
 
-    def read_task_id(self, operation: Operation, reply: Reply) -> str:
+    def read_task_id(self, operation: EntryOperation, reply: Reply) -> str:
         kind = operation.key.kind
         if kind == system.INTEGRATION.name or (kind == lan_automation.SESSION.name and reply.request.method != "POST"):
             return ""
@@ -218,7 +224,7 @@ def _list_handlers(scope: ObserveScope) -> list[Handler]:
     return [HANDLERS[name] for name in TopologicalSorter(graph).static_order()]
 
 
-async def _observe_handled_kinds(reading: Reading) -> None:
+async def _observe_handled_kinds(reading: ControllerReading) -> None:
     """Add the objects of each kind that the scope concerns."""
     for handler in _list_handlers(reading.scope):
         await handler.observe(reading)

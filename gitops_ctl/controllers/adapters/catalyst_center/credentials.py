@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from typing import Any, Final
 
-from gitops_ctl.controllers.adapters.catalyst_center.handler import Declarations, Reading
+from gitops_ctl.controllers.adapters.catalyst_center.handler import ControllerReading, Declarations
 from gitops_ctl.controllers.adapters.catalyst_center.objects import ObjectType
 from gitops_ctl.controllers.adapters.catalyst_center.rows import build_rows
 from gitops_ctl.controllers.adapters.definitions.codec import get_member
@@ -13,7 +13,7 @@ from gitops_ctl.core.json_value import JsonObject
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _CredentialType(ObjectType):
-    async def _list_items(self, reading: Reading) -> list[Any]:
+    async def _list_items(self, reading: ControllerReading) -> list[Any]:
         reply = await reading.fetch(self.resource.endpoint)
         return get_member({"response": {**reply["response"]}}, self.resource.options["id_from_query_path"]) or []
 

@@ -11,19 +11,19 @@ from gitops_ctl.controllers.adapters.catalyst_center.handler import (
     DEVICE,
     READERS,
     SITE,
+    ControllerReading,
     Handler,
-    Reading,
     find_key,
     get_id,
     load_resource,
 )
 from gitops_ctl.controllers.adapters.catalyst_center.objects import MemberType, ObjectType, format_endpoint
-from gitops_ctl.controllers.adapters.catalyst_center.rows import Row
+from gitops_ctl.controllers.adapters.catalyst_center.rows import AttributeRow
 from gitops_ctl.controllers.adapters.catalyst_center.templates import find_latest_version
 from gitops_ctl.controllers.adapters.definitions.codec import encode_body, set_member
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderAttribute
 from gitops_ctl.controllers.adapters.fields import Values
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation, TaskState
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key, Observed, TaskState
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.tasks import map_bounded
 
@@ -41,10 +41,10 @@ _DEPLOYMENT: Final = re.compile(r"Template Deploy(?:emnt|ment) Id:\s*([0-9a-f]{8
 class _DeviceType(Handler):
     """A device that the controller has discovered. Only its role can be changed."""
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Update"}), "immutable": frozenset({"device_ip"})}
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         items: list[Any] = await reading.api.list_all(DEVICES_PATH, PAGING)
         by_name: dict[str, list[Values]] = {}
         for item in items:
@@ -71,7 +71,7 @@ class _DeviceType(Handler):
                 reading.add(key, Observed(item["id"], values))
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         role = {"role": operation.values["device_role"], "role_source": operation.values["role_source"]}
         body = encode_body(self.resource, {"device_id": observed[operation.key].id, **role})
@@ -81,7 +81,7 @@ class _DeviceType(Handler):
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _ProvisionType(ObjectType):
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         if operation.values.get(WIRELESS):
             return _build_wireless_provision(get_id(observed, DEVICE, operation.key.name))
@@ -112,10 +112,10 @@ def _unwrap_locations(response: Any) -> list[Any]:
 class _LocationsType(Handler):
     """The sites whose access points a wireless controller manages. They go when it is removed."""
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Add", "Update"}), "unordered": frozenset(LOCATION_KEYS)}
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         for entry in reading.list_entries(self.name):
             if (device := reading.observed.get(entry.needs[0])) is None:
                 continue
@@ -128,7 +128,7 @@ class _LocationsType(Handler):
                 reading.add(entry.key, Observed(device.id, values))
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         current = observed.get(operation.key)
         values: Any = {**(current.values if current else {}), **operation.values}
@@ -142,10 +142,10 @@ class _LocationsType(Handler):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _AssignmentType(Handler):
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"immutable": frozenset({"site"})}
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         async def fetch(device: Key) -> None:
             device_id, provision = reading.observed[device].id, reading.observed.get(Key(_PROVISION, device.name))
             if provision:
@@ -161,7 +161,7 @@ class _AssignmentType(Handler):
         await map_bounded(fetch, devices, width=READERS)
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         attributes: Attributes = {"device_ids": [get_id(observed, DEVICE, operation.key.name)]}
         if operation.change == "Delete":
@@ -182,10 +182,10 @@ class _PushType(Handler):
 
     hidden: tuple[str, ...]
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Update"})}
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         for entry in reading.list_entries(self.name):
             provision = reading.observed.get(entry.needs[0])
             hidden = tuple((key,) for key in self.hidden)
@@ -195,7 +195,7 @@ class _PushType(Handler):
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _ReprovisionType(_PushType):
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         record = observed[operation.needs[0]].raw
         if operation.values.get(WIRELESS):
@@ -207,7 +207,7 @@ class _ReprovisionType(_PushType):
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _DeployType(_PushType):
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         values: Any = operation.values
         device_id, template = observed[operation.needs[0]].raw["networkDeviceId"], observed[operation.needs[1]]
@@ -263,9 +263,9 @@ PROVISION: Final = _ProvisionType(
     section=_SECTION,
     source="provision_device",
     keys={
-        "device": Row("network_device_id", id_of=DEVICE),
-        "site": Row("site_id", id_of=SITE),
-        WIRELESS: Row(facts=Attribute(WIRELESS, "Bool", flags=("write_only",))),
+        "device": AttributeRow("network_device_id", id_of=DEVICE),
+        "site": AttributeRow("site_id", id_of=SITE),
+        WIRELESS: AttributeRow(facts=ProviderAttribute(WIRELESS, "Bool", flags=("write_only",))),
     },
     identity=("device",),
     uses={"site_assignment": "{device}"},

@@ -10,15 +10,15 @@ from gitops_ctl.controllers.adapters.catalyst_center.handler import (
     DEVICE,
     FABRIC,
     SITE,
+    ControllerReading,
     Declarations,
     Handler,
-    Reading,
     build_key,
     find_key,
 )
 from gitops_ctl.controllers.adapters.catalyst_center.objects import ObjectType
 from gitops_ctl.controllers.adapters.catalyst_center.pools import RESERVATION
-from gitops_ctl.controllers.adapters.catalyst_center.rows import Row, build_rows
+from gitops_ctl.controllers.adapters.catalyst_center.rows import AttributeRow, build_rows
 from gitops_ctl.controllers.adapters.definitions.codec import decode_body, encode_body, set_member
 from gitops_ctl.controllers.adapters.definitions.model import Attributes
 from gitops_ctl.controllers.adapters.fields import (
@@ -28,13 +28,13 @@ from gitops_ctl.controllers.adapters.fields import (
     read_mapping,
     read_names,
 )
-from gitops_ctl.controllers.adapters.model import Entry, Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import Entry, EntryOperation, IntentProblem, Key, Observed
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object
 
 NETWORK: Final = "virtual_network"
 EXTENSION: Final = "fabric_virtual_network"
 """A layer 3 virtual network in one fabric site or zone."""
-IN_FABRIC: Final = Row("fabric_id", id_of=FABRIC)
+IN_FABRIC: Final = AttributeRow("fabric_id", id_of=FABRIC)
 _CLIENT_OPTIONS: Final = (
     "critical_pool",
     "intra_subnet_routing_enabled",
@@ -54,7 +54,7 @@ def _find_fabric_site(observed: Mapping[Key, Observed], path: str) -> str:
     return path
 
 
-def _link_zones(reading: Reading, kind: str, needed: str) -> None:
+def _link_zones(reading: ControllerReading, kind: str, needed: str) -> None:
     """What a zone has depends on the same thing in its fabric site. The names of both start with their fabric."""
     for key, current in reading.list_objects(kind):
         zone, separator, rest = key.name.partition("#")
@@ -66,11 +66,11 @@ def _link_zones(reading: Reading, kind: str, needed: str) -> None:
 class _ZonedType(ObjectType):
     """A zone, or something that a zone takes over from its fabric site."""
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         await super().observe(reading)
         _link_zones(reading, self.name, "fabric_site" if self.name == "fabric_zone" else self.name)
 
-    def _build_attributes(self, operation: Operation, observed: Mapping[Key, Observed]) -> Attributes:
+    def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
         attributes = super()._build_attributes(operation, observed)
         for original in (observed[key] for key in operation.needs if key.kind == self.name == "l2_virtual_network"):
             # The controller refuses a zone's VLAN without the number that it has chosen for the site.
@@ -82,7 +82,7 @@ class _ZonedType(ObjectType):
 class _ExtensionType(Handler):
     """The API has one list of fabrics for each network. An entry for each item leaves those of others alone."""
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         for network, current in reading.list_objects(NETWORK):
             for fabric_id in current.raw.get("fabricIds") or ():
                 fabric = find_key(reading.observed, Key(FABRIC, reading.find_name(FABRIC, fabric_id)))
@@ -91,7 +91,7 @@ class _ExtensionType(Handler):
         _link_zones(reading, self.name, self.name)
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         is_added = operation.change == "Add"
         network, fabric = (operation.needs if is_added else observed[operation.key].needs)[:2]
@@ -106,7 +106,9 @@ class _ExtensionType(Handler):
 
 
 _AUTHENTICATION: Final = "authentication_template.name"
-_SITE_ROWS: Final = build_rows(f"{_AUTHENTICATION}=authentication_profile_name", name=Row("site_id", id_of=SITE))
+_SITE_ROWS: Final = build_rows(
+    f"{_AUTHENTICATION}=authentication_profile_name", name=AttributeRow("site_id", id_of=SITE)
+)
 _FABRIC_SITE: Final = ObjectType(
     name="fabric_site",
     section="fabric",
@@ -148,7 +150,7 @@ GATEWAY: Final = _ZonedType(
         " vlan_name vlan_id auto_generate_vlan_name traffic_type pool_type security_group_name tcp_mss_adjustment"
         " supplicant_based_extended_node_onboarding group_based_policy_enforcement_enabled",
         fabric=IN_FABRIC,
-        ip_pool_name=Row(name_of=RESERVATION),
+        ip_pool_name=AttributeRow(name_of=RESERVATION),
     ),
     identity=("fabric", "ip_pool_name"),
     defaults={"traffic_type": "DATA", "auto_generate_vlan_name": False, **dict.fromkeys(_CLIENT_OPTIONS, False)},
@@ -162,7 +164,7 @@ _TRANSIT: Final = ObjectType(
     keys=build_rows(
         "name type routing_protocol_name autonomous_system_number"
         " multicast_over_sda_transit=is_multicast_over_transit_enabled",
-        control_plane_devices=Row("control_plane_network_device_ids", id_of=DEVICE, name_of="provision"),
+        control_plane_devices=AttributeRow("control_plane_network_device_ids", id_of=DEVICE, name_of="provision"),
     ),
     defaults={"type": "IP_BASED_TRANSIT", "routing_protocol_name": "BGP", "multicast_over_sda_transit": False},
     pace="serial",
@@ -178,9 +180,9 @@ _EXTRANET: Final = ObjectType(
     source="extranet_policy",
     keys=build_rows(
         "name=extranet_policy_name",
-        provider_virtual_network=Row("provider_virtual_network_name", name_of=NETWORK),
-        subscriber_virtual_networks=Row("subscriber_virtual_network_names", name_of=NETWORK),
-        fabric_sites=Row("fabric_ids", id_of=FABRIC),
+        provider_virtual_network=AttributeRow("provider_virtual_network_name", name_of=NETWORK),
+        subscriber_virtual_networks=AttributeRow("subscriber_virtual_network_names", name_of=NETWORK),
+        fabric_sites=AttributeRow("fabric_ids", id_of=FABRIC),
     ),
 )
 HANDLERS: Final = (_FABRIC_SITE, _ZONE, _NETWORK, _EXTENSION, L2_NETWORK, GATEWAY, _TRANSIT, _EXTRANET)
@@ -263,7 +265,9 @@ class _FabricParser:
                 if original := self._originals.get((name, item)):
                     handler.declare(self._found, {**original.values, "fabric": zone.name}, here, [original.key])
                 else:
-                    self._intent.problems.append(Problem(here, f"{name} of the fabric site has no item of this name"))
+                    self._intent.problems.append(
+                        IntentProblem(here, f"{name} of the fabric site has no item of this name")
+                    )
 
     def _extend_networks(self, node: JsonObject, pointer: str, fabric: Key, site: Key | None = None) -> None:
         for here, name in self._read_network_names(node, pointer):

@@ -14,15 +14,15 @@ from gitops_ctl.controllers.adapters.catalyst_center.fabric import EXTENSION, GA
 from gitops_ctl.controllers.adapters.catalyst_center.handler import (
     DEVICE,
     FABRIC,
+    ControllerReading,
     Declarations,
-    Reading,
     build_key,
     load_resource,
 )
 from gitops_ctl.controllers.adapters.catalyst_center.objects import ObjectType
 from gitops_ctl.controllers.adapters.catalyst_center.pools import RESERVATION
-from gitops_ctl.controllers.adapters.catalyst_center.rows import Row, build_rows, read_rows
-from gitops_ctl.controllers.adapters.definitions.model import Attributes, Resource
+from gitops_ctl.controllers.adapters.catalyst_center.rows import AttributeRow, build_rows, read_rows
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderResource
 from gitops_ctl.controllers.adapters.fields import (
     Field,
     Values,
@@ -33,7 +33,7 @@ from gitops_ctl.controllers.adapters.fields import (
     read_names,
     to_name,
 )
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import EntryOperation, IntentProblem, Key, Observed
 from gitops_ctl.core.json_value import JsonObject
 
 CONTROL_PLANE: Final = "CONTROL_PLANE_NODE"
@@ -47,7 +47,7 @@ _NAME: Final = {"name": Field("", to_name, required=True)}
 class _PerFabricType(ObjectType):
     """The API lists these for one fabric at a time."""
 
-    async def _list_items(self, reading: Reading) -> list[Any]:
+    async def _list_items(self, reading: ControllerReading) -> list[Any]:
         items: dict[object, JsonObject] = {}
         for _, fabric in reading.list_objects(FABRIC):
             paging, params = replace(PAGING, id=self.id_member), {"fabricId": fabric.id}
@@ -56,7 +56,7 @@ class _PerFabricType(ObjectType):
             }
         return list(items.values())
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         await super().observe(reading)
         segments = {
             (segment.raw["fabricId"], segment.raw.get(member)): key
@@ -73,7 +73,7 @@ class _PerFabricType(ObjectType):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _NodeType(_PerFabricType):
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         await super().observe(reading)
         # The last control plane of a fabric is deleted after the other nodes. A declared one is not about to go.
         nodes = sorted(reading.list_objects(self.name), key=lambda node: node[0] in reading.scope.entries)
@@ -92,12 +92,12 @@ class _NodeType(_PerFabricType):
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _PortType(_PerFabricType):
     @cached_property
-    def resource(self) -> Resource:
+    def resource(self) -> ProviderResource:
         """The provider has one resource for all ports of a device. Here each item of its list is an entry."""
         whole = load_resource(self.source)
         items = (item for parent in whole.attributes for item in parent.attributes if item.name != "id")
         moved = (msgspec.structs.replace(item, path=f"0.{item.path}", reply_paths=(item.path,)) for item in items)
-        return Resource(whole.endpoint, whole.options, tuple(moved))
+        return ProviderResource(whole.endpoint, whole.options, tuple(moved))
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
@@ -111,12 +111,12 @@ class _SdaHandoffType(_PerFabricType):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _L2HandoffType(_PerFabricType):
-    def _build_attributes(self, operation: Operation, observed: Mapping[Key, Observed]) -> Attributes:
+    def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
         (segment,) = (observed[key] for key in operation.needs if key.kind in _SEGMENTS)
         return super()._build_attributes(operation, observed) | {"internal_vlan_id": segment.raw["vlanId"]}
 
 
-_PLACE: Final = {"fabric": IN_FABRIC, "device": Row("network_device_id", id_of=DEVICE)}
+_PLACE: Final = {"fabric": IN_FABRIC, "device": AttributeRow("network_device_id", id_of=DEVICE)}
 _ON_NODE: Final[Values] = {"pace": "staged", "uses": {_NODE: "{device}"}}
 _BORDER_ROWS: Final = build_rows(
     "border_types local_autonomous_system_number default_exit import_external_routes border_priority"
@@ -166,8 +166,8 @@ _L3_HANDOFF: Final = _PerFabricType(
     source="fabric_l3_handoff_ip_transit",
     keys=build_rows(
         f"name=virtual_network_name interface=interface_name vlan=vlan_id tcp_mss_adjustment {_ADDRESSES}",
-        transit=Row("transit_network_id", id_of="transit"),
-        external_handoff_pool=Row("external_connectivity_ip_pool_name", name_of=RESERVATION),
+        transit=AttributeRow("transit_network_id", id_of="transit"),
+        external_handoff_pool=AttributeRow("external_connectivity_ip_pool_name", name_of=RESERVATION),
         **_PLACE,
     ),
     identity=("device", "interface", "name"),
@@ -176,7 +176,7 @@ _L3_HANDOFF: Final = _PerFabricType(
 )
 _SDA_ROWS: Final = build_rows(
     "affinity_id_prime affinity_id_decider connected_to_internet multicast_over_transit=is_multicast_over_transit_enabled",
-    sda_transit=Row("transit_network_id", id_of="transit"),
+    sda_transit=AttributeRow("transit_network_id", id_of="transit"),
 )
 _SDA_HANDOFF: Final = _SdaHandoffType(
     name="sda_handoff",
@@ -224,7 +224,7 @@ def _expand_range(found: Declarations, node: JsonObject, pointer: str) -> Iterat
         yield from ({"interface_name": f"{match[1]}{port}"} for port in range(int(match[2]), int(match[3]) + 1))
     else:
         message = "interfaces_range must be ports of one module, such as GigabitEthernet1/0/1-GigabitEthernet1/0/8"
-        found.intent.problems.append(Problem(f"{pointer}/interfaces_range", message))
+        found.intent.problems.append(IntentProblem(f"{pointer}/interfaces_range", message))
 
 
 def parse_handoffs(found: Declarations, border: JsonObject, pointer: str, place: Values) -> None:

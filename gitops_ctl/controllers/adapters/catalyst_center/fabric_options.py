@@ -8,18 +8,18 @@ from gitops_ctl.controllers.adapters.api import ControllerApi, Request
 from gitops_ctl.controllers.adapters.catalyst_center.client import PAGING
 from gitops_ctl.controllers.adapters.catalyst_center.handler import (
     FABRIC,
+    ControllerReading,
     Declarations,
     Handler,
-    Reading,
     build_key,
     get_id,
 )
 from gitops_ctl.controllers.adapters.catalyst_center.objects import ObjectType, format_endpoint
-from gitops_ctl.controllers.adapters.catalyst_center.rows import Row, build_rows
+from gitops_ctl.controllers.adapters.catalyst_center.rows import AttributeRow, build_rows
 from gitops_ctl.controllers.adapters.definitions.codec import decode_body, encode_body
 from gitops_ctl.controllers.adapters.definitions.model import Attributes
 from gitops_ctl.controllers.adapters.fields import Field, Values, read_fields, read_items, to_name
-from gitops_ctl.controllers.adapters.model import Entry, Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import Entry, EntryOperation, IntentProblem, Key, Observed
 from gitops_ctl.core.json_value import JsonObject
 
 AUTHENTICATION_SECTION: Final = "authentication_templates"
@@ -34,10 +34,10 @@ _ONLY_FOR: Final = {
 class _TemplateType(ObjectType):
     """The controller has each template once, and gives a copy to every fabric. They come and go with it."""
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Add", "Update"} if "fabric" in self.keys else {"Update"})}
 
-    async def _list_items(self, reading: Reading) -> list[Any]:
+    async def _list_items(self, reading: ControllerReading) -> list[Any]:
         if "fabric" not in self.keys:
             return await reading.api.list_all(self.resource.endpoint, PAGING, {"isGlobalAuthenticationProfile": "true"})
         items = []
@@ -52,10 +52,12 @@ class _TemplateType(ObjectType):
         if values := self.read(found, node, pointer, given):
             dropped = [] if values["name"] == "Low Impact" else [_ACL]
             dropped += [] if values["name"] == "Closed Authentication" and given else ["bpdu_guard"]
-            found.intent.warnings += (Problem(f"{pointer}/{key}", _ONLY_FOR[key]) for key in dropped if key in node)
+            found.intent.warnings += (
+                IntentProblem(f"{pointer}/{key}", _ONLY_FOR[key]) for key in dropped if key in node
+            )
             self.declare(found, {key: values[key] for key in values if not key.startswith(tuple(dropped))}, pointer)
 
-    def _build_attributes(self, operation: Operation, observed: Mapping[Key, Observed]) -> Attributes:
+    def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
         """A reply shows the BPDU guard of every template, also of those that cannot set it."""
         attributes = super()._build_attributes(operation, observed)
         return attributes if "bpdu_guard" in operation.values else {**attributes, "is_bpdu_guard_enabled": None}
@@ -65,7 +67,7 @@ class _TemplateType(ObjectType):
 class _SsidVlanType(Handler):
     """The SSIDs whose clients get one VLAN of a fabric site."""
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"unordered": frozenset({"ssids"})}
 
     def list_used_kinds(self) -> set[str]:
@@ -75,7 +77,7 @@ class _SsidVlanType(Handler):
         items = await api.list_all(format_endpoint(self.resource, fabric_id), replace(PAGING, id="vlanName"))
         return decode_body(self.resource, {"response": items})["mappings"] or []
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         gateways = {
             (item.values["fabric"], item.raw.get("vlanName")): key
             for key, item in reading.list_objects("anycast_gateway")
@@ -91,7 +93,7 @@ class _SsidVlanType(Handler):
                     reading.add(build_key(self.name, site.name, vlan), Observed(f"{fabric.id} {vlan}", values, needs))
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         change: Any = observed[operation.key] if operation.change == "Delete" else operation
         fabric_id, vlan = get_id(observed, FABRIC, change.needs[0].name), change.values["vlan_name"]
@@ -108,7 +110,7 @@ _ROWS: Final = build_rows(
     "name=authentication_profile_name authentication_order dot1x_to_mab_fallback_timeout wake_on_lan number_of_hosts"
     " bpdu_guard=is_bpdu_guard_enabled "
     + " ".join(f"{_ACL}.{key}={_ACL}_{key}" for key in ("enabled", "description", "implicit_action"))
-) | {f"{_ACL}.access_contracts": Row(f"{_ACL}_access_contracts", items=build_rows("port protocol action"))}
+) | {f"{_ACL}.access_contracts": AttributeRow(f"{_ACL}_access_contracts", items=build_rows("port protocol action"))}
 _DEFAULTS: Final[JsonObject] = {
     "authentication_order": "dot1x",
     "dot1x_to_mab_fallback_timeout": 21,
@@ -127,7 +129,7 @@ SITE_TEMPLATE: Final = _TemplateType(
     name="fabric_authentication",
     section="fabric",
     source="update_authentication_profile",
-    keys=_ROWS | {"fabric": Row("fabric_id", id_of=FABRIC)},
+    keys=_ROWS | {"fabric": AttributeRow("fabric_id", id_of=FABRIC)},
     identity=("fabric", "name"),
     defaults=_DEFAULTS,
 )

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any, Final, Literal
 
 from gitops_ctl.controllers.adapters.api import NO_PARAMS, ControllerApi, Params, Request
-from gitops_ctl.controllers.adapters.definitions.model import Resource, load_resources
-from gitops_ctl.controllers.adapters.model import Entry, EntryKind, Intent, Key, Observed, ObserveScope, Operation
+from gitops_ctl.controllers.adapters.definitions.model import ProviderResource, load_resources
+from gitops_ctl.controllers.adapters.model import Entry, EntryKind, EntryOperation, Intent, Key, Observed, ObserveScope
 from gitops_ctl.core.json_value import JsonObject
 
 SITE: Final = "site"
@@ -20,7 +20,7 @@ FAMILIES: Final = {SITE: ("area", "building", "floor"), FABRIC: ("fabric_site", 
 READERS: Final = 16
 
 
-def load_resource(name: str) -> Resource:
+def load_resource(name: str) -> ProviderResource:
     """Return the facts about a resource type of Cisco's provider."""
     return load_resources(Path(__file__).with_name("resources.json"))[name]
 
@@ -61,7 +61,7 @@ class Declarations:
             entry.needs = tuple(dict.fromkeys((*(find_key(declared, key) for key in entry.needs), *optional)))
 
 
-class Reading:
+class ControllerReading:
     """One observation, which the handlers fill in turn."""
 
     def __init__(self, api: ControllerApi, scope: ObserveScope, observed: dict[Key, Observed]) -> None:
@@ -122,7 +122,7 @@ class Handler(ABC):
     pace: Literal["parallel", "serial", "staged"] = "parallel"
 
     @cached_property
-    def resource(self) -> Resource:
+    def resource(self) -> ProviderResource:
         return load_resource(self.source)
 
     @cached_property
@@ -130,10 +130,15 @@ class Handler(ABC):
         is_serial = self.pace != "parallel" or bool(self.resource.options.get("mutex"))
         is_retried = self.pace != "staged"
         return EntryKind(
-            self.name, self.section, is_retried=is_retried, is_serial=is_serial, is_newly_applied=True, **self._limit()
+            self.name,
+            self.section,
+            is_retried=is_retried,
+            is_serial=is_serial,
+            is_newly_applied=True,
+            **self._build_kind_options(),
         )
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         """Return the other fields of the entry kind."""
         return {}
 
@@ -146,11 +151,11 @@ class Handler(ABC):
         return self.list_read_kinds()
 
     @abstractmethod
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         """Add the objects of this kind."""
 
     @abstractmethod
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         """Return the request for an operation."""

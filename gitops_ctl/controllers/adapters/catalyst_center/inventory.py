@@ -14,7 +14,7 @@ from gitops_ctl.controllers.adapters.catalyst_center.templates import COMMIT, DE
 from gitops_ctl.controllers.adapters.definitions.attributes import convert_scalar
 from gitops_ctl.controllers.adapters.fields import (
     Field,
-    Table,
+    FieldTable,
     Values,
     build_choice,
     build_list,
@@ -27,14 +27,14 @@ from gitops_ctl.controllers.adapters.fields import (
     to_bool,
     to_name,
 )
-from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Problem
+from gitops_ctl.controllers.adapters.model import Entry, Intent, IntentProblem, Key
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 
 _DESIGN: Final = {"switching_profile_site", *(handler.name for handler in settings.HANDLERS)}
 _PROVISIONED: Final = ("PROVISION", "REPROVISION", "MARK_FOR_REPLACEMENT")
 _EMBEDDED: Final = "EMBEDDED_WIRELESS_CONTROLLER_NODE"
 _ROLES: Final = ("BORDER_NODE", CONTROL_PLANE, "EDGE_NODE", "EXTENDED_NODE", "WIRELESS_CONTROLLER_NODE", _EMBEDDED)
-_DEVICE: Final[Table] = {
+_DEVICE: Final[FieldTable] = {
     "name": Field("", to_name, required=True),
     "state": Field("", build_choice("INIT", "PNP", "ASSIGN", *_PROVISIONED), required=True),
     # `hostname` is what early releases of the module called `fqdn_name`.
@@ -56,7 +56,7 @@ _PROVISION_KEYS: Final = (
     "dayn_templates",
     *devices.LOCATION_KEYS,
 )
-_DEPLOY: Final[Table] = {
+_DEPLOY: Final[FieldTable] = {
     "redeploy_template": Field("", build_choice("NEVER", "ON_CHANGE", "ALWAYS")),
     **dict.fromkeys(("force_push_template", "copying_config"), Field("", to_bool)),
 }
@@ -68,7 +68,7 @@ def _to_argument(value: JsonValue) -> JsonValue:
     return items[0] if len(items) == 1 else items
 
 
-_VARIABLE: Final[Table] = {
+_VARIABLE: Final[FieldTable] = {
     "name": Field("", to_name, required=True),
     "value": Field("", _to_argument, required=True),
     "template_name": Field("", to_name),
@@ -146,14 +146,14 @@ class InventoryParser:
             device = by_name.get(self.names.get(str(node.get("name")), ""))
             if device is None or not device.place["fabric"]:
                 message = "inventory.devices has no device of this name with a fabric_site"
-                intent.problems.append(Problem(f"{pointer}/name", message))
+                intent.problems.append(IntentProblem(f"{pointer}/name", message))
             elif not device.is_supported or "BORDER_NODE" not in device.roles:
                 intent.unsupported.append(pointer)
             else:
                 self._borders[device.name] = fabric_devices.read_border_settings(self._found, node, pointer)
                 found = self._found if device.is_provisioned else self._checked
                 if not device.is_provisioned:
-                    intent.unused.append(Problem(pointer, "its device is not in the state PROVISION"))
+                    intent.unused.append(IntentProblem(pointer, "its device is not in the state PROVISION"))
                 fabric_devices.parse_handoffs(found, node, pointer, device.place)
 
     def parse_devices(self, managed: Collection[str]) -> None:
@@ -186,7 +186,7 @@ class InventoryParser:
 
     def _mark_unused_keys(self, device: _Device) -> None:
         if device.values["state"] == "INIT":
-            self._intent.unused.append(Problem(device.pointer, "a device in the state INIT is left alone"))
+            self._intent.unused.append(IntentProblem(device.pointer, "a device in the state INIT is left alone"))
             return
         mark = partial(mark_unused, self._intent, device.node, device.pointer)
         mark(_PNP_KEYS, "it serves only Plug and Play, which is not supported")
@@ -205,7 +205,7 @@ class InventoryParser:
             devices.TAGGED.declare(found, tag, device.name, here)
         if "site" not in values:
             if values["state"] != "INIT":
-                self._intent.problems.append(Problem(pointer, "site is required unless state is INIT"))
+                self._intent.problems.append(IntentProblem(pointer, "site is required unless state is INIT"))
             return
         site = {"site": values["site"]}
         # The device gets the settings and the profiles that its site has at that moment.
@@ -225,7 +225,9 @@ class InventoryParser:
             entry = Entry(Key(devices.LOCATIONS.name, device.name), pointer, device.locations, needs)
             after.append(found.add(entry, profiles).key)
         elif "WIRELESS_CONTROLLER_NODE" in device.roles:
-            self._intent.problems.append(Problem(pointer, f"a wireless controller needs {devices.LOCATION_KEYS[0]}"))
+            self._intent.problems.append(
+                IntentProblem(pointer, f"a wireless controller needs {devices.LOCATION_KEYS[0]}")
+            )
         else:
             self._intent.unsupported += (f"{pointer}/{key}" for key in device.locations)
         values = {"device": device.name, "site": device.values["site"], **wireless}
@@ -240,13 +242,15 @@ class InventoryParser:
         if _EMBEDDED in device.values.get("fabric_roles", ()):
             self._intent.unsupported.append(f"{device.pointer}/fabric_roles")
         if device.roles and not device.place["fabric"]:
-            self._intent.problems.append(Problem(device.pointer, "a device with fabric_roles needs a fabric_site"))
+            self._intent.problems.append(
+                IntentProblem(device.pointer, "a device with fabric_roles needs a fabric_site")
+            )
         elif device.roles:
             border = self._borders.get(device.name, {})
             is_incomplete = device.is_provisioned and "BORDER_NODE" in device.roles and "border_types" not in border
             if is_incomplete and not self._intent.problems:
                 message = "a border needs an item with border_types in fabric.border_devices"
-                self._intent.problems.append(Problem(f"{device.pointer}/fabric_roles", message))
+                self._intent.problems.append(IntentProblem(f"{device.pointer}/fabric_roles", message))
             NODE.declare(found, {**device.place, "fabric_roles": device.roles, **border}, device.pointer, after)
         if "EDGE_NODE" in device.roles:
             fabric_devices.parse_ports(found, device.node, device.pointer, device.place)

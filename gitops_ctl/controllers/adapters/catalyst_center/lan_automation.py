@@ -7,14 +7,14 @@ from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, Request, join_path
 from gitops_ctl.controllers.adapters.catalyst_center.client import PAGING
-from gitops_ctl.controllers.adapters.catalyst_center.handler import DEVICE, SITE, Declarations, Reading
+from gitops_ctl.controllers.adapters.catalyst_center.handler import DEVICE, SITE, ControllerReading, Declarations
 from gitops_ctl.controllers.adapters.catalyst_center.objects import ObjectType
 from gitops_ctl.controllers.adapters.catalyst_center.pools import RESERVATION
-from gitops_ctl.controllers.adapters.catalyst_center.rows import Row, build_rows, to_attributes
+from gitops_ctl.controllers.adapters.catalyst_center.rows import AttributeRow, build_rows, to_attributes
 from gitops_ctl.controllers.adapters.definitions.codec import encode_body
-from gitops_ctl.controllers.adapters.definitions.model import Attribute
+from gitops_ctl.controllers.adapters.definitions.model import ProviderAttribute
 from gitops_ctl.controllers.adapters.fields import Values, read_fields, read_items, read_mapping
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation, TaskState
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key, Observed, TaskState
 
 _SECTION: Final = "lan_automation"
 _PLACE: Final = ("discovered_device_site_name_hierarchy", "primary_device_management_ip_address")
@@ -28,10 +28,10 @@ _ENDED: Final = re.compile("complete|stop|error|fail", re.IGNORECASE)
 class _SessionType(ObjectType):
     """A session is started once: not if the controller lists one for the same ports, nor if the journal has it."""
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Update"})}
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         items: list[Any] = await reading.api.list_all(self.resource.options["get_rest_endpoint"], _PAGING)
         sessions = [(item, self._decode(item)) for item in items]
         for entry in reading.list_entries(self.name):
@@ -47,7 +47,7 @@ class _SessionType(ObjectType):
             reading.add(entry.key, Observed("", values, raw=active, hidden=(("status",),) if is_due else ()))
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         if operation.values["status"] == "STOP":
             session = observed[operation.key].raw[0]
@@ -65,7 +65,9 @@ class _SessionType(ObjectType):
 
 
 _ROLES: Final = {"PRINCIPAL_IP_ADDRESS_POOL": "MAIN_POOL", "LINK_OVERLAPPING_IP_POOL": "PHYSICAL_LINK_POOL"}
-_POOL: Final = build_rows(name=Row("ip_pool_name", name_of=RESERVATION), role=Row("ip_pool_role", spellings=_ROLES))
+_POOL: Final = build_rows(
+    name=AttributeRow("ip_pool_name", name_of=RESERVATION), role=AttributeRow("ip_pool_role", spellings=_ROLES)
+)
 _DISCOVERED: Final = "device_serial_number device_host_name device_site_name_hierarchy device_management_ip_address"
 SESSION: Final = _SessionType(
     name="lan_automation",
@@ -75,11 +77,11 @@ SESSION: Final = _SessionType(
         f"{_PLACE[1]} {_PORTS} secondary_device_management_ip_address=peer_device_management_ip_address"
         " multicast_enabled advertise_lan_automation_routes_into_bgp=redistribute_isis_to_bgp isis_domain_password"
         " host_name_prefix discovery_level discovery_timeout",
-        name=Row(facts=Attribute("name")),
-        status=Row(facts=Attribute("status", choices=("START", "STOP"))),
-        discovered_device_site_name_hierarchy=Row(name_of=SITE),
-        ip_pools=Row(items=_POOL),
-        discovery_devices=Row(items=build_rows(_DISCOVERED)),
+        name=AttributeRow(facts=ProviderAttribute("name")),
+        status=AttributeRow(facts=ProviderAttribute("status", choices=("START", "STOP"))),
+        discovered_device_site_name_hierarchy=AttributeRow(name_of=SITE),
+        ip_pools=AttributeRow(items=_POOL),
+        discovery_devices=AttributeRow(items=build_rows(_DISCOVERED)),
     ),
     defaults={"status": "STOP"},
     pace="staged",

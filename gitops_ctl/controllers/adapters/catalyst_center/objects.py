@@ -10,9 +10,9 @@ from gitops_ctl.controllers.adapters.api import ControllerApi, Request, join_pat
 from gitops_ctl.controllers.adapters.catalyst_center.client import PAGING
 from gitops_ctl.controllers.adapters.catalyst_center.handler import (
     READERS,
+    ControllerReading,
     Declarations,
     Handler,
-    Reading,
     build_key,
     find_key,
     get_id,
@@ -29,14 +29,14 @@ from gitops_ctl.controllers.adapters.catalyst_center.rows import (
     walk_rows,
 )
 from gitops_ctl.controllers.adapters.definitions.codec import decode_body, encode_body, set_member
-from gitops_ctl.controllers.adapters.definitions.model import Attributes, Resource
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderResource
 from gitops_ctl.controllers.adapters.fields import Values, read_items, to_name
-from gitops_ctl.controllers.adapters.model import Entry, Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import Entry, EntryOperation, IntentProblem, Key, Observed
 from gitops_ctl.core.json_value import EMPTY, JsonObject
 from gitops_ctl.core.tasks import map_bounded
 
 
-def format_endpoint(resource: Resource, parent_id: str) -> str:
+def format_endpoint(resource: ProviderResource, parent_id: str) -> str:
     """Return the path of a resource that lies below another object."""
     before, _, after = resource.endpoint.partition("/%v")
     return join_path(before, parent_id) + after
@@ -68,7 +68,7 @@ class ObjectType(Handler):
     def rows(self) -> Rows:
         return bind_rows(self.keys, self.resource.attributes)
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         replaced = (key for key, row in self.rows.items() if "requires_replace" in row.facts.flags)
         secrets = frozenset(key for key, row in walk_rows(self.rows) if row.is_secret)
         return {"write_only": secrets, "immutable": frozenset((*replaced, *self.fixed))}
@@ -90,12 +90,12 @@ class ObjectType(Handler):
         values = {**implied, **self.defaults, **given, **declared}
         if len(problems) == count:
             missing = {*list_missing_keys(self.rows, values), *(key for key in self.identity if key not in values)}
-            problems += (Problem(pointer, f"{key} is required") for key in sorted(missing))
+            problems += (IntentProblem(pointer, f"{key} is required") for key in sorted(missing))
         for key in self.identity if len(problems) == count else ():
             try:
-                to_name(_pick(values[key]))
+                to_name(_get_identifying_value(values[key]))
             except ValueError as error:
-                problems.append(Problem(pointer, f"{key} must be {error}"))
+                problems.append(IntentProblem(pointer, f"{key} must be {error}"))
         return values if len(problems) == count else None
 
     def drop_unset(self, node: JsonObject) -> JsonObject:
@@ -114,7 +114,7 @@ class ObjectType(Handler):
                 self.declare(found, values, here)
 
     def identify(self, values: Values) -> Key:
-        return build_key(self.name, *(_pick(values.get(key, "")) for key in self.identity))
+        return build_key(self.name, *(_get_identifying_value(values.get(key, "")) for key in self.identity))
 
     def _list_references(self, values: Values) -> Iterator[tuple[Key, bool]]:
         yield from list_references(self.rows, values)
@@ -122,7 +122,7 @@ class ObjectType(Handler):
             with suppress(KeyError):
                 yield Key(kind, name.format_map(values)), False
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         items = await self._list_items(reading)
         for item in items:
             values = to_values(self.rows, self._decode(item), reading.find_name)
@@ -135,7 +135,7 @@ class ObjectType(Handler):
                 values = self._align(dict(entry.values), values)
             reading.add(key, Observed(object_id, values, needs, raw=item))
 
-    async def _list_items(self, reading: Reading) -> list[Any]:
+    async def _list_items(self, reading: ControllerReading) -> list[Any]:
         return await reading.api.list_all(self._get_path({}, reading.observed), replace(PAGING, id=self.id_member))
 
     def _get_path(self, values: JsonObject, observed: Mapping[Key, Observed]) -> str:
@@ -148,7 +148,7 @@ class ObjectType(Handler):
     def _align(self, declared: Values, found: Values) -> Values:
         return align_values(self.rows, declared, found)
 
-    def _build_attributes(self, operation: Operation, observed: Mapping[Key, Observed]) -> Attributes:
+    def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
         current, values = observed.get(operation.key), dict(operation.values)
         attributes = self._decode(current.raw if current else {})
         for facts in self.resource.attributes:
@@ -163,7 +163,7 @@ class ObjectType(Handler):
         return to_attributes(self.rows, values, partial(get_id, observed), attributes)
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         current, options = observed.get(operation.key), self.resource.options
         if current and operation.change == "Delete":
@@ -183,7 +183,7 @@ class ObjectType(Handler):
         return Request("DELETE", join_path(path, current.id))
 
 
-def _pick(value: Any) -> Any:
+def _get_identifying_value(value: Any) -> Any:
     """A list identifies an entry by its least item."""
     return min(value, default="") if isinstance(value, list) else value
 
@@ -205,7 +205,7 @@ class MemberType(Handler):
         needs = tuple(map(Key, self.reads, (owner, member)))
         found.add(Entry(build_key(self.name, owner, member), pointer, EMPTY, needs))
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         name, _, value = self.resource.options["get_extra_query_params"].lstrip("?").partition("=")
         paging, declared = (
             replace(PAGING, id=self.id_member),
@@ -227,7 +227,7 @@ class MemberType(Handler):
         await map_bounded(fetch, wanted, width=READERS)
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         if operation.change == "Delete":
             return Request("DELETE", observed[operation.key].id)

@@ -15,7 +15,7 @@ from gitops_ctl.controllers.adapters.catalyst_center.client import PAGING, V1, b
 from gitops_ctl.controllers.adapters.catalyst_center.sites import ROOT, Site
 from gitops_ctl.controllers.adapters.fields import (
     Field,
-    Table,
+    FieldTable,
     Values,
     build_choice,
     build_list,
@@ -29,7 +29,7 @@ from gitops_ctl.controllers.adapters.fields import (
     to_network,
     to_text,
 )
-from gitops_ctl.controllers.adapters.model import Entry, EntryKind, Intent, Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import Entry, EntryKind, EntryOperation, Intent, IntentProblem, Key, Observed
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 
 DEFAULTS: Final[JsonObject] = {
@@ -68,24 +68,24 @@ def _to_pool_name(value: JsonValue) -> str:
     return name
 
 
-_SERVICES: Final[Table] = {
+_SERVICES: Final[FieldTable] = {
     "gateway": Field("gatewayIpAddress", to_address),
     "dhcp_servers": Field("dhcpServers", build_list(to_address)),
     "dns_servers": Field("dnsServers", build_list(to_address)),
 }
-_SPACE: Final[Table] = {
+_SPACE: Final[FieldTable] = {
     "subnet": Field("subnet", to_address, required=True),
     "prefix_length": Field("prefixLength", build_number(1, 128), required=True),
     **_SERVICES,
 }
-_POOL_FIELDS: Final[Table] = {
+_POOL_FIELDS: Final[FieldTable] = {
     "name": Field("", _to_pool_name, required=True),
     "type": Field("", build_choice("Generic", "Tunnel")),
     "ip_address_space": Field("", build_choice("IPv4", "IPv6")),
     "ip_pool_cidr": Field("", to_network, required=True),
     **_SERVICES,
 }
-_RESERVATION_FIELDS: Final[Table] = {
+_RESERVATION_FIELDS: Final[FieldTable] = {
     "name": Field("", _to_pool_name, required=True),
     "type": Field("", build_choice("Generic", "LAN", "Management", "Service", "WAN")),
     **_SPACE,
@@ -113,13 +113,13 @@ def parse_pools(intent: Intent, section: JsonObject, sites: Iterable[Site] | Non
             for space in _read_spaces(intent, node, pool):
                 if (first := spaces.setdefault((space.name, space.network.version), space)) is not space:
                     message = f"this reservation is already declared at {first.pointer}"
-                    intent.problems.append(Problem(space.pointer, message))
+                    intent.problems.append(IntentProblem(space.pointer, message))
     # A mistake in a definition would also be reported at each site that refers to it.
     if len(intent.problems) > count:
         return
     if sites is None and spaces:
         message = "sites place the reservations, so the document needs the section sites even if it is not managed"
-        intent.problems.append(Problem("/network_settings/ip_pools", message))
+        intent.problems.append(IntentProblem("/network_settings/ip_pools", message))
     placed = _place_reservations(intent, sites or (), spaces)
     if any(pointer.startswith("/sites/") for pointer in intent.unsupported):
         # A misspelled key of a site may be what lists them. They must not look removed, or they would be pruned.
@@ -137,9 +137,11 @@ def _read_pool(intent: Intent, node: JsonObject, pointer: str) -> _Block | None:
     pool = _Block(values.pop("name"), pointer, ip_network(values["ip_pool_cidr"]), values)
     family = f"IPv{pool.network.version}"
     if values.pop("ip_address_space", family) != family:
-        intent.problems.append(Problem(pointer, f"ip_address_space must be {family} for this ip_pool_cidr"))
+        intent.problems.append(IntentProblem(pointer, f"ip_address_space must be {family} for this ip_pool_cidr"))
     if values.get("type") == "Tunnel" and node.get("ip_pools_reservations"):
-        intent.problems.append(Problem(f"{pointer}/ip_pools_reservations", "a Tunnel pool cannot have reservations"))
+        intent.problems.append(
+            IntentProblem(f"{pointer}/ip_pools_reservations", "a Tunnel pool cannot have reservations")
+        )
     intent.problems += _check_gateway(pool)
     return pool
 
@@ -152,26 +154,28 @@ def _read_spaces(intent: Intent, node: JsonObject, pool: _Block) -> Iterator[_Bl
         try:
             network = ip_network((values["subnet"], values["prefix_length"]))
         except ValueError:
-            intent.problems.append(Problem(f"{pointer}/subnet", "subnet must be the first address of its prefix"))
+            intent.problems.append(IntentProblem(f"{pointer}/subnet", "subnet must be the first address of its prefix"))
             continue
         if network.network_address not in pool.network or network.prefixlen < pool.network.prefixlen:
-            intent.problems.append(Problem(f"{pointer}/subnet", "the reservation must be inside its ip_pool_cidr"))
+            intent.problems.append(
+                IntentProblem(f"{pointer}/subnet", "the reservation must be inside its ip_pool_cidr")
+            )
             continue
         space = _Block(values.pop("name"), pointer, network, {**values, "ip_pool": pool.name})
         intent.problems += _check_gateway(space)
         yield space
 
 
-def _check_gateway(block: _Block) -> Iterator[Problem]:
+def _check_gateway(block: _Block) -> Iterator[IntentProblem]:
     if "gateway" in block.values and ip_address(block.values["gateway"]) not in block.network:
-        yield Problem(f"{block.pointer}/gateway", "gateway must be inside the subnet")
+        yield IntentProblem(f"{block.pointer}/gateway", "gateway must be inside the subnet")
 
 
-def _find_overlaps(blocks: Iterable[_Block]) -> Iterator[Problem]:
+def _find_overlaps(blocks: Iterable[_Block]) -> Iterator[IntentProblem]:
     outer: _Block | None = None
     for block in sorted(blocks, key=lambda block: (block.network.version, block.network)):
         if outer and block.network.network_address in outer.network:
-            yield Problem(block.pointer, f"its addresses overlap those of {outer.pointer}")
+            yield IntentProblem(block.pointer, f"its addresses overlap those of {outer.pointer}")
         else:
             outer = block
 
@@ -183,12 +187,12 @@ def _place_reservations(
     for site in sites:
         for pointer, name in read_names(intent, site.node, site.pointer, "ip_pools_reservations").items():
             if site.key == ROOT:
-                intent.problems.append(Problem(pointer, "the site Global cannot have a reservation"))
+                intent.problems.append(IntentProblem(pointer, "the site Global cannot have a reservation"))
             elif (name, 4) not in spaces:
                 message = "no IPv4 pool in network_settings.ip_pools has a reservation of this name"
-                intent.problems.append(Problem(pointer, message))
+                intent.problems.append(IntentProblem(pointer, message))
             elif (first := placed.setdefault(name, site)) is not site:
-                intent.problems.append(Problem(pointer, f"this reservation already belongs to {first.pointer}"))
+                intent.problems.append(IntentProblem(pointer, f"this reservation already belongs to {first.pointer}"))
     return placed
 
 
@@ -277,7 +281,7 @@ def _select_space(values: JsonObject, prefix: str) -> Values:
     return {name: values[prefix + name] for name in (*_SPACE, "ip_pool") if prefix + name in values}
 
 
-def build_pool_request(operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+def build_pool_request(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Return the request for a pool or a reservation. An update repeats what the document does not name."""
     current, values = observed.get(operation.key), operation.values
     path = _POOLS_PATH if operation.key.kind == POOL else _RESERVATIONS_PATH

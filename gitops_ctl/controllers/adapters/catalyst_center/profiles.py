@@ -6,11 +6,11 @@ from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.api import join_path
 from gitops_ctl.controllers.adapters.catalyst_center.client import PAGING, V1
-from gitops_ctl.controllers.adapters.catalyst_center.handler import READERS, SITE, Declarations, Reading
+from gitops_ctl.controllers.adapters.catalyst_center.handler import READERS, SITE, ControllerReading, Declarations
 from gitops_ctl.controllers.adapters.catalyst_center.objects import MemberType, ObjectType
-from gitops_ctl.controllers.adapters.catalyst_center.rows import Row, build_rows
+from gitops_ctl.controllers.adapters.catalyst_center.rows import AttributeRow, build_rows
 from gitops_ctl.controllers.adapters.catalyst_center.templates import COMMIT, ONBOARDING, TemplateIndex
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderAttribute
 from gitops_ctl.controllers.adapters.fields import (
     Values,
     read_fields,
@@ -18,7 +18,7 @@ from gitops_ctl.controllers.adapters.fields import (
     read_mapping,
     read_names,
 )
-from gitops_ctl.controllers.adapters.model import Intent, Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import EntryOperation, Intent, IntentProblem, Key, Observed
 from gitops_ctl.core.json_value import get_list, get_objects
 from gitops_ctl.core.tasks import map_bounded
 
@@ -32,7 +32,7 @@ _LISTS: Final = {_DAY_N: "cli.templates", _DAY_0: "day0.templates"}
 class _SwitchingType(ObjectType):
     """The provider never reads such a profile, so the documented list of all profiles serves for that."""
 
-    async def _list_items(self, reading: Reading) -> list[Any]:
+    async def _list_items(self, reading: ControllerReading) -> list[Any]:
         async def fetch(item: Any) -> Values:
             reply = await reading.api.get(f"{join_path(_PROFILES_PATH, item['id'])}/templates")
             entry = reading.scope.entries.get(Key(self.name, item["name"]))
@@ -52,7 +52,7 @@ class _SwitchingType(ObjectType):
     def _decode(self, item: Values) -> Attributes:
         return {key: item.get(key) for key in ("name", *_LISTS)}
 
-    def _build_attributes(self, operation: Operation, observed: Mapping[Key, Observed]) -> Attributes:
+    def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
         attributes = super()._build_attributes(operation, observed)
         lists = [
             {"type": word, "attributes": [{"template_id": item} for item in attributes[key] or ()]}
@@ -62,16 +62,19 @@ class _SwitchingType(ObjectType):
 
 
 _SSID: Final = build_rows(
-    name=Row("ssid_name", name_of="ssid"),
-    interface_name=Row(name_of="wireless_interface"),
-    dot11be_profile_name=Row("dot11be_profile_id", id_of="dot11be_profile"),
+    name=AttributeRow("ssid_name", name_of="ssid"),
+    interface_name=AttributeRow(name_of="wireless_interface"),
+    dot11be_profile_name=AttributeRow("dot11be_profile_id", id_of="dot11be_profile"),
 ) | build_rows("enable_fabric enable_flex_connect local_to_vlan vlan_group_name wlan_profile_name anchor_group_name")
 _SWITCHING: Final = _SwitchingType(
     name="switching_profile",
     section=_SECTION,
     source="network_profile",
     keys=build_rows(
-        "name", **{key: Row(id_of="template", facts=Attribute(key, "Set", element="String")) for key in _LISTS}
+        "name",
+        **{
+            key: AttributeRow(id_of="template", facts=ProviderAttribute(key, "Set", element="String")) for key in _LISTS
+        },
     ),
 )
 _WIRELESS: Final = ObjectType(
@@ -80,9 +83,11 @@ _WIRELESS: Final = ObjectType(
     source="wireless_profile",
     keys=build_rows(
         "name=wireless_profile_name",
-        ssid_details=Row(items=_SSID),
-        additional_interfaces=Row(name_of="wireless_interface"),
-        ap_zones=Row(items=build_rows("name=ap_zone_name ssids", rf_profile_name=Row(name_of="rf_profile"))),
+        ssid_details=AttributeRow(items=_SSID),
+        additional_interfaces=AttributeRow(name_of="wireless_interface"),
+        ap_zones=AttributeRow(
+            items=build_rows("name=ap_zone_name ssids", rf_profile_name=AttributeRow(name_of="rf_profile"))
+        ),
     ),
     kept=("featureTemplates",),
 )
@@ -111,14 +116,14 @@ def parse_profiles(found: Declarations, index: TemplateIndex) -> None:
                 for key in _LISTS.keys() & values.keys():
                     values[key] = [index.resolve(intent, item, f"{pointer}/{key}") for item in values[key]]
                 for position, ssid in enumerate(values.get("ssid_details", ())):
-                    _choose_switching_of_ssid(intent, ssid, f"{pointer}/ssid_details/{position}")
+                    _normalize_ssid_forwarding(intent, ssid, f"{pointer}/ssid_details/{position}")
                 commits = (Key(COMMIT.name, item) for key in _LISTS for item in values.get(key, ()))
                 handler.declare(found, values, pointer, commits)
                 for here, site in read_names(intent, node, pointer, "sites").items():
                     _SITES[handler.name].declare(found, values["name"], site, here)
 
 
-def _choose_switching_of_ssid(intent: Intent, ssid: Values, pointer: str) -> None:
+def _normalize_ssid_forwarding(intent: Intent, ssid: Values, pointer: str) -> None:
     """Traffic leaves through the fabric, an interface or a VLAN group. The module drops the keys of the others."""
     dropped = {} if ssid.get("enable_flex_connect") else {"local_to_vlan": "enable_flex_connect is not true"}
     if ssid.get("enable_fabric"):
@@ -127,4 +132,4 @@ def _choose_switching_of_ssid(intent: Intent, ssid: Values, pointer: str) -> Non
         ssid.setdefault("interface_name", "management")
     for key, cause in dropped.items():
         if ssid.pop(key, None) is not None:
-            intent.unused.append(Problem(f"{pointer}/{key}", cause))
+            intent.unused.append(IntentProblem(f"{pointer}/{key}", cause))

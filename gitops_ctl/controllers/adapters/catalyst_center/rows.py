@@ -5,9 +5,9 @@ from dataclasses import dataclass, field, replace
 from typing import Any, TypeAlias
 
 from gitops_ctl.controllers.adapters.definitions.attributes import normalize_attributes
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderAttribute
 from gitops_ctl.controllers.adapters.fields import Values, build_list, to_name
-from gitops_ctl.controllers.adapters.model import Intent, Key, Problem
+from gitops_ctl.controllers.adapters.model import Intent, IntentProblem, Key
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.pointer import format_pointer
 
@@ -16,7 +16,7 @@ Translate: TypeAlias = Callable[[str, str], str]
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class AttributeRow:
     """One key of the data model. A dot in a key leads into a mapping.
 
     Attributes:
@@ -35,26 +35,29 @@ class Row:
     spellings: Mapping[str, str] = field(default_factory=dict)
     items: "Rows" = field(default_factory=dict)
     is_open: bool = False
-    facts: Attribute = field(default_factory=Attribute)
+    facts: ProviderAttribute = field(default_factory=ProviderAttribute)
 
     @property
     def is_secret(self) -> bool:
         return "write_only" in self.facts.flags and self.facts.type == "String"
 
 
-Rows: TypeAlias = Mapping[str, Row]
+Rows: TypeAlias = Mapping[str, AttributeRow]
 
 
-def build_rows(keys: str = "", **others: Row) -> dict[str, Row]:
+def build_rows(keys: str = "", **others: AttributeRow) -> dict[str, AttributeRow]:
     """Return the rows for words such as `vlan_id` and `vlan=vlan_id`, which is key=attribute, and for `others`."""
-    return {**{key: Row(attribute) for key, _, attribute in (word.partition("=") for word in keys.split())}, **others}
+    return {
+        **{key: AttributeRow(attribute) for key, _, attribute in (word.partition("=") for word in keys.split())},
+        **others,
+    }
 
 
-def bind_rows(rows: Rows, attributes: Sequence[Attribute]) -> Rows:
+def bind_rows(rows: Rows, attributes: Sequence[ProviderAttribute]) -> Rows:
     """Give each row the facts of its attribute. A row that brings its own facts is not an attribute."""
     by_name = {attribute.name: attribute for attribute in attributes}
 
-    def bind(key: str, row: Row) -> Row:
+    def bind(key: str, row: AttributeRow) -> AttributeRow:
         facts = row.facts if row.facts.name else by_name[row.attribute or key]
         return replace(row, attribute=facts.name, facts=facts, items=bind_rows(row.items, facts.attributes))
 
@@ -70,7 +73,7 @@ def read_rows(intent: Intent, node: JsonObject, pointer: str, rows: Rows, childr
             try:
                 values[key] = _read_value(intent, given[key], here, row)
             except ValueError as error:
-                intent.problems.append(Problem(here, f"{key.rpartition('.')[2]} must be {error}"))
+                intent.problems.append(IntentProblem(here, f"{key.rpartition('.')[2]} must be {error}"))
     return values
 
 
@@ -93,10 +96,10 @@ def _flatten(
         elif isinstance(value, Mapping):
             yield from _flatten(intent, value, here, rows, children, f"{key}.")
         else:
-            intent.problems.append(Problem(here, f"{name} must be a mapping"))
+            intent.problems.append(IntentProblem(here, f"{name} must be a mapping"))
 
 
-def _read_value(intent: Intent, value: Any, pointer: str, row: Row) -> Any:
+def _read_value(intent: Intent, value: Any, pointer: str, row: AttributeRow) -> Any:
     def refuse(_: object, expected: str) -> None:
         raise ValueError(f"one of {', '.join(row.spellings)}" if row.spellings else expected)
 
@@ -105,7 +108,7 @@ def _read_value(intent: Intent, value: Any, pointer: str, row: Row) -> Any:
             raise ValueError("a list of mappings")
         for index, item in enumerate(value):
             missing = list_missing_keys(row.items, [name for name in item if item[name] is not None])
-            intent.problems += (Problem(f"{pointer}/{index}", f"{key} is required") for key in missing)
+            intent.problems += (IntentProblem(f"{pointer}/{index}", f"{key} is required") for key in missing)
         return [read_rows(intent, item, f"{pointer}/{index}", row.items) for index, item in enumerate(value)]
     if row.id_of:
         return build_list(to_name)(value) if row.facts.element else to_name(value)
@@ -113,7 +116,7 @@ def _read_value(intent: Intent, value: Any, pointer: str, row: Row) -> Any:
     return normalize_attributes([row.facts], {row.attribute: value}, refuse)[row.attribute]
 
 
-def _translate(value: Any, row: Row, translate: Translate) -> Any:
+def _translate(value: Any, row: AttributeRow, translate: Translate) -> Any:
     if not row.id_of:
         return value
     return [translate(row.id_of, item) for item in value] if isinstance(value, list) else translate(row.id_of, value)
@@ -161,7 +164,7 @@ def align_values(rows: Rows, declared: Values, found: Values) -> Values:
     return aligned
 
 
-def _is_same(wanted: Any, value: Any, row: Row) -> bool:
+def _is_same(wanted: Any, value: Any, row: AttributeRow) -> bool:
     """A reply leaves out what is empty or off, and an editor on the controller changes the ends of lines."""
     if value is None:
         return wanted is False or wanted in ("", [], {})
@@ -193,7 +196,7 @@ def list_references(rows: Rows, values: Values) -> Iterator[tuple[Key, bool]]:
                 yield from ((Key(kind, item), kind == row.id_of) for kind in (row.id_of, row.name_of) if kind)
 
 
-def walk_rows(rows: Rows) -> Iterator[tuple[str, Row]]:
+def walk_rows(rows: Rows) -> Iterator[tuple[str, AttributeRow]]:
     """Yield the rows at every depth."""
     for key, row in rows.items():
         yield key, row

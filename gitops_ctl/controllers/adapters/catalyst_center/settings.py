@@ -15,9 +15,9 @@ from gitops_ctl.controllers.adapters.catalyst_center import credentials
 from gitops_ctl.controllers.adapters.catalyst_center.handler import (
     READERS,
     SITE,
+    ControllerReading,
     Declarations,
     Handler,
-    Reading,
     get_id,
 )
 from gitops_ctl.controllers.adapters.catalyst_center.objects import format_endpoint
@@ -25,7 +25,7 @@ from gitops_ctl.controllers.adapters.catalyst_center.sites import ROOT, Site
 from gitops_ctl.controllers.adapters.definitions.codec import decode_body, encode_body
 from gitops_ctl.controllers.adapters.fields import (
     Field,
-    Table,
+    FieldTable,
     Values,
     build_choice,
     build_list,
@@ -42,7 +42,7 @@ from gitops_ctl.controllers.adapters.fields import (
     to_name,
     to_text,
 )
-from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import Entry, EntryOperation, Intent, IntentProblem, Key, Observed
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.tasks import map_bounded
 
@@ -63,7 +63,7 @@ def _to_banner(value: JsonValue) -> str:
     return to_text(value).replace("\r\n", "\n").rstrip()
 
 
-_AAA_SERVER: Final[Table] = {
+_AAA_SERVER: Final[FieldTable] = {
     "server_type": Field("server_type", build_choice("AAA", "ISE")),
     "protocol": Field("protocol", build_choice("RADIUS", "TACACS")),
     "primary_ip": Field("primary_server_ip", to_address),
@@ -72,7 +72,7 @@ _AAA_SERVER: Final[Table] = {
     "shared_secret": Field("shared_secret", to_text),
 }
 _AAA_ROLES: Final = {"network_aaa": "network_aaa_", "client_and_endpoint_aaa": "client_aaa_"}
-_TELEMETRY: Final[Table] = {
+_TELEMETRY: Final[FieldTable] = {
     "wired_data_collection": Field("enable_wired_data_collection", to_bool),
     "wireless_telemetry": Field("enable_wireless_telemetry", to_bool),
     "catalyst_center_as_snmp_server": Field("use_builtin_trap_server", to_bool),
@@ -84,11 +84,13 @@ _TELEMETRY: Final[Table] = {
     "netflow_collector_ip_address": Field("netflow_collector_ip_address", to_address),
     "netflow_collector_port": Field("netflow_collector_port", build_number(1, 65535)),
 }
-_DNS: Final[Table] = {"domain_name": Field("domain_name", to_text), "dns_servers": Field("dns_servers", _HOSTS)}
+_DNS: Final[FieldTable] = {"domain_name": Field("domain_name", to_text), "dns_servers": Field("dns_servers", _HOSTS)}
 _SLOTS: Final = ("cli_id", "https_read_id", "https_write_id", "snmp_v2_read_id", "snmp_v2_write_id", "snmp_v3_id")
-_CREDENTIALS: Final[Table] = {key: Field(slot, to_name) for key, slot in zip(credentials.NAMES, _SLOTS, strict=True)}
+_CREDENTIALS: Final[FieldTable] = {
+    key: Field(slot, to_name) for key, slot in zip(credentials.NAMES, _SLOTS, strict=True)
+}
 _LISTS: Final = frozenset(f"{name}_servers" for name in ("dns", "dhcp", "ntp", "snmp", "syslog"))
-_REFERENCES: Final[Table] = dict.fromkeys(PROFILES, Field("", to_name))
+_REFERENCES: Final[FieldTable] = dict.fromkeys(PROFILES, Field("", to_name))
 
 
 def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Site]) -> None:
@@ -113,7 +115,7 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
         for profile, name in (read_fields(intent, node, pointer, _REFERENCES) or {}).items():
             if name not in profiles[profile]:
                 message = f"network_settings.{profile} has no item of this name"
-                intent.problems.append(Problem(f"{pointer}/{profile}", message))
+                intent.problems.append(IntentProblem(f"{pointer}/{profile}", message))
                 continue
             named.add((profile, name))
             for kind, values in profiles[profile][name].items():
@@ -122,7 +124,7 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
     for profile in PROFILES if "sites" in found.sections else ():
         items = read_items(intent, section, "/network_settings", profile)
         intent.unused += (
-            Problem(at, "no site names it") for at, item in items if (profile, str(item["name"])) not in named
+            IntentProblem(at, "no site names it") for at, item in items if (profile, str(item["name"])) not in named
         )
 
 
@@ -144,7 +146,7 @@ def _read_profiles(intent: Intent, section: JsonObject, profile: str) -> dict[st
         if values is None:
             continue
         if values["name"] in profiles:
-            intent.problems.append(Problem(pointer, f"another item of {profile} has this name"))
+            intent.problems.append(IntentProblem(pointer, f"another item of {profile} has this name"))
         if values.get("catalyst_center_as_network_collector"):
             external = ("netflow_collector_ip_address", "netflow_collector_port")
             mark_unused(intent, node, pointer, external, "catalyst_center_as_network_collector is true")
@@ -155,7 +157,7 @@ def _read_profiles(intent: Intent, section: JsonObject, profile: str) -> dict[st
                 intent, read_mapping(intent, node, pointer, role), f"{pointer}/{role}", _AAA_SERVER
             ):
                 if server.get("server_type") == "AAA" and server.pop("pan", None):
-                    intent.unused.append(Problem(f"{pointer}/{role}/pan", "only ISE has an administration node"))
+                    intent.unused.append(IntentProblem(f"{pointer}/{role}/pan", "only ISE has an administration node"))
                 settings["aaa"][role] = server
         profiles[values["name"]] = {kind: declared for kind, declared in settings.items() if declared}
     return profiles
@@ -184,10 +186,10 @@ class _SettingType(Handler):
     section: str = "network_settings"
     pace: Literal["parallel", "serial", "staged"] = "serial"
     profile: str = "network"
-    table: Table
+    table: FieldTable
     is_kept_by_root: bool = False
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"write_only": frozenset({"shared_secret"}), "unordered": _LISTS, "placed_by": "sites"}
 
     async def _fetch(self, api: ControllerApi, site_id: str) -> Values:
@@ -197,7 +199,7 @@ class _SettingType(Handler):
             raise ControllerError("ReplyInvalid", f"the reply to GET {path} has no settings")
         return dict(response)
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         scope = reading.scope
 
         async def fetch(site: Key) -> None:
@@ -217,7 +219,7 @@ class _SettingType(Handler):
                 sites.append(site)
         await map_bounded(fetch, (site for site in sites if site in reading.observed), width=READERS)
 
-    def _decode(self, reading: Reading, settings: Values, declared: JsonObject, site_id: str) -> Observed:
+    def _decode(self, reading: ControllerReading, settings: Values, declared: JsonObject, site_id: str) -> Observed:
         attributes = decode_body(self.resource, {"response": settings})
         if collector := attributes.get("netflow_collector"):
             attributes["is_builtin"] = collector == "Builtin"
@@ -226,7 +228,7 @@ class _SettingType(Handler):
         return Observed("", decode_members(attributes, self.table, declared))
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         site_id = get_id(observed, SITE, operation.key.name)
         if operation.change == "Delete":
@@ -237,7 +239,9 @@ class _SettingType(Handler):
             body = self._encode(operation, await self._fetch(api, site_id), observed, site_id)
         return Request("PUT", format_endpoint(self.resource, site_id), body)
 
-    def _encode(self, operation: Operation, settings: Values, observed: Mapping[Key, Observed], site_id: str) -> Any:
+    def _encode(
+        self, operation: EntryOperation, settings: Values, observed: Mapping[Key, Observed], site_id: str
+    ) -> Any:
         """A request replaces the setting, so it repeats the effective values that the document does not name."""
         present = decode_body(self.resource, {"response": settings})
         present["is_builtin"] = present.get("netflow_collector") in (None, "Builtin")
@@ -257,7 +261,7 @@ def _select_server(attributes: Values, role: str) -> Values:
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _AaaType(_SettingType):
-    def _decode(self, reading: Reading, settings: Values, declared: JsonObject, site_id: str) -> Observed:
+    def _decode(self, reading: ControllerReading, settings: Values, declared: JsonObject, site_id: str) -> Observed:
         attributes = decode_body(self.resource, {"response": settings})
         values: Values = {
             role: decode_members(_select_server(attributes, role), _AAA_SERVER, get_object(declared, role))
@@ -273,7 +277,9 @@ class _AaaType(_SettingType):
             return Observed("", values, hidden=(("network_aaa", "protocol"),))
         return Observed("", values)
 
-    def _encode(self, operation: Operation, settings: Values, observed: Mapping[Key, Observed], site_id: str) -> Any:
+    def _encode(
+        self, operation: EntryOperation, settings: Values, observed: Mapping[Key, Observed], site_id: str
+    ) -> Any:
         present, attributes = decode_body(self.resource, {"response": settings}), Values()
         own = decode_body(self.resource, {"response": _select_own_members(settings, site_id)})
         for role, prefix in _AAA_ROLES.items():
@@ -294,7 +300,7 @@ class _AaaType(_SettingType):
 class _CredentialsType(_SettingType):
     """The provider reads these from an internal API. The documented reply has the shape of the request."""
 
-    def _decode(self, reading: Reading, settings: Values, declared: JsonObject, site_id: str) -> Observed:
+    def _decode(self, reading: ControllerReading, settings: Values, declared: JsonObject, site_id: str) -> Observed:
         def find_names(members: Values) -> Values:
             ids = decode_body(self.resource, members, is_request=True)
             return {key: reading.find_name(key, ids[row.member]) for key, row in self.table.items() if ids[row.member]}
@@ -302,7 +308,9 @@ class _CredentialsType(_SettingType):
         own = find_names(_select_own_members(settings, site_id))
         return Observed("", find_names(settings), tuple(Key(*item) for item in own.items()))
 
-    def _encode(self, operation: Operation, settings: Values, observed: Mapping[Key, Observed], site_id: str) -> Any:
+    def _encode(
+        self, operation: EntryOperation, settings: Values, observed: Mapping[Key, Observed], site_id: str
+    ) -> Any:
         ids = {self.table[key].member: get_id(observed, key, str(name)) for key, name in operation.values.items()}
         if operation.key.name != ROOT.name:
             return encode_body(self.resource, ids)

@@ -10,7 +10,7 @@ from gitops_ctl.controllers.adapters.catalyst_center import credentials
 from gitops_ctl.controllers.adapters.catalyst_center.client import PAGING, V1, V2, build_change
 from gitops_ctl.controllers.adapters.fields import (
     Field,
-    Table,
+    FieldTable,
     Values,
     build_choice,
     build_number,
@@ -22,7 +22,7 @@ from gitops_ctl.controllers.adapters.fields import (
     to_name,
     to_text,
 )
-from gitops_ctl.controllers.adapters.model import Entry, EntryKind, Intent, Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import Entry, EntryKind, EntryOperation, Intent, IntentProblem, Key, Observed
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object
 from gitops_ctl.core.system.gc_pause import pause_gc
 
@@ -65,21 +65,21 @@ class _SiteType(NamedTuple):
     plural: str
     path: str
     parent: str
-    table: Table
+    table: FieldTable
 
     @property
-    def fields(self) -> Table:
+    def fields(self) -> FieldTable:
         parent = Field("", _to_path, required=self.plural != "areas")
         return {"name": Field("", to_name, required=True), "parent_name": parent, **self.table}
 
 
-_BUILDING: Final[Table] = {
+_BUILDING: Final[FieldTable] = {
     "country": Field("country", to_text, required=True),
     "address": Field("address", to_text),
     "latitude": Field("latitude", build_number(-90, 90, digits=5), tolerance=0.000015),
     "longitude": Field("longitude", build_number(-180, 180, digits=5), tolerance=0.000015),
 }
-_FLOOR: Final[Table] = {
+_FLOOR: Final[FieldTable] = {
     "floor_number": Field("floorNumber", build_number(-1000, 1000), required=True),
     "rf_model": Field("rfModel", build_choice(*_RF_MODELS)),
     # The controller converts between units, so a length comes back with a rounding error.
@@ -122,7 +122,7 @@ def parse_sites(intent: Intent, sections: JsonObject) -> list[Site]:
                 entries.append(Entry(key, pointer, values, (parent,)))
             if kind == "building" and not _has_location(values):
                 # Not an error: a building that exists keeps its location if the document omits it.
-                intent.warnings.append(Problem(pointer, _NO_LOCATION))
+                intent.warnings.append(IntentProblem(pointer, _NO_LOCATION))
             if not node.keys().isdisjoint(REFERENCES):
                 referring.append(Site(key, pointer, node))
     intent.problems += _check_hierarchy(entries)
@@ -134,15 +134,15 @@ def _has_location(values: JsonObject) -> bool:
     return bool(str(values.get("address", "")).strip()) or {"latitude", "longitude"} <= values.keys()
 
 
-def _check_hierarchy(entries: list[Entry]) -> Iterator[Problem]:
+def _check_hierarchy(entries: list[Entry]) -> Iterator[IntentProblem]:
     kinds = {ROOT.name: ROOT.kind}
     for entry in entries:
         if kinds.setdefault(entry.key.name, entry.key.kind) != entry.key.kind:
-            yield Problem(entry.pointer, "a site of another type has the same name and parent_name")
+            yield IntentProblem(entry.pointer, "a site of another type has the same name and parent_name")
     for entry in entries:
         (parent,) = entry.needs
         if kinds.get(parent.name, parent.kind) != parent.kind:
-            yield Problem(f"{entry.pointer}/parent_name", f"parent_name must name a site of type {parent.kind}")
+            yield IntentProblem(f"{entry.pointer}/parent_name", f"parent_name must name a site of type {parent.kind}")
 
 
 async def observe_sites(api: ControllerApi, entries: Mapping[Key, Entry]) -> dict[Key, Observed]:
@@ -187,7 +187,7 @@ def _decode_site(item: Values, entry: Entry) -> JsonObject:
     return decode_members(item, _TYPES[entry.key.kind].table, entry.values)
 
 
-def build_site_request(operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+def build_site_request(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """An update replaces the whole site, so it repeats the observed values that the document does not name."""
     row, current = _TYPES[operation.key.kind], observed.get(operation.key)
     if operation.change == "Delete":

@@ -5,13 +5,13 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, Request
-from gitops_ctl.controllers.adapters.catalyst_center.handler import Declarations, Handler, Reading
+from gitops_ctl.controllers.adapters.catalyst_center.handler import ControllerReading, Declarations, Handler
 from gitops_ctl.controllers.adapters.catalyst_center.objects import ObjectType, format_endpoint
-from gitops_ctl.controllers.adapters.catalyst_center.rows import Row, build_rows
+from gitops_ctl.controllers.adapters.catalyst_center.rows import AttributeRow, build_rows
 from gitops_ctl.controllers.adapters.definitions.codec import encode_body
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderAttribute
 from gitops_ctl.controllers.adapters.fields import Values, read_fields, read_items, read_mapping
-from gitops_ctl.controllers.adapters.model import Entry, Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import Entry, EntryOperation, IntentProblem, Key, Observed
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 
 _SECTION: Final = "system_settings"
@@ -23,14 +23,14 @@ _WRAP: Final = "protocols.radius.enable_key_wrap"
 class _ServerType(ObjectType):
     is_ise: bool = False
 
-    async def _list_items(self, reading: Reading) -> list[Any]:
+    async def _list_items(self, reading: ControllerReading) -> list[Any]:
         items = (await reading.fetch(self.resource.endpoint))["response"]
         return [item for item in items if bool(item.get("isIseEnabled") or item.get("iseEnabled")) == self.is_ise]
 
     def _decode(self, item: Values) -> Attributes:
         return super()._decode(item) | {"user_name": (item.get("ciscoIseDtos") or [{}])[0].get("userName")}
 
-    def _build_attributes(self, operation: Operation, observed: Mapping[Key, Observed]) -> Attributes:
+    def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
         attributes = super()._build_attributes(operation, observed)
         attributes["role"] = attributes["role"] or "primary"
         if attributes.get("encryption_key"):
@@ -45,17 +45,17 @@ class _ServerType(ObjectType):
 class _IntegrationType(Handler):
     """ISE becomes active after its certificate is accepted."""
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Add"})}
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         for key, server in reading.list_objects("ise_server"):
             states = {node.get("trustState") for node in server.raw.get("ciscoIseDtos") or ()}
             if "TRUSTED" in states or server.raw.get("state") == "ACTIVE":
                 reading.add(Key(self.name, key.name), Observed(server.id, EMPTY))
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         path = format_endpoint(self.resource, observed[operation.needs[0]].id)
         return Request("PUT", path, encode_body(self.resource, {}))
@@ -79,8 +79,11 @@ _ISE: Final = _ServerType(
     keys=_ROWS
     | build_rows(
         "pxgrid_enabled use_catc_cert_for_pxgrid=use_dnac_cert_for_pxgrid",
-        username=Row(facts=Attribute("user_name", flags=("required",))),
-        **{key: Row(facts=Attribute(key, flags=("required", "write_only"))) for key in ("password", "fqdn")},
+        username=AttributeRow(facts=ProviderAttribute("user_name", flags=("required",))),
+        **{
+            key: AttributeRow(facts=ProviderAttribute(key, flags=("required", "write_only")))
+            for key in ("password", "fqdn")
+        },
     ),
     is_ise=True,
     **_COMMON,
@@ -106,6 +109,6 @@ def parse_system_settings(found: Declarations) -> None:
 def _parse_server(found: Declarations, handler: ObjectType, node: JsonObject, pointer: str) -> Entry | None:
     protocol = "_".join(name.upper() for name in ("radius", "tacacs") if name in get_object(node, "protocols"))
     if not protocol:
-        found.intent.problems.append(Problem(pointer, "protocols must have radius, tacacs or both"))
+        found.intent.problems.append(IntentProblem(pointer, "protocols must have radius, tacacs or both"))
     values = protocol and handler.read(found, node, pointer, {"protocol": protocol})
     return handler.declare(found, values, pointer) if values else None

@@ -7,16 +7,16 @@ from typing import Any, Final
 from gitops_ctl.controllers.adapters.api import ControllerApi, Request, join_path
 from gitops_ctl.controllers.adapters.catalyst_center.handler import (
     READERS,
+    ControllerReading,
     Declarations,
     Handler,
-    Reading,
     build_key,
     get_id,
 )
 from gitops_ctl.controllers.adapters.catalyst_center.objects import MemberType, ObjectType, format_endpoint
-from gitops_ctl.controllers.adapters.catalyst_center.rows import Row, build_rows, read_rows
+from gitops_ctl.controllers.adapters.catalyst_center.rows import AttributeRow, build_rows, read_rows
 from gitops_ctl.controllers.adapters.definitions.codec import encode_body
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderAttribute
 from gitops_ctl.controllers.adapters.fields import (
     Values,
     read_fields,
@@ -24,7 +24,7 @@ from gitops_ctl.controllers.adapters.fields import (
     read_mapping,
     read_names,
 )
-from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Observed, Operation, Problem
+from gitops_ctl.controllers.adapters.model import Entry, EntryOperation, Intent, IntentProblem, Key, Observed
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.tasks import map_bounded
@@ -45,13 +45,13 @@ def find_latest_version(template: Observed) -> Values:
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _ProjectType(ObjectType):
-    async def _list_items(self, reading: Reading) -> list[Any]:
+    async def _list_items(self, reading: ControllerReading) -> list[Any]:
         return [{**item} for item in await reading.fetch(self.resource.endpoint)]
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _TemplateType(ObjectType):
-    async def _list_items(self, reading: Reading) -> list[Any]:
+    async def _list_items(self, reading: ControllerReading) -> list[Any]:
         path = self.resource.options["get_rest_endpoint"]
 
         async def fetch(item: Values) -> Values:
@@ -71,7 +71,7 @@ class _TemplateType(ObjectType):
         members = [f"{member['project_name']}#{member['name']}" for member in attributes[_MEMBERS] or ()]
         return attributes | {"project_id": item.get("projectId"), "members": members or None}
 
-    def _build_attributes(self, operation: Operation, observed: Mapping[Key, Observed]) -> Attributes:
+    def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
         attributes = super()._build_attributes(operation, observed)
         members = (observed[Key(self.name, name)] for name in attributes["members"] or ())
         attributes[_MEMBERS] = [
@@ -90,17 +90,17 @@ class _TemplateType(ObjectType):
 class _CommitType(Handler):
     """Only a committed template can be used. The comment of a commit is the digest of what it holds."""
 
-    def _limit(self) -> dict[str, Any]:
+    def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Add", "Update"})}
 
-    async def observe(self, reading: Reading) -> None:
+    async def observe(self, reading: ControllerReading) -> None:
         for entry in reading.list_entries(self.name):
             template = reading.observed.get(entry.needs[0])
             if template and (version := find_latest_version(template)):
                 reading.add(entry.key, Observed(template.id, {"content": version.get("versionComment")}))
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         attributes = {"template_id": observed[operation.needs[0]].id, "comments": operation.values["content"]}
         return Request("POST", self.resource.endpoint, encode_body(self.resource, attributes))
@@ -111,9 +111,9 @@ _VARIABLE: Final = (
     " hint_text=instruction_text not_param param_array required selection_type data_values=selection_values"
 )
 _RULES: Final = build_rows(
-    "member_type operation name value values", items=Row(items=build_rows("name operation value"))
+    "member_type operation name value values", items=AttributeRow(items=build_rows("name operation value"))
 )
-TAG_KEYS: Final = build_rows("name description system_tag", dynamic_rules=Row(items=_RULES))
+TAG_KEYS: Final = build_rows("name description system_tag", dynamic_rules=AttributeRow(items=_RULES))
 TAG: Final = ObjectType(name="tag", section="templates", source="tag", keys=TAG_KEYS)
 _PROJECT: Final = _ProjectType(
     name="project", section="templates", source="project", keys=build_rows("name description"), kept=("tags",)
@@ -124,10 +124,12 @@ TEMPLATE: Final = _TemplateType(
     source="template",
     keys=build_rows(
         f"name {CONTENT} {' '.join(_SHARED_KEYS)}",
-        project=Row("project_id", id_of="project"),
-        device_types=Row(items=build_rows("product_family product_series product_type")),
-        variables=Row("template_params", items=build_rows(_VARIABLE), is_open=True),
-        containing_templates=Row(name_of="template", facts=Attribute("members", "List", element="String")),
+        project=AttributeRow("project_id", id_of="project"),
+        device_types=AttributeRow(items=build_rows("product_family product_series product_type")),
+        variables=AttributeRow("template_params", items=build_rows(_VARIABLE), is_open=True),
+        containing_templates=AttributeRow(
+            name_of="template", facts=ProviderAttribute("members", "List", element="String")
+        ),
     ),
     identity=("project", "name"),
     defaults={"language": "JINJA", "composite": False},
@@ -174,7 +176,7 @@ class TemplateIndex:
         if len(matches := self.find(name, project)) == 1:
             return matches[0]
         cause = "several projects have a template" if matches else "templates.projects has no template"
-        intent.problems.append(Problem(pointer, f"{cause} of this name; write it as PROJECT#NAME"))
+        intent.problems.append(IntentProblem(pointer, f"{cause} of this name; write it as PROJECT#NAME"))
         return name
 
     def compute_digest(self, name: str) -> str:
@@ -216,7 +218,7 @@ def _parse_template(found: Declarations, index: TemplateIndex, node: JsonObject,
     if not values["composite"] and CONTENT not in values:
         # Not an error: a document from an earlier release has no texts, and its other sections must keep working.
         entry.hold = f"the document has no {CONTENT} for it; run gitops-ctl nac resolve again"
-        intent.warnings.append(Problem(pointer, "the template has no text; add a file NAME.j2 to its directory"))
+        intent.warnings.append(IntentProblem(pointer, "the template has no text; add a file NAME.j2 to its directory"))
     name = entry.key.name
     found.add(Entry(Key(COMMIT.name, name), pointer, {"content": index.compute_digest(name)}, (entry.key,)))
     for here, tag in read_names(intent, node, pointer, "tags").items():

@@ -6,7 +6,7 @@ from typing import Final
 
 from gitops_ctl.controllers.adapters.catalyst_center.handler import Declarations, load_resource
 from gitops_ctl.controllers.adapters.catalyst_center.objects import ObjectType, format_endpoint
-from gitops_ctl.controllers.adapters.catalyst_center.rows import Row, build_rows
+from gitops_ctl.controllers.adapters.catalyst_center.rows import AttributeRow, build_rows
 from gitops_ctl.controllers.adapters.catalyst_center.sites import ROOT
 from gitops_ctl.controllers.adapters.fields import read_fields, read_mapping
 from gitops_ctl.controllers.adapters.model import Key, Observed
@@ -26,10 +26,13 @@ _RADIO_GROUPS: Final = (
 )
 
 
-def _build_same_rows(source: str, skipped: str = "", **others: Row) -> dict[str, Row]:
+def _build_same_rows(source: str, skipped: str = "", **others: AttributeRow) -> dict[str, AttributeRow]:
     """The module passes most attributes of these types on under their own names."""
     taken = {*skipped.split(), *(row.attribute for row in others.values())}
-    return {**{item.name: Row() for item in load_resource(source).attributes if item.name not in taken}, **others}
+    return {
+        **{item.name: AttributeRow() for item in load_resource(source).attributes if item.name not in taken},
+        **others,
+    }
 
 
 def _to_radio_key(attribute: str) -> str:
@@ -49,7 +52,9 @@ class _SsidType(ObjectType):
 
 
 _RF_ROWS: Final = _build_same_rows(
-    "wireless_rf_profile", name=Row("rf_profile_name"), enable_radio_type_c=Row("enable_radio_type6_g_hz")
+    "wireless_rf_profile",
+    name=AttributeRow("rf_profile_name"),
+    enable_radio_type_c=AttributeRow("enable_radio_type6_g_hz"),
 )
 _SCHEDULE: Final = "scheduler_type scheduler_start_time scheduler_end_time scheduler_day scheduler_date"
 _TYPES: Final = {
@@ -60,10 +65,10 @@ _TYPES: Final = {
         keys=_build_same_rows(
             "wireless_ssid",
             "site_id",
-            name=Row("ssid"),
-            auth_type=Row(spellings={"OPEN_SECURED": "OPEN-SECURED"}),
-            ssid_radio_type=Row(spellings=_RADIO_TYPES),
-            multi_psk_settings=Row(items=build_rows("priority passphrase_type passphrase")),
+            name=AttributeRow("ssid"),
+            auth_type=AttributeRow(spellings={"OPEN_SECURED": "OPEN-SECURED"}),
+            ssid_radio_type=AttributeRow(spellings=_RADIO_TYPES),
+            multi_psk_settings=AttributeRow(items=build_rows("priority passphrase_type passphrase")),
         ),
         defaults={"client_exclusion_timeout": 180},
         unset={"cckm_tsf_tolerance": 0, "client_rate_limit": 0, "session_timeout": 0},
@@ -78,14 +83,14 @@ _TYPES: Final = {
         name="rf_profile",
         section="wireless",
         source="wireless_rf_profile",
-        keys={_to_radio_key(key): Row(row.attribute or key) for key, row in _RF_ROWS.items()},
+        keys={_to_radio_key(key): AttributeRow(row.attribute or key) for key, row in _RF_ROWS.items()},
         defaults={"default_rf_profile": False},
     ),
     "dot11be_profiles": ObjectType(
         name="dot11be_profile",
         section="wireless",
         source="dot11be_profile",
-        keys=_build_same_rows("dot11be_profile", name=Row("profile_name")),
+        keys=_build_same_rows("dot11be_profile", name=AttributeRow("profile_name")),
     ),
     "power_profiles": ObjectType(
         name="power_profile",
@@ -93,7 +98,7 @@ _TYPES: Final = {
         source="power_profile",
         keys=build_rows(
             "name=profile_name description",
-            rules=Row(items=build_rows("interface_id interface_type parameter_type parameter_value")),
+            rules=AttributeRow(items=build_rows("interface_id interface_type parameter_type parameter_value")),
         ),
     ),
     "ap_profiles": ObjectType(
@@ -102,10 +107,10 @@ _TYPES: Final = {
         source="ap_profile",
         keys=_build_same_rows(
             "ap_profile",
-            name=Row("ap_profile_name"),
-            power_profile=Row("ap_power_profile_name", name_of="power_profile"),
-            calendar_power_profiles=Row(
-                items=build_rows(_SCHEDULE, power_profile=Row("power_profile_name", name_of="power_profile"))
+            name=AttributeRow("ap_profile_name"),
+            power_profile=AttributeRow("ap_power_profile_name", name_of="power_profile"),
+            calendar_power_profiles=AttributeRow(
+                items=build_rows(_SCHEDULE, power_profile=AttributeRow("power_profile_name", name_of="power_profile"))
             ),
         ),
     ),

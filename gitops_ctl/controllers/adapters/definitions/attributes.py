@@ -7,7 +7,7 @@ from typing import Any, Final, TypeAlias
 
 import re2
 
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes, ValueType
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderAttribute, ValueType
 from gitops_ctl.controllers.adapters.model import LeafPath
 from gitops_ctl.documents.nac.secrets import contains_secret
 
@@ -49,7 +49,7 @@ def convert_scalar(value: Any, value_type: ValueType) -> Any:
 
 
 def normalize_attributes(
-    attributes: Sequence[Attribute], values: Mapping[str, Any], report: Report, path: LeafPath = ()
+    attributes: Sequence[ProviderAttribute], values: Mapping[str, Any], report: Report, path: LeafPath = ()
 ) -> Attributes:
     """Return every named attribute with its default or None if it is not set. A secret's marker stays as it is."""
     normal: Attributes = {}
@@ -71,7 +71,7 @@ def normalize_attributes(
     return normal
 
 
-def _normalize(attribute: Attribute, value: Any, report: Report, path: LeafPath) -> Any:
+def _normalize(attribute: ProviderAttribute, value: Any, report: Report, path: LeafPath) -> Any:
     if attribute.type == "Map":
         if not isinstance(value, Mapping):
             raise ValueError("a mapping")
@@ -88,7 +88,7 @@ def _normalize(attribute: Attribute, value: Any, report: Report, path: LeafPath)
     return [normalize_attributes(attribute.attributes, item, report, (*path, at)) for at, item in enumerate(value)]
 
 
-def _check_scalar(attribute: Attribute, value: Any, value_type: ValueType) -> Any:
+def _check_scalar(attribute: ProviderAttribute, value: Any, value_type: ValueType) -> Any:
     if isinstance(value, str) and contains_secret(value):
         return value
     value = convert_scalar(value, value_type)

@@ -8,19 +8,25 @@ from typing import Any, Final
 from msgspec.structs import replace
 
 from gitops_ctl.controllers.adapters.definitions.attributes import convert_scalar, format_text
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes, Condition, Resource, ValueType
+from gitops_ctl.controllers.adapters.definitions.model import (
+    AttributeCondition,
+    Attributes,
+    ProviderAttribute,
+    ProviderResource,
+    ValueType,
+)
 
 OPTION: Final = "option"
 _ZEROS: Final[Mapping[str, Any]] = {"String": "", "Int64": 0, "Float64": 0, "Bool": False}
 _VARIABLE_TYPES: Final = ("variableName", "variable")
 
 
-def encode_body(resource: Resource, values: Attributes, *, is_update: bool = False) -> Any:
+def encode_body(resource: ProviderResource, values: Attributes, *, is_update: bool = False) -> Any:
     """Return the body of a request. It is a list if the paths of the resource start with a number."""
     return _encode_item(resource.attributes, values, is_update=is_update)
 
 
-def decode_body(resource: Resource, body: Any, *, is_request: bool = False) -> Attributes:
+def decode_body(resource: ProviderResource, body: Any, *, is_request: bool = False) -> Attributes:
     """Return the attributes that a reply, or a body from `encode_body`, reveals. One that it lacks is None."""
     return _decode_item(resource.attributes, body, is_request=is_request)
 
@@ -52,14 +58,14 @@ def set_member(node: Any, path: str, value: Any) -> Any:
     return members
 
 
-def _holds(attribute: Attribute, values: Attributes) -> bool:
+def _holds(attribute: ProviderAttribute, values: Attributes) -> bool:
     return not attribute.when or any(
         all(_test(condition, values.get(condition.name)) != condition.is_negated for condition in group)
         for group in attribute.when
     )
 
 
-def _test(condition: Condition, value: Any) -> bool:
+def _test(condition: AttributeCondition, value: Any) -> bool:
     if value is None or value == []:
         return condition.value in ("", "false") or condition.test == "equal_or_unset"
     return (
@@ -67,17 +73,17 @@ def _test(condition: Condition, value: Any) -> bool:
     )
 
 
-def select_release(resource: Resource, release: tuple[int, ...]) -> Resource:
+def select_release(resource: ProviderResource, release: tuple[int, ...]) -> ProviderResource:
     """Return the resource type as a controller of that release has it, without the attributes of later ones."""
 
-    def select(attributes: tuple[Attribute, ...]) -> Iterator[Attribute]:
+    def select(attributes: tuple[ProviderAttribute, ...]) -> Iterator[ProviderAttribute]:
         for attribute in attributes:
             groups = [group for group in attribute.when if all(map(is_met, group))]
             if groups or not attribute.when:
                 when = tuple(tuple(item for item in group if item.test != "release") for group in groups)
                 yield replace(attribute, when=when, attributes=tuple(select(attribute.attributes)))
 
-    def is_met(condition: Condition) -> bool:
+    def is_met(condition: AttributeCondition) -> bool:
         return (
             condition.test != "release"
             or (release >= tuple(map(int, condition.value.split(".")))) != condition.is_negated
@@ -86,7 +92,7 @@ def select_release(resource: Resource, release: tuple[int, ...]) -> Resource:
     return replace(resource, attributes=tuple(select(resource.attributes)))
 
 
-def _encode_item(attributes: Sequence[Attribute], values: Attributes, *, is_update: bool) -> Any:
+def _encode_item(attributes: Sequence[ProviderAttribute], values: Attributes, *, is_update: bool) -> Any:
     body: Any = None
     for attribute in attributes:
         path = attribute.put_path if is_update and attribute.put_path is not None else attribute.path
@@ -104,7 +110,7 @@ def _encode_item(attributes: Sequence[Attribute], values: Attributes, *, is_upda
     return {} if body is None else body
 
 
-def _encode_plain(attribute: Attribute, values: Attributes, *, is_update: bool) -> Any:
+def _encode_plain(attribute: ProviderAttribute, values: Attributes, *, is_update: bool) -> Any:
     if attribute.wrapper == OPTION:
         return _encode_option(attribute, values)
     if attribute.constant is not None:
@@ -123,7 +129,7 @@ def _encode_plain(attribute: Attribute, values: Attributes, *, is_update: bool) 
     return format_text(value) if "model_type_string" in attribute.flags else _convert(attribute, value)
 
 
-def _encode_option(attribute: Attribute, values: Attributes) -> Any:
+def _encode_option(attribute: ProviderAttribute, values: Attributes) -> Any:
     value, flags = values.get(attribute.name), attribute.flags
     if (variable := values.get(f"{attribute.name}_variable")) is not None and "variable" in flags:
         return {"optionType": "variable", "value": variable}
@@ -134,7 +140,7 @@ def _encode_option(attribute: Attribute, values: Attributes) -> Any:
     return {"optionType": "default" if "write_as_default" in flags else "global", "value": value}
 
 
-def _encode_wrapped(attribute: Attribute, path: str, values: Attributes) -> Iterator[tuple[str, Any]]:
+def _encode_wrapped(attribute: ProviderAttribute, path: str, values: Attributes) -> Iterator[tuple[str, Any]]:
     """Yield the position and the value of each member that stands for an attribute of a feature template."""
     value, variable, flags = values.get(attribute.name), values.get(f"{attribute.name}_variable"), attribute.flags
     members: dict[str, Any] = {}
@@ -158,7 +164,7 @@ def _encode_wrapped(attribute: Attribute, path: str, values: Attributes) -> Iter
         yield f"{path}.{name}", member
 
 
-def _wrap_value(attribute: Attribute, value: Any, variable: str | None) -> dict[str, Any]:
+def _wrap_value(attribute: ProviderAttribute, value: Any, variable: str | None) -> dict[str, Any]:
     members: dict[str, Any] = {"vipType": "constant" if variable is None else "variableName"}
     has_both = "requires_const_and_var" in attribute.flags
     if variable is None or has_both:
@@ -169,7 +175,7 @@ def _wrap_value(attribute: Attribute, value: Any, variable: str | None) -> dict[
     return members
 
 
-def _encode_wrapped_item(attribute: Attribute, values: Attributes) -> Any:
+def _encode_wrapped_item(attribute: ProviderAttribute, values: Attributes) -> Any:
     item = _encode_item(attribute.attributes, values, is_update=False)
     if values.get("optional") is not None and "priority_order_always" not in attribute.flags:
         item["vipOptional"] = values["optional"]
@@ -178,7 +184,7 @@ def _encode_wrapped_item(attribute: Attribute, values: Attributes) -> Any:
     return item
 
 
-def _convert(attribute: Attribute, value: Any) -> Any:
+def _convert(attribute: ProviderAttribute, value: Any) -> Any:
     """Give a value the attribute's type: a secret arrives as text, and replies quote some numbers."""
 
     def convert(item: Any, value_type: ValueType) -> Any:
@@ -191,7 +197,7 @@ def _convert(attribute: Attribute, value: Any) -> Any:
     return convert(value, attribute.type)
 
 
-def _decode_item(attributes: Sequence[Attribute], body: Any, *, is_request: bool) -> Attributes:
+def _decode_item(attributes: Sequence[ProviderAttribute], body: Any, *, is_request: bool) -> Attributes:
     values: Attributes = {}
     for attribute in attributes:
         if attribute.name and attribute.path is not None and "write_only" not in attribute.flags:
@@ -212,7 +218,7 @@ def _decode_item(attributes: Sequence[Attribute], body: Any, *, is_request: bool
     return values
 
 
-def _decode_plain(attribute: Attribute, member: Any, *, is_request: bool) -> Any:
+def _decode_plain(attribute: ProviderAttribute, member: Any, *, is_request: bool) -> Any:
     if "bool_empty_string" in attribute.flags and member is not None:
         return member == "" or _convert(attribute, member)
     if member in (None, "", [], {}):
@@ -223,7 +229,7 @@ def _decode_plain(attribute: Attribute, member: Any, *, is_request: bool) -> Any
     return _convert(attribute, member)
 
 
-def _decode_option(attribute: Attribute, member: Any) -> Attributes:
+def _decode_option(attribute: ProviderAttribute, member: Any) -> Attributes:
     kind, value = get_member(member, "optionType"), get_member(member, "value")
     # A payload keeps the default of the release or tool that wrote it, such as 60 for the OMP hold time, now 300.
     is_other_default = kind == "default" and get_member(attribute.unset, "value") not in (None, value)
@@ -234,7 +240,7 @@ def _decode_option(attribute: Attribute, member: Any) -> Attributes:
     return values
 
 
-def _decode_wrapped(attribute: Attribute, member: Any) -> Attributes:
+def _decode_wrapped(attribute: ProviderAttribute, member: Any) -> Attributes:
     kind, value = get_member(member, "vipType"), get_member(member, "vipValue")
     if attribute.attributes:
         items = [

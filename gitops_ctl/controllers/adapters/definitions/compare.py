@@ -4,11 +4,11 @@ from collections.abc import Sequence
 from typing import Any
 
 from gitops_ctl.controllers.adapters.definitions.codec import decode_body, encode_body
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes, Resource
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderAttribute, ProviderResource
 
 
 def observe_attributes(
-    resource: Resource, declared: Attributes, reply: Any, sent: Attributes | None = None
+    resource: ProviderResource, declared: Attributes, reply: Any, sent: Attributes | None = None
 ) -> Attributes:
     """Return `declared` with the reply's value wherever the reply differs from what a request would send.
 
@@ -17,20 +17,20 @@ def observe_attributes(
     return compare_bodies(resource, declared, encode_body(resource, sent or declared), reply)
 
 
-def compare_bodies(resource: Resource, declared: Attributes, request: Any, reply: Any) -> Attributes:
+def compare_bodies(resource: ProviderResource, declared: Attributes, request: Any, reply: Any) -> Attributes:
     """Like `observe_attributes`, for a request that is already built."""
     expected = decode_body(resource, request, is_request=True)
     return _merge_item(resource.attributes, declared, expected, decode_body(resource, reply))
 
 
 def _merge_item(
-    attributes: Sequence[Attribute], declared: Attributes, expected: Attributes, actual: Attributes
+    attributes: Sequence[ProviderAttribute], declared: Attributes, expected: Attributes, actual: Attributes
 ) -> Attributes:
     merged = dict(declared)
     for attribute in attributes:
         name = attribute.name
         wanted, found = expected.get(name), actual.get(name)
-        if name not in declared or wanted == found or _build_form(attribute, wanted) == _build_form(attribute, found):
+        if name not in declared or wanted == found or _sort_sets(attribute, wanted) == _sort_sets(attribute, found):
             continue
         merged[name] = found
         if attribute.attributes and wanted and found and len(wanted) == len(found):
@@ -39,10 +39,10 @@ def _merge_item(
     return merged
 
 
-def _build_form(attribute: Attribute, value: Any) -> Any:
+def _sort_sets(attribute: ProviderAttribute, value: Any) -> Any:
     """Return a value that is equal whatever the order of its sets."""
     if not isinstance(value, list):
         return value
     if attribute.attributes:
-        value = [[_build_form(child, item.get(child.name)) for child in attribute.attributes] for item in value]
+        value = [[_sort_sets(child, item.get(child.name)) for child in attribute.attributes] for item in value]
     return sorted(value, key=repr) if attribute.type == "Set" else value

@@ -12,7 +12,7 @@ Attributes: TypeAlias = dict[str, Any]
 """The values of a resource, or of an item of one of its lists, under the provider's attribute names."""
 
 
-class Condition(msgspec.Struct, frozen=True, omit_defaults=True):
+class AttributeCondition(msgspec.Struct, frozen=True, omit_defaults=True):
     """A test of another attribute of the same item. Without `value`, it tests that the attribute is not set.
 
     The test `release` is about the controller, and holds from the release `value` on.
@@ -24,7 +24,7 @@ class Condition(msgspec.Struct, frozen=True, omit_defaults=True):
     test: Literal["equal", "equal_or_unset", "contains", "release"] = "equal"
 
 
-class Attribute(msgspec.Struct, frozen=True, omit_defaults=True):
+class ProviderAttribute(msgspec.Struct, frozen=True, omit_defaults=True):
     """One attribute of a resource type, one member of its request, or both.
 
     Attributes:
@@ -52,10 +52,10 @@ class Attribute(msgspec.Struct, frozen=True, omit_defaults=True):
     put_path: str | None = None
     reply_paths: tuple[str, ...] = ()
     element: ValueType | None = None
-    attributes: tuple["Attribute", ...] = ()
+    attributes: tuple["ProviderAttribute", ...] = ()
     constant: Any = None
     default: Any = None
-    when: tuple[tuple[Condition, ...], ...] = ()
+    when: tuple[tuple[AttributeCondition, ...], ...] = ()
     choices: tuple[str, ...] = ()
     bounds: tuple[float, float] | None = None
     pattern: str | None = None
@@ -66,22 +66,22 @@ class Attribute(msgspec.Struct, frozen=True, omit_defaults=True):
     unset: dict[str, Any] | None = None
 
 
-class Resource(msgspec.Struct, frozen=True, omit_defaults=True):
+class ProviderResource(msgspec.Struct, frozen=True, omit_defaults=True):
     """A resource type. `options` has its other facts under the definition's names, such as `get_rest_endpoint`."""
 
     endpoint: str
     options: dict[str, Any] = {}
-    attributes: tuple[Attribute, ...] = ()
+    attributes: tuple[ProviderAttribute, ...] = ()
 
 
 class ResourceFile(msgspec.Struct):
     """`notice` names the source and its licence."""
 
     notice: str
-    resources: dict[str, Resource]
+    resources: dict[str, ProviderResource]
 
 
 @cache
-def load_resources(path: Path) -> Mapping[str, Resource]:
+def load_resources(path: Path) -> Mapping[str, ProviderResource]:
     """Return the resource types of a facts file by name, without the provider's prefix."""
     return msgspec.json.decode(path.read_bytes(), type=ResourceFile).resources

@@ -29,7 +29,7 @@ from gitops_ctl.controllers.adapters.definitions.operations import (
     list_items,
     read_scalar,
 )
-from gitops_ctl.controllers.adapters.model import Key, LeafPath, Problem
+from gitops_ctl.controllers.adapters.model import IntentProblem, Key, LeafPath
 from gitops_ctl.documents.pointer import format_pointer
 
 Rule: TypeAlias = Any
@@ -100,7 +100,7 @@ class ItemMapper:
         self._last_missed = ""
         self._understood: set[str] = set()
         self._read: set[str] = set()
-        self.problems: list[Problem] = []
+        self.problems: list[IntentProblem] = []
         self.references: dict[Key, Located] = {}
         self.origins: dict[LeafPath, str] = {}
 
@@ -111,13 +111,13 @@ class ItemMapper:
             try:
                 values[name] = self._unwrap(self._apply(rule, [self._item]), (name,))
             except RuleError as error:
-                self.problems.append(Problem(error.pointer or self._item.pointer, error.message))
+                self.problems.append(IntentProblem(error.pointer or self._item.pointer, error.message))
             if not values.get(""):
                 return None
         # The module drops a word that none of its cases knows.
         for pointer, words in self._missed_words.items():
             if len(words) > 1 and pointer not in self._understood:
-                self.problems.append(Problem(pointer, f"must be one of {', '.join(sorted(words))}"))
+                self.problems.append(IntentProblem(pointer, f"must be one of {', '.join(sorted(words))}"))
         return values
 
     def list_unread_keys(self, rules: RuleSet) -> Iterator[str]:

@@ -14,15 +14,15 @@ import structlog
 from gitops_ctl.controllers.adapters.api import ControllerApi, ControllerError, Paging, Reply, Request, Send
 from gitops_ctl.controllers.adapters.base import AdoptingAdapter, ConfigAdapter
 from gitops_ctl.controllers.adapters.model import (
+    ControllerHealth,
+    ControllerInventory,
     EntryKind,
-    Health,
+    EntryOperation,
     Intent,
-    Inventory,
+    IntentProblem,
     Key,
     Observed,
     ObserveScope,
-    Operation,
-    Problem,
     TaskState,
 )
 from gitops_ctl.controllers.adapters.nexus_dashboard import policy, settings, topology
@@ -84,7 +84,7 @@ class NexusDashboardAdapter(ConfigAdapter, AdoptingAdapter):
             raise ControllerError("ReplyInvalid", f"the reply to {reply.request} has no token")
         return {"Cookie": f"AuthCookie={token}", "Authorization": f"Bearer {token}"}
 
-    async def probe(self, api: ControllerApi) -> Health:
+    async def probe(self, api: ControllerApi) -> ControllerHealth:
         reply = await api.find(_FABRICS_PATH, {"max": 1})
         if reply is None:
             message = f"{_FABRICS_PATH} does not exist; the Manage API needs Nexus Dashboard 4"
@@ -95,9 +95,9 @@ class NexusDashboardAdapter(ConfigAdapter, AdoptingAdapter):
         except ControllerError:
             # The version is optional, and a user of the Manage API may lack the right to read it.
             about = {}
-        return Health(get_str(about, "productVersion") or get_str(about, "buildVersion"), "v1")
+        return ControllerHealth(get_str(about, "productVersion") or get_str(about, "buildVersion"), "v1")
 
-    async def read_inventory(self, api: ControllerApi) -> Inventory:
+    async def read_inventory(self, api: ControllerApi) -> ControllerInventory:
         # A fabric group lists the switches of its members again.
         listed = await api.list_all(_FABRICS_PATH, _FABRICS)
         fabrics = sorted(get_str(item, "name") for item in listed if item.get("category", "fabric") == "fabric")
@@ -108,7 +108,7 @@ class NexusDashboardAdapter(ConfigAdapter, AdoptingAdapter):
                 if switch.get("switchRole") not in ("meta", "neighbor"):
                     switches.setdefault(get_str(switch, "switchId"), {"fabricName": fabric, **switch})
         nxos = sum(map(is_nxos, switches.values()))
-        return Inventory(
+        return ControllerInventory(
             f"fabrics: {len(fabrics)}, switches: {len(switches)}, NX-OS: {nxos}", list(switches.values()), fabrics
         )
 
@@ -117,11 +117,13 @@ class NexusDashboardAdapter(ConfigAdapter, AdoptingAdapter):
         # Earlier models name the fabric in `global`.
         section = next((name for name in ("fabric", "global") if "name" in get_object(sections, name)), "")
         if not section:
-            return Intent(problems=[Problem("", "the data must name its fabric in fabric.name")] if managed else [])
+            return Intent(
+                problems=[IntentProblem("", "the data must name its fabric in fabric.name")] if managed else []
+            )
         try:
             fabric = to_segment(get_object(sections, section)["name"])
         except ValueError as error:
-            return Intent(problems=[Problem(f"/{section}/name", f"name must be {error}")])
+            return Intent(problems=[IntentProblem(f"/{section}/name", f"name must be {error}")])
         settings.parse_settings(intent, sections, managed, fabric)
         if {"topology", "overlay", "policy"}.isdisjoint(managed):
             return intent
@@ -145,17 +147,17 @@ class NexusDashboardAdapter(ConfigAdapter, AdoptingAdapter):
         return observed
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         return await writes.build_request(api, operation, observed)
 
-    def read_task_id(self, operation: Operation, reply: Reply) -> str:
+    def read_task_id(self, operation: EntryOperation, reply: Reply) -> str:
         return writes.read_task_id(operation, reply)
 
     async def poll_task(self, api: ControllerApi, task_id: str) -> TaskState:
         return await writes.poll_task(api, task_id)
 
-    async def adopt_devices(self, client: KubeClient, controller: JsonObject, inventory: Inventory) -> str:
+    async def adopt_devices(self, client: KubeClient, controller: JsonObject, inventory: ControllerInventory) -> str:
         namespace = get_str(controller, "metadata", "namespace")
         devices = (await client.list_all(DEVICE.path(namespace))).items
         writes, counts = plan_adoption(controller, inventory.devices, devices)

@@ -7,14 +7,14 @@ from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
 from gitops_ctl.controllers.adapters.fields import Field, Values, read_fields, read_items, read_mapping
-from gitops_ctl.controllers.adapters.model import Intent, Problem
+from gitops_ctl.controllers.adapters.model import Intent, IntentProblem
 from gitops_ctl.core.json_value import JsonObject
 
 Members: TypeAlias = Mapping[str, Any]
 
 
 @dataclass(frozen=True, slots=True)
-class Setting(Field):
+class TemplateSetting(Field):
     """A key with one value. The member `IP/PREFIX` stands for two that hold an address and its prefix length.
 
     Attributes:
@@ -26,7 +26,7 @@ class Setting(Field):
 
 
 @dataclass(frozen=True, slots=True)
-class Unused(Setting):
+class UnusedSetting(TemplateSetting):
     """A key that the collection accepts and that configures nothing in an existing fabric. `check` names the cause."""
 
     cause: str = field(kw_only=True)
@@ -42,7 +42,7 @@ class ItemList:
         is_mirrored: a write fills the slots too. Otherwise it empties them, as Cisco's modules do.
     """
 
-    columns: Mapping[str, Setting]
+    columns: Mapping[str, TemplateSetting]
     member: str = ""
     slots: tuple[tuple[str, ...], ...] = ()
     is_mirrored: bool = False
@@ -50,34 +50,36 @@ class ItemList:
     when: str = ""
 
 
-Table: TypeAlias = Mapping[str, "Setting | ItemList | Table"]
+SettingTable: TypeAlias = Mapping[str, "TemplateSetting | ItemList | SettingTable"]
 
 
-def read_table(intent: Intent, node: JsonObject, pointer: str, table: Table, children: Collection[str] = ()) -> Values:
+def read_table(
+    intent: Intent, node: JsonObject, pointer: str, table: SettingTable, children: Collection[str] = ()
+) -> Values:
     """Return the normal values of a mapping, and add its problems and unsupported keys to `intent`."""
-    leaves = {name: row for name, row in table.items() if isinstance(row, Setting)}
+    leaves = {name: row for name, row in table.items() if isinstance(row, TemplateSetting)}
     values = read_fields(intent, node, pointer, leaves, children={*table, *children}) or {}
     for name, row in table.items():
-        if isinstance(row, Unused) and values.pop(name, None) is not None:
-            intent.unused.append(Problem(f"{pointer}/{name}", row.cause))
-        if isinstance(row, Setting) or node.get(name) is None:
+        if isinstance(row, UnusedSetting) and values.pop(name, None) is not None:
+            intent.unused.append(IntentProblem(f"{pointer}/{name}", row.cause))
+        if isinstance(row, TemplateSetting) or node.get(name) is None:
             continue
         if isinstance(row, ItemList):
             items = read_items(intent, node, pointer, name)
             values[name] = [read_table(intent, item, at, row.columns) for at, item in items]
             if len(values[name]) > row.most:
-                intent.problems.append(Problem(f"{pointer}/{name}", f"{name} can have at most {row.most} items"))
+                intent.problems.append(IntentProblem(f"{pointer}/{name}", f"{name} can have at most {row.most} items"))
         else:
             values[name] = read_table(intent, read_mapping(intent, node, pointer, name), f"{pointer}/{name}", row)
     return values
 
 
-def decode_table(members: Members, table: Table, declared: Members) -> Values:
+def decode_table(members: Members, table: SettingTable, declared: Members) -> Values:
     """Return the controller's value for each declared key of the table."""
     values: Values = {}
     for name, wanted in declared.items():
         row = table.get(name)
-        if isinstance(row, Setting):
+        if isinstance(row, TemplateSetting):
             values[name] = _decode_setting(members, row, wanted)
         elif isinstance(row, ItemList):
             items = _list_items(members, row)
@@ -91,12 +93,12 @@ def decode_table(members: Members, table: Table, declared: Members) -> Values:
     return values
 
 
-def encode_table(values: Members, table: Table, context: Members) -> dict[str, str]:
+def encode_table(values: Members, table: SettingTable, context: Members) -> dict[str, str]:
     """Return the members for the values of a table without nested mappings. `context` decides further conditions."""
     members: dict[str, str] = {}
     for name, value in values.items():
         row = table[name]
-        if isinstance(row, Setting):
+        if isinstance(row, TemplateSetting):
             members[row.member] = json.dumps(value) if isinstance(value, bool) else str(value)
         elif isinstance(row, ItemList):
             empty = {column.member: "" for column in row.columns.values() if column.member}
@@ -108,12 +110,14 @@ def encode_table(values: Members, table: Table, context: Members) -> dict[str, s
                 members.update(zip(slot, item.values(), strict=True))
     state = {**context, **members}
     rows = (table[name] for name in values)
-    return members | {row.member: "" for row in rows if isinstance(row, Setting) and not _is_active(state, row.when)}
+    return members | {
+        row.member: "" for row in rows if isinstance(row, TemplateSetting) and not _is_active(state, row.when)
+    }
 
 
-def find_disabled_keys(values: Members, table: Table) -> Iterator[tuple[str, str]]:
+def find_disabled_keys(values: Members, table: SettingTable) -> Iterator[tuple[str, str]]:
     """Yield each key of a table without nested mappings that another key turns off, together with that key."""
-    settings = {name: row for name in values if isinstance(row := table[name], Setting)}
+    settings = {name: row for name in values if isinstance(row := table[name], TemplateSetting)}
     for name, row in settings.items():
         for other, switch in settings.items():
             is_condition = row.when.startswith(f"{switch.member}=")
@@ -132,7 +136,7 @@ def _is_active(members: Members, when: str) -> bool:
     return all(str(members.get(name) or "false").lower() in values.split("|") for name, values in conditions)
 
 
-def _decode_setting(members: Members, row: Setting, wanted: Any) -> Any:
+def _decode_setting(members: Members, row: TemplateSetting, wanted: Any) -> Any:
     parts = [members.get(name) for name in row.member.split("/")]
     value = "/".join(str(part) for part in parts if part not in (None, ""))
     if not value and (wanted is False or not _is_active(members, row.when)):

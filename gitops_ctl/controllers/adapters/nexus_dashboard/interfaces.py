@@ -9,8 +9,8 @@ from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Observed
 from gitops_ctl.controllers.adapters.nexus_dashboard.codec import (
     ItemList,
     Members,
-    Setting,
-    Table,
+    SettingTable,
+    TemplateSetting,
     decode_table,
     read_table,
 )
@@ -41,70 +41,70 @@ _MODES: Final = {
 }
 _POLICY_MODES: Final = {policy: mode for mode, policies in _MODES.items() for policy in policies}
 _IDENTITY: Final = {
-    "name": Setting("name", to_interface, required=True),
-    "mode": Setting("mode", build_choice(*_MODES), required=True),
+    "name": TemplateSetting("name", to_interface, required=True),
+    "mode": TemplateSetting("mode", build_choice(*_MODES), required=True),
 }
-_COMMON: Final[Table] = {
+_COMMON: Final[SettingTable] = {
     **_IDENTITY,
-    "description": Setting("DESC", to_text),
-    "enabled": Setting("ADMIN_STATE", to_flag),
-    "freeform_config": Setting("CONF", to_lines),
+    "description": TemplateSetting("DESC", to_text),
+    "enabled": TemplateSetting("ADMIN_STATE", to_flag),
+    "freeform_config": TemplateSetting("CONF", to_lines),
 }
-_PORT: Final[Table] = {
+_PORT: Final[SettingTable] = {
     **_COMMON,
-    "mtu": Setting("MTU", to_keyword),
-    "speed": Setting("SPEED", to_keyword),
-    "enable_qos": Setting("ENABLE_QOS", to_flag),
-    "qos_policy": Setting("QOS_POLICY", to_text, when="ENABLE_QOS=true"),
-    "queuing_policy": Setting("QUEUING_POLICY", to_text),
+    "mtu": TemplateSetting("MTU", to_keyword),
+    "speed": TemplateSetting("SPEED", to_keyword),
+    "enable_qos": TemplateSetting("ENABLE_QOS", to_flag),
+    "qos_policy": TemplateSetting("QOS_POLICY", to_text, when="ENABLE_QOS=true"),
+    "queuing_policy": TemplateSetting("QUEUING_POLICY", to_text),
 }
-_CHANNEL: Final[Table] = {
-    "members": Setting("MEMBER_INTERFACES", to_interfaces),
-    "pc_mode": Setting("PC_MODE", to_keyword),
-    "vpc_id": Setting("vpc_id", to_number),
-    "disable_lacp_suspend_individual": Setting("DISABLE_LACP_SUSPEND", to_flag),
-    "enable_lacp_vpc_convergence": Setting("ENABLE_LACP_VPC_CONV", to_flag),
-    "lacp_port_priority": Setting("LACP_PORT_PRIO", to_number),
-    "lacp_rate": Setting("LACP_RATE", to_keyword),
+_CHANNEL: Final[SettingTable] = {
+    "members": TemplateSetting("MEMBER_INTERFACES", to_interfaces),
+    "pc_mode": TemplateSetting("PC_MODE", to_keyword),
+    "vpc_id": TemplateSetting("vpc_id", to_number),
+    "disable_lacp_suspend_individual": TemplateSetting("DISABLE_LACP_SUSPEND", to_flag),
+    "enable_lacp_vpc_convergence": TemplateSetting("ENABLE_LACP_VPC_CONV", to_flag),
+    "lacp_port_priority": TemplateSetting("LACP_PORT_PRIO", to_number),
+    "lacp_rate": TemplateSetting("LACP_RATE", to_keyword),
 }
-_SWITCHED: Final[Table] = {
+_SWITCHED: Final[SettingTable] = {
     **_PORT,
     **_CHANNEL,
-    "spanning_tree_portfast": Setting("PORTTYPE_FAST_ENABLED", to_flag),
-    "enable_bpdu_guard": Setting("BPDUGUARD_ENABLED", to_keyword),
-    "duplex": Setting("PORT_DUPLEX_MODE", to_keyword),
-    "orphan_port": Setting("ENABLE_ORPHAN_PORT", to_flag),
-    "monitor": Setting("ENABLE_MONITOR", to_flag),
+    "spanning_tree_portfast": TemplateSetting("PORTTYPE_FAST_ENABLED", to_flag),
+    "enable_bpdu_guard": TemplateSetting("BPDUGUARD_ENABLED", to_keyword),
+    "duplex": TemplateSetting("PORT_DUPLEX_MODE", to_keyword),
+    "orphan_port": TemplateSetting("ENABLE_ORPHAN_PORT", to_flag),
+    "monitor": TemplateSetting("ENABLE_MONITOR", to_flag),
 }
-_ACCESS: Final[Table] = {**_SWITCHED, "access_vlan": Setting("ACCESS_VLAN", to_vlan)}
-_ROUTED: Final[Table] = {
+_ACCESS: Final[SettingTable] = {**_SWITCHED, "access_vlan": TemplateSetting("ACCESS_VLAN", to_vlan)}
+_ROUTED: Final[SettingTable] = {
     **_PORT,
-    "vrf": Setting("INTF_VRF", to_text),
-    "ipv4_address": Setting("IP/PREFIX", to_prefixes),
-    "ipv4_route_tag": Setting("ROUTING_TAG", to_number),
+    "vrf": TemplateSetting("INTF_VRF", to_text),
+    "ipv4_address": TemplateSetting("IP/PREFIX", to_prefixes),
+    "ipv4_route_tag": TemplateSetting("ROUTING_TAG", to_number),
 }
-_LOOPBACK: Final[Table] = {
+_LOOPBACK: Final[SettingTable] = {
     **_COMMON,
-    "vrf": Setting("INTF_VRF", to_text),
-    "ipv4_address": Setting("IP", to_host_address),
-    "ipv6_address": Setting("V6IP", to_host_address),
-    "ipv4_route_tag": Setting("ROUTE_MAP_TAG", to_number),
-    "secondary_ipv4_addresses": ItemList({"ip_address": Setting("SECONDARY_IP", to_host_address)}),
+    "vrf": TemplateSetting("INTF_VRF", to_text),
+    "ipv4_address": TemplateSetting("IP", to_host_address),
+    "ipv6_address": TemplateSetting("V6IP", to_host_address),
+    "ipv4_route_tag": TemplateSetting("ROUTE_MAP_TAG", to_number),
+    "secondary_ipv4_addresses": ItemList({"ip_address": TemplateSetting("SECONDARY_IP", to_host_address)}),
 }
-_TABLES: Final[dict[str, Table]] = {
+_TABLES: Final[dict[str, SettingTable]] = {
     "access": _ACCESS,
     "dot1q": _ACCESS,
     "trunk": {
         **_SWITCHED,
-        "trunk_allowed_vlans": Setting("ALLOWED_VLANS", to_ranges),
-        "native_vlan": Setting("NATIVE_VLAN", to_vlan),
+        "trunk_allowed_vlans": TemplateSetting("ALLOWED_VLANS", to_ranges),
+        "native_vlan": TemplateSetting("NATIVE_VLAN", to_vlan),
     },
     "routed": _ROUTED,
     "routed_po": {**_ROUTED, **_CHANNEL},
     "routed_sub": {
         **_ROUTED,
-        "dot1q_id": Setting("VLAN", to_vlan),
-        "ipv6_address": Setting("IPv6/IPv6_PREFIX", to_prefixes),
+        "dot1q_id": TemplateSetting("VLAN", to_vlan),
+        "ipv6_address": TemplateSetting("IPv6/IPv6_PREFIX", to_prefixes),
     },
     **dict.fromkeys(("loopback", "fabric_loopback", "mpls_loopback"), _LOOPBACK),
 }

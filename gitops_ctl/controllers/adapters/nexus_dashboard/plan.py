@@ -10,7 +10,7 @@ from typing import Final, Literal, NamedTuple, TypeAlias
 from gitops_ctl.api import patterns
 from gitops_ctl.api.cisco.network_controller import DeviceAdoption
 from gitops_ctl.api.names import CISCO_GROUP
-from gitops_ctl.controllers.adapters.model import Inventory
+from gitops_ctl.controllers.adapters.model import ControllerInventory
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import is_terminating
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
@@ -90,7 +90,7 @@ def plan_adoption(
 
 
 def plan_pruning(
-    controller: JsonObject, inventory: Inventory, devices: Sequence[JsonObject]
+    controller: JsonObject, inventory: ControllerInventory, devices: Sequence[JsonObject]
 ) -> list[tuple[JsonObject, PruneStep]]:
     """Return what to do with each adopted device whose switch is not in the inventory.
 
@@ -123,7 +123,7 @@ def _choose_prune_step(device: JsonObject, fabrics: Container[str], due_before_s
     return "delete" if missing_since.timestamp() <= due_before_s else "keep"
 
 
-def list_returned_devices(inventory: Inventory, devices: Sequence[JsonObject]) -> list[JsonObject]:
+def list_returned_devices(inventory: ControllerInventory, devices: Sequence[JsonObject]) -> list[JsonObject]:
     """Return the marked devices whose switch is listed again, whether or not it is reachable."""
     serials = {switch.get("switchId") for switch in inventory.devices}
     marked = (device for device in devices if MISSING_ANNOTATION in get_object(device, "metadata", "annotations"))

@@ -6,23 +6,29 @@ from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.api import ControllerApi
 from gitops_ctl.controllers.adapters.fields import Values, build_list, read_items, read_mapping, to_name
-from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Observed, Problem
-from gitops_ctl.controllers.adapters.nexus_dashboard.codec import ItemList, Setting, Table, decode_table, read_table
+from gitops_ctl.controllers.adapters.model import Entry, Intent, IntentProblem, Key, Observed
+from gitops_ctl.controllers.adapters.nexus_dashboard.codec import (
+    ItemList,
+    SettingTable,
+    TemplateSetting,
+    decode_table,
+    read_table,
+)
 from gitops_ctl.controllers.adapters.nexus_dashboard.fabric import Fabric, SwitchRef
 from gitops_ctl.controllers.adapters.nexus_dashboard.scalars import to_lines, to_number
 from gitops_ctl.controllers.adapters.nexus_dashboard.topology import DeclaredSwitches
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 
 KIND: Final = "policy"
-_NAME: Final = Setting("", to_name, required=True)
-_PRIORITY: Final = Setting("priority", to_number)
-_TEMPLATE: Final = Setting("templateName", to_name)
-_GROUP: Final[Table] = {
+_NAME: Final = TemplateSetting("", to_name, required=True)
+_PRIORITY: Final = TemplateSetting("priority", to_number)
+_TEMPLATE: Final = TemplateSetting("templateName", to_name)
+_GROUP: Final[SettingTable] = {
     "name": _NAME,
     "priority": _PRIORITY,
     "policies": ItemList({"name": _NAME, "priority": _PRIORITY}),
 }
-_SWITCH: Final[Table] = {"name": _NAME, "groups": Setting("", build_list(to_name))}
+_SWITCH: Final[SettingTable] = {"name": _NAME, "groups": TemplateSetting("", build_list(to_name))}
 
 
 def _to_variable(value: JsonValue) -> str:
@@ -30,10 +36,10 @@ def _to_variable(value: JsonValue) -> str:
     return text.lower() if text in ("True", "False") else text
 
 
-def _build_table(policy: JsonObject) -> Table:
+def _build_table(policy: JsonObject) -> SettingTable:
     variables = policy.get("template_vars")
     names = variables if isinstance(variables, Mapping) else ()
-    return {"template_name": _TEMPLATE, "template_vars": {name: Setting(name, _to_variable) for name in names}}
+    return {"template_name": _TEMPLATE, "template_vars": {name: TemplateSetting(name, _to_variable) for name in names}}
 
 
 def parse_policies(intent: Intent, sections: JsonObject, fabric: str, switches: DeclaredSwitches) -> None:
@@ -53,9 +59,9 @@ def parse_policies(intent: Intent, sections: JsonObject, fabric: str, switches: 
     for pointer, target in targets.items():
         ref, names = switches.refs.get(target["name"].lower()), target.get("groups", ())
         if ref is None:
-            intent.problems.append(Problem(f"{pointer}/name", "topology.switches has no such name or address"))
+            intent.problems.append(IntentProblem(f"{pointer}/name", "topology.switches has no such name or address"))
         elif not members.keys() >= set(names):
-            intent.problems.append(Problem(f"{pointer}/groups", "policy.groups lacks one of these groups"))
+            intent.problems.append(IntentProblem(f"{pointer}/groups", "policy.groups lacks one of these groups"))
         else:
             own = {name: values for group in names for name, values in members[group].items()}
             intent.entries += (Entry(Key(KIND, f"{fabric}/{ref.name}/{name}"), pointer, own[name]) for name in own)
@@ -67,8 +73,12 @@ def _mark_unassigned(
     """Record the policies and groups, which are given by pointer, that reach no switch."""
     assigned = {name for target in targets for name in target.get("groups", ())}
     grouped = {item["name"] for group in groups.values() for item in group.get("policies", ())}
-    intent.unused += (Problem(at, "no switch names it") for at, item in groups.items() if item["name"] not in assigned)
-    intent.unused += (Problem(at, "no group names it") for at, item in policies.items() if item["name"] not in grouped)
+    intent.unused += (
+        IntentProblem(at, "no switch names it") for at, item in groups.items() if item["name"] not in assigned
+    )
+    intent.unused += (
+        IntentProblem(at, "no group names it") for at, item in policies.items() if item["name"] not in grouped
+    )
 
 
 def _list_members(intent: Intent, pointer: str, group: Values, templates: Mapping[str, Values]) -> dict[str, Values]:
@@ -78,7 +88,9 @@ def _list_members(intent: Intent, pointer: str, group: Values, templates: Mappin
             priority = item.get("priority", group.get("priority"))
             members[item["name"]] = {**templates[item["name"]], **({"priority": priority} if priority else {})}
         else:
-            intent.problems.append(Problem(f"{pointer}/policies/{index}", "policy.policies has no policy of this name"))
+            intent.problems.append(
+                IntentProblem(f"{pointer}/policies/{index}", "policy.policies has no policy of this name")
+            )
     return members
 
 

@@ -10,9 +10,9 @@ from gitops_ctl.controllers.adapters.fields import read_mapping, to_host, to_tex
 from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Observed
 from gitops_ctl.controllers.adapters.nexus_dashboard.codec import (
     ItemList,
-    Setting,
-    Table,
-    Unused,
+    SettingTable,
+    TemplateSetting,
+    UnusedSetting,
     decode_table,
     read_table,
 )
@@ -57,17 +57,20 @@ def _to_template(value: JsonValue) -> str:
     return _TEMPLATES[value]
 
 
-def _build_servers(prefix: str, **columns: Setting) -> ItemList:
-    address, vrf = Setting(f"{prefix}_SERVER_IP_LIST", to_host), Setting(f"{prefix}_SERVER_VRF", to_text)
+def _build_servers(prefix: str, **columns: TemplateSetting) -> ItemList:
+    address, vrf = (
+        TemplateSetting(f"{prefix}_SERVER_IP_LIST", to_host),
+        TemplateSetting(f"{prefix}_SERVER_VRF", to_text),
+    )
     return ItemList({"ip_address": address, "vrf": vrf, **columns})
 
 
-def _build_authentication(prefix: str, **numbers: str) -> Table:
+def _build_authentication(prefix: str, **numbers: str) -> SettingTable:
     when = f"{prefix}_AUTH_ENABLE=true"
     return {
-        "authentication_enable": Setting(f"{prefix}_AUTH_ENABLE", to_flag),
-        "authentication_key": Setting(f"{prefix}_AUTH_KEY", to_text, when=when),
-        **{f"authentication_{name}": Setting(member, to_number, when=when) for name, member in numbers.items()},
+        "authentication_enable": TemplateSetting(f"{prefix}_AUTH_ENABLE", to_flag),
+        "authentication_key": TemplateSetting(f"{prefix}_AUTH_KEY", to_text, when=when),
+        **{f"authentication_{name}": TemplateSetting(member, to_number, when=when) for name, member in numbers.items()},
     }
 
 
@@ -80,202 +83,221 @@ _FREEFORM: Final = {
     **{f"{role}_pre_interface": f"preInterfaceConfig{role.title()}" for role in ("spine", "leaf", "tor")},
     **{f"{role}_post_interface": f"EXTRA_CONF_{role.upper()}" for role in ("spine", "leaf", "tor")},
 }
-_NETFLOW_TABLE: Final[Table] = {
-    "enable": Setting("ENABLE_NETFLOW", to_flag),
+_NETFLOW_TABLE: Final[SettingTable] = {
+    "enable": TemplateSetting("ENABLE_NETFLOW", to_flag),
     "exporter": ItemList(
         {
-            "name": Setting("EXPORTER_NAME", to_text),
-            "ip_address": Setting("IP", to_ip),
-            "vrf": Setting("VRF", to_text),
-            "source_interface": Setting("SRC_IF_NAME", to_interface),
-            "udp_port": Setting("UDP_PORT", to_number),
+            "name": TemplateSetting("EXPORTER_NAME", to_text),
+            "ip_address": TemplateSetting("IP", to_ip),
+            "vrf": TemplateSetting("VRF", to_text),
+            "source_interface": TemplateSetting("SRC_IF_NAME", to_interface),
+            "udp_port": TemplateSetting("UDP_PORT", to_number),
         },
         "NETFLOW_EXPORTER_LIST",
         when=_NETFLOW,
     ),
     "record": ItemList(
         {
-            "name": Setting("RECORD_NAME", to_text),
-            "template": Setting("RECORD_TEMPLATE", to_text),
-            "layer2": Setting("LAYER2_RECORD", to_flag),
+            "name": TemplateSetting("RECORD_NAME", to_text),
+            "template": TemplateSetting("RECORD_TEMPLATE", to_text),
+            "layer2": TemplateSetting("LAYER2_RECORD", to_flag),
         },
         "NETFLOW_RECORD_LIST",
         when=_NETFLOW,
     ),
     "monitor": ItemList(
         {
-            "name": Setting("MONITOR_NAME", to_text),
-            "record": Setting("RECORD_NAME", to_text),
-            "exporter1": Setting("EXPORTER1", to_text),
-            "exporter2": Setting("EXPORTER2", to_text),
+            "name": TemplateSetting("MONITOR_NAME", to_text),
+            "record": TemplateSetting("RECORD_NAME", to_text),
+            "exporter1": TemplateSetting("EXPORTER1", to_text),
+            "exporter2": TemplateSetting("EXPORTER2", to_text),
         },
         "NETFLOW_MONITOR_LIST",
         when=_NETFLOW,
     ),
 }
-_GLOBAL: Final[Table] = {
-    "auth_proto": Unused("", to_keyword, cause="it serves only the discovery of a new switch"),
-    "bgp_asn": Setting("BGP_AS", to_text),
-    "route_reflectors": Setting("RR_COUNT", to_number),
-    "anycast_gateway_mac": Setting("ANYCAST_GW_MAC", to_mac),
-    "overlay_mode": Setting("OVERLAY_MODE", to_keyword),
-    "multisite_site_id": Setting("SITE_ID", to_text),
-    "enable_l3_vni_no_vlan": Setting("ENABLE_L3VNI_NO_VLAN", to_flag),
-    "tcam_allocation": Setting("TCAM_ALLOCATION", to_flag),
-    "snmp_server_host_trap": Setting("SNMP_SERVER_HOST_TRAP", to_flag),
-    "enable_nxapi_https": Setting("ENABLE_NXAPI", to_flag),
-    "nxapi_https_port": Setting("NXAPI_HTTPS_PORT", to_number, when="ENABLE_NXAPI=true"),
-    "enable_nxapi_http": Setting("ENABLE_NXAPI_HTTP", to_flag, when="ENABLE_NXAPI=true"),
-    "nxapi_http_port": Setting("NXAPI_HTTP_PORT", to_number, when="ENABLE_NXAPI_HTTP=true"),
-    "layer2_vni_range": Setting("L2_SEGMENT_ID_RANGE", to_ranges),
-    "layer3_vni_range": Setting("L3_PARTITION_ID_RANGE", to_ranges),
-    "layer2_vlan_range": Setting("NETWORK_VLAN_RANGE", to_ranges),
-    "layer3_vlan_range": Setting("VRF_VLAN_RANGE", to_ranges),
+_GLOBAL: Final[SettingTable] = {
+    "auth_proto": UnusedSetting("", to_keyword, cause="it serves only the discovery of a new switch"),
+    "bgp_asn": TemplateSetting("BGP_AS", to_text),
+    "route_reflectors": TemplateSetting("RR_COUNT", to_number),
+    "anycast_gateway_mac": TemplateSetting("ANYCAST_GW_MAC", to_mac),
+    "overlay_mode": TemplateSetting("OVERLAY_MODE", to_keyword),
+    "multisite_site_id": TemplateSetting("SITE_ID", to_text),
+    "enable_l3_vni_no_vlan": TemplateSetting("ENABLE_L3VNI_NO_VLAN", to_flag),
+    "tcam_allocation": TemplateSetting("TCAM_ALLOCATION", to_flag),
+    "snmp_server_host_trap": TemplateSetting("SNMP_SERVER_HOST_TRAP", to_flag),
+    "enable_nxapi_https": TemplateSetting("ENABLE_NXAPI", to_flag),
+    "nxapi_https_port": TemplateSetting("NXAPI_HTTPS_PORT", to_number, when="ENABLE_NXAPI=true"),
+    "enable_nxapi_http": TemplateSetting("ENABLE_NXAPI_HTTP", to_flag, when="ENABLE_NXAPI=true"),
+    "nxapi_http_port": TemplateSetting("NXAPI_HTTP_PORT", to_number, when="ENABLE_NXAPI_HTTP=true"),
+    "layer2_vni_range": TemplateSetting("L2_SEGMENT_ID_RANGE", to_ranges),
+    "layer3_vni_range": TemplateSetting("L3_PARTITION_ID_RANGE", to_ranges),
+    "layer2_vlan_range": TemplateSetting("NETWORK_VLAN_RANGE", to_ranges),
+    "layer3_vlan_range": TemplateSetting("VRF_VLAN_RANGE", to_ranges),
     "dns_servers": _build_servers("DNS"),
     "ntp_servers": _build_servers("NTP"),
-    "syslog_servers": _build_servers("SYSLOG", severity=Setting("SYSLOG_SEV", to_number)),
+    "syslog_servers": _build_servers("SYSLOG", severity=TemplateSetting("SYSLOG_SEV", to_number)),
     "netflow": _NETFLOW_TABLE,
     "vpc": {
-        "peer_link_vlan": Setting("VPC_PEER_LINK_VLAN", to_number),
-        "peer_keep_alive": Setting("VPC_PEER_KEEP_ALIVE_OPTION", to_keyword),
-        "auto_recovery_time": Setting("VPC_AUTO_RECOVERY_TIME", to_number),
-        "delay_restore_time": Setting("VPC_DELAY_RESTORE", to_number),
-        "peer_link_port_channel_id": Setting("VPC_PEER_LINK_PO", to_number),
-        "ipv6_nd_sync": Setting("VPC_ENABLE_IPv6_ND_SYNC", to_flag),
-        "advertise_pip": Setting("ADVERTISE_PIP_BGP", to_flag),
-        "advertise_pip_border_only": Setting("ADVERTISE_PIP_ON_BORDER", to_flag, when="ADVERTISE_PIP_BGP=false"),
-        "advertise_pip_border_gateway": Setting("ANYCAST_BGW_ADVERTISE_PIP", to_flag),
-        "domain_id_range": Setting("VPC_DOMAIN_ID_RANGE", to_ranges),
-        "fabric_vpc_qos": Setting("FABRIC_VPC_QOS", to_flag),
-        "fabric_vpc_qos_policy_name": Setting("FABRIC_VPC_QOS_POLICY_NAME", to_text, when="FABRIC_VPC_QOS=true"),
+        "peer_link_vlan": TemplateSetting("VPC_PEER_LINK_VLAN", to_number),
+        "peer_keep_alive": TemplateSetting("VPC_PEER_KEEP_ALIVE_OPTION", to_keyword),
+        "auto_recovery_time": TemplateSetting("VPC_AUTO_RECOVERY_TIME", to_number),
+        "delay_restore_time": TemplateSetting("VPC_DELAY_RESTORE", to_number),
+        "peer_link_port_channel_id": TemplateSetting("VPC_PEER_LINK_PO", to_number),
+        "ipv6_nd_sync": TemplateSetting("VPC_ENABLE_IPv6_ND_SYNC", to_flag),
+        "advertise_pip": TemplateSetting("ADVERTISE_PIP_BGP", to_flag),
+        "advertise_pip_border_only": TemplateSetting(
+            "ADVERTISE_PIP_ON_BORDER", to_flag, when="ADVERTISE_PIP_BGP=false"
+        ),
+        "advertise_pip_border_gateway": TemplateSetting("ANYCAST_BGW_ADVERTISE_PIP", to_flag),
+        "domain_id_range": TemplateSetting("VPC_DOMAIN_ID_RANGE", to_ranges),
+        "fabric_vpc_qos": TemplateSetting("FABRIC_VPC_QOS", to_flag),
+        "fabric_vpc_qos_policy_name": TemplateSetting(
+            "FABRIC_VPC_QOS_POLICY_NAME", to_text, when="FABRIC_VPC_QOS=true"
+        ),
     },
     "ptp": {
-        "enable": Setting("FEATURE_PTP", to_flag),
-        "domain_id": Setting("PTP_DOMAIN_ID", to_number, when="FEATURE_PTP=true"),
-        "lb_id": Setting("PTP_LB_ID", to_number, when="FEATURE_PTP=true"),
-        "vlan_id": Setting("PTP_VLAN_ID", to_number, when="FEATURE_PTP=true"),
+        "enable": TemplateSetting("FEATURE_PTP", to_flag),
+        "domain_id": TemplateSetting("PTP_DOMAIN_ID", to_number, when="FEATURE_PTP=true"),
+        "lb_id": TemplateSetting("PTP_LB_ID", to_number, when="FEATURE_PTP=true"),
+        "vlan_id": TemplateSetting("PTP_VLAN_ID", to_number, when="FEATURE_PTP=true"),
     },
     "spanning_tree": {
-        "root_bridge_protocol": Setting("STP_ROOT_OPTION", to_keyword),
-        "vlan_range": Setting("STP_VLAN_RANGE", to_ranges, when="STP_ROOT_OPTION=rpvst+"),
-        "mst_instance_range": Setting("MST_INSTANCE_RANGE", to_ranges, when="STP_ROOT_OPTION=mst"),
-        "bridge_priority": Setting("STP_BRIDGE_PRIORITY", to_number, when="STP_ROOT_OPTION=rpvst+|mst"),
+        "root_bridge_protocol": TemplateSetting("STP_ROOT_OPTION", to_keyword),
+        "vlan_range": TemplateSetting("STP_VLAN_RANGE", to_ranges, when="STP_ROOT_OPTION=rpvst+"),
+        "mst_instance_range": TemplateSetting("MST_INSTANCE_RANGE", to_ranges, when="STP_ROOT_OPTION=mst"),
+        "bridge_priority": TemplateSetting("STP_BRIDGE_PRIORITY", to_number, when="STP_ROOT_OPTION=rpvst+|mst"),
     },
     "mpls_handoff": {
-        "enable": Setting("MPLS_HANDOFF", to_flag),
-        "loopback_id": Setting("MPLS_LB_ID", to_number, when="MPLS_HANDOFF=true"),
-        "loopback_ip_range": Setting("MPLS_LOOPBACK_IP_RANGE", to_prefixes, when="MPLS_HANDOFF=true"),
-        "isis_net_area_number": Setting("MPLS_ISIS_AREA_NUM", to_isis_area, when="MPLS_HANDOFF=true"),
+        "enable": TemplateSetting("MPLS_HANDOFF", to_flag),
+        "loopback_id": TemplateSetting("MPLS_LB_ID", to_number, when="MPLS_HANDOFF=true"),
+        "loopback_ip_range": TemplateSetting("MPLS_LOOPBACK_IP_RANGE", to_prefixes, when="MPLS_HANDOFF=true"),
+        "isis_net_area_number": TemplateSetting("MPLS_ISIS_AREA_NUM", to_isis_area, when="MPLS_HANDOFF=true"),
     },
     "bootstrap": {
-        "enable_bootstrap": Setting("BOOTSTRAP_ENABLE", to_flag),
-        "enable_local_dhcp_server": Setting("DHCP_ENABLE", to_flag, when="BOOTSTRAP_ENABLE=true"),
-        "enable_cdp_mgmt": Setting("CDP_ENABLE", to_flag),
-        "bootstrap_freeform": Setting("BOOTSTRAP_CONF", to_lines, when="BOOTSTRAP_ENABLE=true"),
-        "dhcp_version": Setting("DHCP_IPV6_ENABLE", to_keyword, when=_DHCP),
+        "enable_bootstrap": TemplateSetting("BOOTSTRAP_ENABLE", to_flag),
+        "enable_local_dhcp_server": TemplateSetting("DHCP_ENABLE", to_flag, when="BOOTSTRAP_ENABLE=true"),
+        "enable_cdp_mgmt": TemplateSetting("CDP_ENABLE", to_flag),
+        "bootstrap_freeform": TemplateSetting("BOOTSTRAP_CONF", to_lines, when="BOOTSTRAP_ENABLE=true"),
+        "dhcp_version": TemplateSetting("DHCP_IPV6_ENABLE", to_keyword, when=_DHCP),
         "dhcp_v4": {
-            "scope_start_address": Setting("DHCP_START", to_ip, when=_DHCP),
-            "scope_end_address": Setting("DHCP_END", to_ip, when=_DHCP),
-            "switch_mgmt_default_gw": Setting("MGMT_GW", to_ip, when=_DHCP),
-            "mgmt_prefix": Setting("MGMT_PREFIX", to_number, when=_DHCP),
-            "multi_subnet_scope": Setting("BOOTSTRAP_MULTISUBNET", to_lines, when=_DHCP),
+            "scope_start_address": TemplateSetting("DHCP_START", to_ip, when=_DHCP),
+            "scope_end_address": TemplateSetting("DHCP_END", to_ip, when=_DHCP),
+            "switch_mgmt_default_gw": TemplateSetting("MGMT_GW", to_ip, when=_DHCP),
+            "mgmt_prefix": TemplateSetting("MGMT_PREFIX", to_number, when=_DHCP),
+            "multi_subnet_scope": TemplateSetting("BOOTSTRAP_MULTISUBNET", to_lines, when=_DHCP),
         },
     },
-    **{f"{name}_freeform": Setting(member, to_lines) for name, member in _FREEFORM.items()},
+    **{f"{name}_freeform": TemplateSetting(member, to_lines) for name, member in _FREEFORM.items()},
 }
-_EBGP: Final[Table] = {
-    "spine_bgp_asn": Setting("BGP_AS", to_text),
-    "super_spine_bgp_asn": Setting("SUPER_SPINE_BGP_AS", to_text),
-    "leaf_bgp_asn": Setting("LEAF_BGP_AS", to_text),
-    "border_bgp_asn": Setting("BORDER_BGP_AS", to_text),
-    "bgp_asn_mode": Setting("BGP_AS_MODE", to_keyword),
-    "leaf_same_bgp_asn": Setting("ALLOW_LEAF_SAME_AS", to_flag),
+_EBGP: Final[SettingTable] = {
+    "spine_bgp_asn": TemplateSetting("BGP_AS", to_text),
+    "super_spine_bgp_asn": TemplateSetting("SUPER_SPINE_BGP_AS", to_text),
+    "leaf_bgp_asn": TemplateSetting("LEAF_BGP_AS", to_text),
+    "border_bgp_asn": TemplateSetting("BORDER_BGP_AS", to_text),
+    "bgp_asn_mode": TemplateSetting("BGP_AS_MODE", to_keyword),
+    "leaf_same_bgp_asn": TemplateSetting("ALLOW_LEAF_SAME_AS", to_flag),
 }
 # Earlier models have the keys of these two tables one level higher, or below `general`.
-_NUMBERING: Final[Table] = {
-    "fabric_interface_numbering": Setting("FABRIC_INTERFACE_TYPE", to_keyword, when=_V4),
-    "subnet_mask": Setting("SUBNET_TARGET_MASK", to_number, when=_V4),
+_NUMBERING: Final[SettingTable] = {
+    "fabric_interface_numbering": TemplateSetting("FABRIC_INTERFACE_TYPE", to_keyword, when=_V4),
+    "subnet_mask": TemplateSetting("SUBNET_TARGET_MASK", to_number, when=_V4),
 }
-_MULTICAST_V4: Final[Table] = {
-    "group_subnet": Setting("MULTICAST_GROUP_SUBNET", to_prefixes, when=f"{_MULTICAST} {_V4}"),
-    "trm_enable": Setting("ENABLE_TRM", to_flag, when=_MULTICAST),
-    "trm_default_group": Setting("L3VNI_MCAST_GROUP", to_ip, when="ENABLE_TRM=true"),
+_MULTICAST_V4: Final[SettingTable] = {
+    "group_subnet": TemplateSetting("MULTICAST_GROUP_SUBNET", to_prefixes, when=f"{_MULTICAST} {_V4}"),
+    "trm_enable": TemplateSetting("ENABLE_TRM", to_flag, when=_MULTICAST),
+    "trm_default_group": TemplateSetting("L3VNI_MCAST_GROUP", to_ip, when="ENABLE_TRM=true"),
 }
-_UNDERLAY: Final[Table] = {
+_UNDERLAY: Final[SettingTable] = {
     "general": {
-        "routing_protocol": Setting("LINK_STATE_ROUTING", to_keyword),
-        "enable_ipv6_underlay": Setting("UNDERLAY_IS_V6", to_flag),
-        "replication_mode": Setting("REPLICATION_MODE", to_keyword),
-        "manual_underlay_allocation": Setting("STATIC_UNDERLAY_IP_ALLOC", to_flag),
-        "underlay_routing_loopback_id": Setting("BGP_LB_ID", to_number),
-        "underlay_vtep_loopback_id": Setting("NVE_LB_ID", to_number),
-        "underlay_routing_protocol_tag": Setting("LINK_STATE_ROUTING_TAG", to_text),
-        "intra_fabric_interface_mtu": Setting("FABRIC_MTU", to_number),
-        "layer2_host_interface_mtu": Setting("L2_HOST_INTF_MTU", to_number),
-        "underlay_rp_loopback_id": Setting("RP_LB_ID", to_number, when=_MULTICAST),
-        "unshut_host_interfaces": Setting("HOST_INTF_ADMIN_STATE", to_flag),
+        "routing_protocol": TemplateSetting("LINK_STATE_ROUTING", to_keyword),
+        "enable_ipv6_underlay": TemplateSetting("UNDERLAY_IS_V6", to_flag),
+        "replication_mode": TemplateSetting("REPLICATION_MODE", to_keyword),
+        "manual_underlay_allocation": TemplateSetting("STATIC_UNDERLAY_IP_ALLOC", to_flag),
+        "underlay_routing_loopback_id": TemplateSetting("BGP_LB_ID", to_number),
+        "underlay_vtep_loopback_id": TemplateSetting("NVE_LB_ID", to_number),
+        "underlay_routing_protocol_tag": TemplateSetting("LINK_STATE_ROUTING_TAG", to_text),
+        "intra_fabric_interface_mtu": TemplateSetting("FABRIC_MTU", to_number),
+        "layer2_host_interface_mtu": TemplateSetting("L2_HOST_INTF_MTU", to_number),
+        "underlay_rp_loopback_id": TemplateSetting("RP_LB_ID", to_number, when=_MULTICAST),
+        "unshut_host_interfaces": TemplateSetting("HOST_INTF_ADMIN_STATE", to_flag),
         **_NUMBERING,
     },
     "ipv4": {
-        "underlay_routing_loopback_ip_range": Setting("LOOPBACK0_IP_RANGE", to_prefixes, when=f"{_AUTO} {_V4}"),
-        "underlay_vtep_loopback_ip_range": Setting("LOOPBACK1_IP_RANGE", to_prefixes, when=f"{_AUTO} {_V4}"),
-        "underlay_rp_loopback_ip_range": Setting(
+        "underlay_routing_loopback_ip_range": TemplateSetting("LOOPBACK0_IP_RANGE", to_prefixes, when=f"{_AUTO} {_V4}"),
+        "underlay_vtep_loopback_ip_range": TemplateSetting("LOOPBACK1_IP_RANGE", to_prefixes, when=f"{_AUTO} {_V4}"),
+        "underlay_rp_loopback_ip_range": TemplateSetting(
             "ANYCAST_RP_IP_RANGE", to_prefixes, when=f"{_AUTO} {_V4} {_MULTICAST}"
         ),
-        "underlay_subnet_ip_range": Setting("SUBNET_RANGE", to_prefixes, when=f"{_AUTO} {_V4}"),
+        "underlay_subnet_ip_range": TemplateSetting("SUBNET_RANGE", to_prefixes, when=f"{_AUTO} {_V4}"),
         **_NUMBERING,
     },
     "ipv6": {
-        "enable_ipv6_link_local_address": Setting("USE_LINK_LOCAL", to_flag, when=_V6),
-        "underlay_subnet_mask": Setting("V6_SUBNET_TARGET_MASK", to_number, when=f"{_V6} USE_LINK_LOCAL=false"),
-        "underlay_subnet_ip_range": Setting("V6_SUBNET_RANGE", to_prefixes, when=f"{_AUTO} {_V6} USE_LINK_LOCAL=false"),
-        "underlay_routing_loopback_ip_range": Setting("LOOPBACK0_IPV6_RANGE", to_prefixes, when=f"{_AUTO} {_V6}"),
-        "underlay_vtep_loopback_ip_range": Setting("LOOPBACK1_IPV6_RANGE", to_prefixes, when=f"{_AUTO} {_V6}"),
-        "underlay_rp_loopback_ip_range": Setting(
+        "enable_ipv6_link_local_address": TemplateSetting("USE_LINK_LOCAL", to_flag, when=_V6),
+        "underlay_subnet_mask": TemplateSetting("V6_SUBNET_TARGET_MASK", to_number, when=f"{_V6} USE_LINK_LOCAL=false"),
+        "underlay_subnet_ip_range": TemplateSetting(
+            "V6_SUBNET_RANGE", to_prefixes, when=f"{_AUTO} {_V6} USE_LINK_LOCAL=false"
+        ),
+        "underlay_routing_loopback_ip_range": TemplateSetting(
+            "LOOPBACK0_IPV6_RANGE", to_prefixes, when=f"{_AUTO} {_V6}"
+        ),
+        "underlay_vtep_loopback_ip_range": TemplateSetting("LOOPBACK1_IPV6_RANGE", to_prefixes, when=f"{_AUTO} {_V6}"),
+        "underlay_rp_loopback_ip_range": TemplateSetting(
             "IPv6_ANYCAST_RP_IP_RANGE", to_prefixes, when=f"{_AUTO} {_V6} {_MULTICAST}"
         ),
     },
     "ospf": {
-        "area_id": Setting("OSPF_AREA_ID", to_text, when="LINK_STATE_ROUTING=ospf"),
+        "area_id": TemplateSetting("OSPF_AREA_ID", to_text, when="LINK_STATE_ROUTING=ospf"),
         **_build_authentication("OSPF", key_id="OSPF_AUTH_KEY_ID"),
     },
     "isis": {
-        "level": Setting("ISIS_LEVEL", to_keyword, when=_ISIS),
-        "net_area_number": Setting("ISIS_AREA_NUM", to_isis_area, when=_ISIS),
-        "network_point_to_point": Setting("ISIS_P2P_ENABLE", to_flag, when=_ISIS),
-        "overload_bit": Setting("ISIS_OVERLOAD_ENABLE", to_flag, when=_ISIS),
-        "overload_bit_elapsed_time": Setting("ISIS_OVERLOAD_ELAPSE_TIME", to_number, when="ISIS_OVERLOAD_ENABLE=true"),
-        "authentication_keychain_name": Setting("ISIS_AUTH_KEYCHAIN_NAME", to_text, when="ISIS_AUTH_ENABLE=true"),
+        "level": TemplateSetting("ISIS_LEVEL", to_keyword, when=_ISIS),
+        "net_area_number": TemplateSetting("ISIS_AREA_NUM", to_isis_area, when=_ISIS),
+        "network_point_to_point": TemplateSetting("ISIS_P2P_ENABLE", to_flag, when=_ISIS),
+        "overload_bit": TemplateSetting("ISIS_OVERLOAD_ENABLE", to_flag, when=_ISIS),
+        "overload_bit_elapsed_time": TemplateSetting(
+            "ISIS_OVERLOAD_ELAPSE_TIME", to_number, when="ISIS_OVERLOAD_ENABLE=true"
+        ),
+        "authentication_keychain_name": TemplateSetting(
+            "ISIS_AUTH_KEYCHAIN_NAME", to_text, when="ISIS_AUTH_ENABLE=true"
+        ),
         **_build_authentication("ISIS", key_id="ISIS_AUTH_KEYCHAIN_KEY_ID"),
     },
     "bgp": _build_authentication("BGP", key_type="BGP_AUTH_KEY_TYPE"),
     "bfd": {
-        "enable": Setting("BFD_ENABLE", to_flag),
-        **{name: Setting(f"BFD_{name.upper()}_ENABLE", to_flag, when=_BFD) for name in ("ibgp", "ospf", "isis", "pim")},
+        "enable": TemplateSetting("BFD_ENABLE", to_flag),
+        **{
+            name: TemplateSetting(f"BFD_{name.upper()}_ENABLE", to_flag, when=_BFD)
+            for name in ("ibgp", "ospf", "isis", "pim")
+        },
         **_build_authentication("BFD", key_id="BFD_AUTH_KEY_ID"),
     },
     "multicast": {
-        "rendezvous_points": Setting("RP_COUNT", to_number, when=_MULTICAST),
-        "rp_mode": Setting("RP_MODE", to_keyword, when=_MULTICAST),
-        "underlay_rp_loopback_id": Setting("RP_LB_ID", to_number, when=_MULTICAST),
-        "underlay_primary_rp_loopback_id": Setting("PHANTOM_RP_LB_ID1", to_number, when=_BIDIR),
-        "underlay_backup_rp_loopback_id": Setting("PHANTOM_RP_LB_ID2", to_number, when=_BIDIR),
-        "underlay_second_backup_rp_loopback_id": Setting("PHANTOM_RP_LB_ID3", to_number, when=f"{_BIDIR} RP_COUNT=4"),
-        "underlay_third_backup_rp_loopback_id": Setting("PHANTOM_RP_LB_ID4", to_number, when=f"{_BIDIR} RP_COUNT=4"),
-        "enable_mvpn_vri_id_range": Setting("enableMvpnVriId", to_flag, when="ENABLE_TRM=true"),
-        "mvpn_vri_id_range": Setting("MVPN_VRI_ID_RANGE", to_ranges, when="ENABLE_TRM=true"),
+        "rendezvous_points": TemplateSetting("RP_COUNT", to_number, when=_MULTICAST),
+        "rp_mode": TemplateSetting("RP_MODE", to_keyword, when=_MULTICAST),
+        "underlay_rp_loopback_id": TemplateSetting("RP_LB_ID", to_number, when=_MULTICAST),
+        "underlay_primary_rp_loopback_id": TemplateSetting("PHANTOM_RP_LB_ID1", to_number, when=_BIDIR),
+        "underlay_backup_rp_loopback_id": TemplateSetting("PHANTOM_RP_LB_ID2", to_number, when=_BIDIR),
+        "underlay_second_backup_rp_loopback_id": TemplateSetting(
+            "PHANTOM_RP_LB_ID3", to_number, when=f"{_BIDIR} RP_COUNT=4"
+        ),
+        "underlay_third_backup_rp_loopback_id": TemplateSetting(
+            "PHANTOM_RP_LB_ID4", to_number, when=f"{_BIDIR} RP_COUNT=4"
+        ),
+        "enable_mvpn_vri_id_range": TemplateSetting("enableMvpnVriId", to_flag, when="ENABLE_TRM=true"),
+        "mvpn_vri_id_range": TemplateSetting("MVPN_VRI_ID_RANGE", to_ranges, when="ENABLE_TRM=true"),
         "ipv4": {**_MULTICAST_V4, **_build_authentication("PIM_HELLO")},
         "ipv6": {
-            "group_subnet": Setting("IPv6_MULTICAST_GROUP_SUBNET", to_prefixes, when=f"{_MULTICAST} {_V6}"),
-            "trmv6_enable": Setting("ENABLE_TRMv6", to_flag, when=_MULTICAST),
-            "trmv6_default_group": Setting("L3VNI_IPv6_MCAST_GROUP", to_ip, when="ENABLE_TRMv6=true"),
+            "group_subnet": TemplateSetting("IPv6_MULTICAST_GROUP_SUBNET", to_prefixes, when=f"{_MULTICAST} {_V6}"),
+            "trmv6_enable": TemplateSetting("ENABLE_TRMv6", to_flag, when=_MULTICAST),
+            "trmv6_default_group": TemplateSetting("L3VNI_IPv6_MCAST_GROUP", to_ip, when="ENABLE_TRMv6=true"),
         },
         **_MULTICAST_V4,
     },
 }
-_NAME: Final = Setting("fabricName", to_segment)
-_TYPE: Final = Setting("templateName", _to_template)
-TABLES: Final[dict[str, Table]] = {
+_NAME: Final = TemplateSetting("fabricName", to_segment)
+_TYPE: Final = TemplateSetting("templateName", _to_template)
+TABLES: Final[dict[str, SettingTable]] = {
     "fabric": {"name": _NAME, "type": _TYPE},
     "global": {
         "name": _NAME,

@@ -10,9 +10,9 @@ from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Observed
 from gitops_ctl.controllers.adapters.nexus_dashboard.codec import (
     ItemList,
     Members,
-    Setting,
-    Table,
-    Unused,
+    SettingTable,
+    TemplateSetting,
+    UnusedSetting,
     decode_table,
     read_table,
 )
@@ -51,64 +51,64 @@ def to_switch_name(value: JsonValue) -> str:
     return to_segment(value).lower()
 
 
-_ADDRESS: Final = Setting("ipAddress", to_host)
+_ADDRESS: Final = TemplateSetting("ipAddress", to_host)
 _POAP: Final = "it serves only to boot a new switch with poap, which is not supported"
-_ONBOARDING: Final[Table] = {
-    **dict.fromkeys(("default_gateway_v4", "default_gateway_v6"), Unused("", to_text, cause=_POAP)),
-    **dict.fromkeys(("subnet_mask_ipv4", "subnet_mask_ipv6"), Unused("", to_number, cause=_POAP)),
+_ONBOARDING: Final[SettingTable] = {
+    **dict.fromkeys(("default_gateway_v4", "default_gateway_v6"), UnusedSetting("", to_text, cause=_POAP)),
+    **dict.fromkeys(("subnet_mask_ipv4", "subnet_mask_ipv6"), UnusedSetting("", to_number, cause=_POAP)),
 }
-_SECOND_ADDRESS: Final = Unused("", to_host, cause="the controller knows the switch by its IPv4 address")
-_SWITCH: Final[Table] = {
-    "name": Setting("logicalName", to_switch_name, required=True),
-    "serial_number": Setting("serialNumber", to_text),
-    "role": Setting("switchRole", to_role),
-    "routing_loopback_id": Setting("BGP_LB_ID", to_number),
-    "vtep_loopback_id": Setting("NVE_LB_ID", to_number),
+_SECOND_ADDRESS: Final = UnusedSetting("", to_host, cause="the controller knows the switch by its IPv4 address")
+_SWITCH: Final[SettingTable] = {
+    "name": TemplateSetting("logicalName", to_switch_name, required=True),
+    "serial_number": TemplateSetting("serialNumber", to_text),
+    "role": TemplateSetting("switchRole", to_role),
+    "routing_loopback_id": TemplateSetting("BGP_LB_ID", to_number),
+    "vtep_loopback_id": TemplateSetting("NVE_LB_ID", to_number),
     "management": {**_ONBOARDING, "management_ipv4_address": _ADDRESS, "management_ipv6_address": _SECOND_ADDRESS},
 }
-_IPV6_SWITCH: Final[Table] = {**_SWITCH, "management": {**_ONBOARDING, "management_ipv6_address": _ADDRESS}}
-_PEER_LINK: Final = ItemList({"name": Setting("", to_interface, required=True)})
-_VPC: Final[Table] = {
-    "peer1": Setting("", to_switch_name, required=True),
-    "peer2": Setting("", to_switch_name, required=True),
+_IPV6_SWITCH: Final[SettingTable] = {**_SWITCH, "management": {**_ONBOARDING, "management_ipv6_address": _ADDRESS}}
+_PEER_LINK: Final = ItemList({"name": TemplateSetting("", to_interface, required=True)})
+_VPC: Final[SettingTable] = {
+    "peer1": TemplateSetting("", to_switch_name, required=True),
+    "peer2": TemplateSetting("", to_switch_name, required=True),
     "peer1_peerlink_interfaces": _PEER_LINK,
     "peer2_peerlink_interfaces": _PEER_LINK,
-    "domain_id": Setting("vpcDomain", to_number),
-    "fabric_peering": Setting("useVirtualPeerlink", to_flag),
+    "domain_id": TemplateSetting("vpcDomain", to_number),
+    "fabric_peering": TemplateSetting("useVirtualPeerlink", to_flag),
 }
-_LINK: Final[Table] = {
-    "source_device": Setting("", to_switch_name, required=True),
-    "source_interface": Setting("", to_interface, required=True),
-    "dest_device": Setting("", to_switch_name, required=True),
-    "dest_interface": Setting("far_interface", to_interface, required=True),
-    "template": Setting("templateName", to_text),
-    "admin_state": Setting("ADMIN_STATE", to_flag),
-    "mtu": Setting("MTU", to_number),
-    "source_description": Setting("PEER1_DESC", to_text),
-    "destination_description": Setting("PEER2_DESC", to_text),
-    "peer1_freeform": Setting("PEER1_CONF", to_lines),
-    "peer2_freeform": Setting("PEER2_CONF", to_lines),
-    "ipv4": {"source_ipv4": Setting("PEER1_IP", to_ip), "dest_ipv4": Setting("PEER2_IP", to_ip)},
+_LINK: Final[SettingTable] = {
+    "source_device": TemplateSetting("", to_switch_name, required=True),
+    "source_interface": TemplateSetting("", to_interface, required=True),
+    "dest_device": TemplateSetting("", to_switch_name, required=True),
+    "dest_interface": TemplateSetting("far_interface", to_interface, required=True),
+    "template": TemplateSetting("templateName", to_text),
+    "admin_state": TemplateSetting("ADMIN_STATE", to_flag),
+    "mtu": TemplateSetting("MTU", to_number),
+    "source_description": TemplateSetting("PEER1_DESC", to_text),
+    "destination_description": TemplateSetting("PEER2_DESC", to_text),
+    "peer1_freeform": TemplateSetting("PEER1_CONF", to_lines),
+    "peer2_freeform": TemplateSetting("PEER2_CONF", to_lines),
+    "ipv4": {"source_ipv4": TemplateSetting("PEER1_IP", to_ip), "dest_ipv4": TemplateSetting("PEER2_IP", to_ip)},
 }
-_EDGE: Final[Table] = {
-    "source_device": Setting("", to_switch_name, required=True),
-    "source_interface": Setting("", to_interface, required=True),
-    "dest_device": Setting("", to_switch_name, required=True),
-    "dest_interface": Unused("", to_text, cause="the other end is not configured from this fabric"),
-    "dest_fabric": Setting("", to_segment, required=True),
-    "local_ip": Setting("IP_MASK", to_prefixes),
-    "neighbor_ip": Setting("NEIGHBOR_IP", to_ip),
-    "source_interface_mtu": Setting("MTU", to_number),
-    "source_interface_enabled": Setting("ADMIN_STATE", to_flag),
+_EDGE: Final[SettingTable] = {
+    "source_device": TemplateSetting("", to_switch_name, required=True),
+    "source_interface": TemplateSetting("", to_interface, required=True),
+    "dest_device": TemplateSetting("", to_switch_name, required=True),
+    "dest_interface": UnusedSetting("", to_text, cause="the other end is not configured from this fabric"),
+    "dest_fabric": TemplateSetting("", to_segment, required=True),
+    "local_ip": TemplateSetting("IP_MASK", to_prefixes),
+    "neighbor_ip": TemplateSetting("NEIGHBOR_IP", to_ip),
+    "source_interface_mtu": TemplateSetting("MTU", to_number),
+    "source_interface_enabled": TemplateSetting("ADMIN_STATE", to_flag),
     "bgp_section": {
-        "description": Setting("DESC", to_text),
-        "routing_tag": Setting("ROUTING_TAG", to_number),
-        "bgp_freeform": Setting("FF_CONF", to_lines),
-        "interface_freeform": Setting("INTF_CONF", to_lines),
-        "neighbor_asn": Setting("NEIGHBOR_ASN", to_text),
-        "bgp_password": Setting("BGP_PASSWORD", to_text),
-        "bgp_password_enable": Setting("BGP_PASSWORD_ENABLE", to_flag),
-        "peer_template_freeform": Setting("CONF", to_lines),
+        "description": TemplateSetting("DESC", to_text),
+        "routing_tag": TemplateSetting("ROUTING_TAG", to_number),
+        "bgp_freeform": TemplateSetting("FF_CONF", to_lines),
+        "interface_freeform": TemplateSetting("INTF_CONF", to_lines),
+        "neighbor_asn": TemplateSetting("NEIGHBOR_ASN", to_text),
+        "bgp_password": TemplateSetting("BGP_PASSWORD", to_text),
+        "bgp_password_enable": TemplateSetting("BGP_PASSWORD_ENABLE", to_flag),
+        "peer_template_freeform": TemplateSetting("CONF", to_lines),
     },
 }
 _LISTS: Final = {
@@ -157,7 +157,7 @@ def parse_topology(intent: Intent, sections: JsonObject, fabric: str) -> Declare
     return switches
 
 
-def _choose_switch_table(node: JsonObject) -> Table:
+def _choose_switch_table(node: JsonObject) -> SettingTable:
     """The controller knows one management address, and the IPv4 one has priority."""
     management = node.get("management")
     return _IPV6_SWITCH if isinstance(management, Mapping) and "management_ipv4_address" not in management else _SWITCH
@@ -262,7 +262,7 @@ class TopologyReader:
         return None if session is None else _decode_with_identity({**session, **peer}, _EDGE, declared)
 
 
-def _decode_with_identity(members: Members, table: Table, declared: Members) -> Values:
+def _decode_with_identity(members: Members, table: SettingTable, declared: Members) -> Values:
     """The keys without a member have been used to find the object."""
     identity = {name: value for name, value in declared.items() if getattr(table[name], "member", None) == ""}
     return decode_table(members, table, {name: declared[name] for name in declared.keys() - identity}) | identity

@@ -15,13 +15,13 @@ from gitops_ctl.controllers.adapters.api import (
 )
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
 from gitops_ctl.controllers.adapters.model import (
-    Health,
+    ControllerHealth,
+    ControllerInventory,
+    EntryOperation,
     Intent,
-    Inventory,
     Key,
     Observed,
     ObserveScope,
-    Operation,
     TaskState,
 )
 from gitops_ctl.controllers.adapters.sdwan.classic import model as classic
@@ -80,7 +80,7 @@ class SdwanAdapter(ConfigAdapter):
         cookie = {"Cookie": f"JSESSIONID={reply.cookies['JSESSIONID']}"}
         reply = await send(Request("GET", "/dataservice/client/token", headers=cookie))
         token = reply.body.decode("latin-1").strip()
-        if _is_page(reply) or not _HEADER_VALUE.fullmatch(token):
+        if _is_html_page(reply) or not _HEADER_VALUE.fullmatch(token):
             raise ControllerError("AuthenticationFailed", "the Manager accepted the login but issued no CSRF token")
         return {**cookie, "X-XSRF-TOKEN": token}
 
@@ -88,23 +88,23 @@ class SdwanAdapter(ConfigAdapter):
         await send(Request("POST", "/logout", headers=headers))
 
     def is_session_expired(self, reply: Reply) -> bool:
-        return reply.status == 401 or (reply.status == 200 and _is_page(reply))
+        return reply.status == 401 or (reply.status == 200 and _is_html_page(reply))
 
     def read_error_code(self, reply: Reply) -> str:
         return get_str(reply.json_object(), "error", "code")
 
-    async def probe(self, api: ControllerApi) -> Health:
-        return Health(await self.read_release(api), "v1")
+    async def probe(self, api: ControllerApi) -> ControllerHealth:
+        return ControllerHealth(await self.read_release(api), "v1")
 
     async def read_release(self, api: ControllerApi) -> str:
         return await read_release(api)
 
-    async def read_inventory(self, api: ControllerApi) -> Inventory:
+    async def read_inventory(self, api: ControllerApi) -> ControllerInventory:
         devices = await read_list(api, "/dataservice/device", "data")
         routers = [device for device in devices if device["device-type"] == "vedge"]
         unreachable = sum(device.get("reachability") != "reachable" for device in devices)
         counts = f"routers: {len(routers)}, control components: {len(devices) - len(routers)}"
-        return Inventory(f"{counts}, unreachable: {unreachable}")
+        return ControllerInventory(f"{counts}, unreachable: {unreachable}")
 
     def parse(self, sections: JsonObject, managed: Collection[str]) -> Intent:
         first, second = GroupParser(sections, managed).parse(), ClassicParser(sections, managed).parse()
@@ -121,7 +121,7 @@ class SdwanAdapter(ConfigAdapter):
         return {**await GroupObserver(api, scope).observe(), **await ClassicObserver(api, scope).observe()}
 
     async def build_request(
-        self, api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
     ) -> Request:
         if operation.key.kind in classic.KIND_NAMES:
             return await classic_writes.build_write(api, operation, observed)
@@ -132,12 +132,12 @@ class SdwanAdapter(ConfigAdapter):
         return await profile_writes.build_write(api, operation, observed)
 
     def find_open_edit(
-        self, api: ControllerApi, operation: Operation, reply: Reply, observed: Mapping[Key, Observed]
+        self, api: ControllerApi, operation: EntryOperation, reply: Reply, observed: Mapping[Key, Observed]
     ) -> OpenEdit | None:
         is_edit = operation.change == "Update" and operation.key.kind in classic.RESOURCES
         return pushes.find_open_edit(api, operation, reply, observed) if is_edit else None
 
-    def read_task_id(self, operation: Operation, reply: Reply) -> str:
+    def read_task_id(self, operation: EntryOperation, reply: Reply) -> str:
         if operation.key.kind in classic.KIND_NAMES:
             return pushes.read_task_id(reply)
         names = groups.TYPES_BY_KIND.get(operation.key.kind)
@@ -173,6 +173,6 @@ def _is_skipped(result: JsonObject) -> bool:
     return is_logged or get_str(result, "statusId").lower() == "skipped"
 
 
-def _is_page(reply: Reply) -> bool:
+def _is_html_page(reply: Reply) -> bool:
     """Return True for HTML, which the Manager sends with status 200 to a request without a session."""
     return reply.body[:256].lstrip().lower().startswith((b"<html", b"<!doctype html"))

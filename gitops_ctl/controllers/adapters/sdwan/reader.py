@@ -7,9 +7,9 @@ from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.definitions.attributes import USUAL_FORM, convert_scalar, normalize_attributes
 from gitops_ctl.controllers.adapters.definitions.codec import OPTION
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes, Resource
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderAttribute, ProviderResource
 from gitops_ctl.controllers.adapters.definitions.rules import ItemMapper, RuleSet
-from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, LeafPath, Problem
+from gitops_ctl.controllers.adapters.model import Entry, Intent, IntentProblem, Key, LeafPath
 from gitops_ctl.controllers.adapters.sdwan.values import OTHER_SETTINGS, SECRET, format_variable
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.nac.secrets import contains_secret
@@ -22,13 +22,13 @@ _NAME_RULE: Final = 'must have 1 to 128 characters and no space or any of &<>!"'
 
 
 @dataclass(slots=True)
-class Variables:
+class VariableNames:
     """The names of the device variables that templates or features use."""
 
     required: set[str] = field(default_factory=set)
     secret: set[str] = field(default_factory=set)
 
-    def include(self, other: "Variables") -> None:
+    def include(self, other: "VariableNames") -> None:
         self.required |= other.required
         self.secret |= other.secret
 
@@ -47,7 +47,7 @@ class DocumentReader:
         return self._intent
 
     def _map_entry(
-        self, key: Key, resource: Resource, rules: RuleSet, mapper: ItemMapper, variables: Variables
+        self, key: Key, resource: ProviderResource, rules: RuleSet, mapper: ItemMapper, variables: VariableNames
     ) -> Entry | None:
         """Return the entry of an item, or None if it is wrong or no such resource. Its values are the attributes."""
         mapped, pointer = mapper.map_attributes(rules), mapper.pointer
@@ -57,19 +57,19 @@ class DocumentReader:
             origin = mapper.origins.get(path) or mapper.origins.get((*path, 0))
             if expected == USUAL_FORM:
                 self._intent.warnings.append(
-                    Problem(origin or pointer, f"the Manager may refuse this: it is not {expected}")
+                    IntentProblem(origin or pointer, f"the Manager may refuse this: it is not {expected}")
                 )
             elif expected != "set" and origin:
-                problems.append(Problem(origin, f"must be {expected}"))
+                problems.append(IntentProblem(origin, f"must be {expected}"))
             else:
                 parent, _, name = (origin or f"{pointer}/{path[-1]}").rpartition("/")
-                problems.append(Problem(parent, f"{name} must be {expected}"))
+                problems.append(IntentProblem(parent, f"{name} must be {expected}"))
 
         values = None if mapped is None or problems else normalize_attributes(resource.attributes, mapped, report)
         self._intent.problems += problems
         if values is None or problems:
             return None
-        self._intent.unused += (Problem(place, _OTHER_CASE) for place in mapper.list_unread_keys(rules))
+        self._intent.unused += (IntentProblem(place, _OTHER_CASE) for place in mapper.list_unread_keys(rules))
         _wrap_secrets(resource.attributes, values, variables)
         pairs = ((format_pointer(path), origin.removeprefix(pointer)) for path, origin in mapper.origins.items())
         origins = {own: origin for own, origin in pairs if origin and own != origin}
@@ -131,11 +131,11 @@ class DocumentReader:
         self._intent.entries.append(entry)
 
     def _report(self, pointer: str, message: str) -> None:
-        self._intent.problems.append(Problem(pointer, message))
+        self._intent.problems.append(IntentProblem(pointer, message))
 
 
 def _wrap_secrets(
-    attributes: Sequence[Attribute], values: Attributes, variables: Variables, *, is_optional: bool = False
+    attributes: Sequence[ProviderAttribute], values: Attributes, variables: VariableNames, *, is_optional: bool = False
 ) -> None:
     """Mark the values that the Manager encrypts, and collect the variables."""
     for attribute in attributes:

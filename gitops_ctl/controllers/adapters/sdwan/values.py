@@ -65,7 +65,7 @@ def set_values(observed: Observed, values: dict[str, Any], declared: Mapping[str
             return {name: reveal(child, wanted.get(name), (*path, name)) for name, child in found.items()}
         if isinstance(found, list) and isinstance(wanted, list) and len(found) == len(wanted):
             return [reveal(child, wanted[index], (*path, index)) for index, child in enumerate(found)]
-        if isinstance(found, str) and isinstance(wanted, (str, list)) and _may_stand_for(found, str(wanted)):
+        if isinstance(found, str) and isinstance(wanted, (str, list)) and _may_be_encrypted_form(found, str(wanted)):
             hidden.append(path)
             return wanted
         return found
@@ -76,7 +76,7 @@ def set_values(observed: Observed, values: dict[str, Any], declared: Mapping[str
         observed.notes = {f"/{OTHER_SETTINGS}": f"an update resets {', '.join(others)}"}
 
 
-def _may_stand_for(found: str, wanted: str) -> bool:
+def _may_be_encrypted_form(found: str, wanted: str) -> bool:
     """Return True for a ciphertext, or for a text that differs only in words which are ciphertexts."""
     words, wanted_words = found.split(), wanted.split()
     if _CIPHERTEXT not in found.lower() or len(words) not in (1, len(wanted_words)):

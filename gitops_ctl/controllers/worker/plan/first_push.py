@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from msgspec.structs import replace
 
 from gitops_ctl.controllers.adapters.model import Key
-from gitops_ctl.controllers.worker.plan.journal import Attempt, Journal
+from gitops_ctl.controllers.worker.plan.journal import Journal, OperationAttempt
 from gitops_ctl.controllers.worker.plan.model import DesiredState, Difference
 
 
@@ -25,7 +25,7 @@ def hold_for_first_pushes(
         if push := desired.entries[key].push:
             pending[push.subject].append(difference)
     ended = [item for entry_id, item in before.attempts.items() if entry_id not in journal.attempts]
-    firsts: dict[Key, Attempt] = {}
+    firsts: dict[Key, OperationAttempt] = {}
     statuses: dict[Key, Key] = {}
     for attempt in (*journal.first_pushes, *ended):
         push = desired.entries[attempt.key].push if attempt.key in desired.entries else None
@@ -41,7 +41,7 @@ def hold_for_first_pushes(
     return replace(journal, first_pushes=tuple(firsts.values()))
 
 
-def _is_done(attempt: Attempt, writes: Mapping[Key, Difference], desired: DesiredState) -> bool:
+def _is_done(attempt: OperationAttempt, writes: Mapping[Key, Difference], desired: DesiredState) -> bool:
     """Return True if the push was made for this revision, and its device does not need another."""
     again = writes.get(attempt.key)
     is_needed = again is not None and (not attempt.part or attempt.part in again.paths)

@@ -27,7 +27,7 @@ class OwnedEntry(msgspec.Struct, array_like=True, frozen=True, gc=False):
     fingerprint: str = ""
 
 
-class Attempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
+class OperationAttempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
     """An operation from just before it is sent until its effect has been read back, or while it is failing.
 
     Attributes:
@@ -67,7 +67,7 @@ class Attempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
     def is_running(self) -> bool:
         return self.phase in ("Accepted", "Running")
 
-    def fail(self, message: str, now_s: float) -> "Attempt":
+    def fail(self, message: str, now_s: float) -> "OperationAttempt":
         return msgspec.structs.replace(self, phase="Failed", message=message, ended_s=now_s, failures=self.failures + 1)
 
 
@@ -83,12 +83,12 @@ class Journal(msgspec.Struct):
     """
 
     owned: dict[str, OwnedEntry] = {}
-    attempts: dict[str, Attempt] = {}
+    attempts: dict[str, OperationAttempt] = {}
     held_revision: str | None = None
     held_kinds_revision: str | None = None
     outdated: frozenset[str] = frozenset()
     request: str = ""
-    first_pushes: tuple[Attempt, ...] = ()
+    first_pushes: tuple[OperationAttempt, ...] = ()
 
 
 def build_entry_id(key: Key) -> str:

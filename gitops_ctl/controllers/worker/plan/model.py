@@ -90,7 +90,7 @@ class Difference:
 
 
 @dataclass(frozen=True, slots=True)
-class Plan:
+class ControllerPlan:
     """The result of one observation.
 
     Attributes:
@@ -108,7 +108,7 @@ class Plan:
 
 
 @dataclass(slots=True)
-class Progress:
+class ReconcileProgress:
     """The state of one reconcile, from which its status can be built at any time.
 
     Attributes:
@@ -121,7 +121,7 @@ class Progress:
     desired: DesiredState
     policy: PlanPolicy
     journal: Journal
-    plan: Plan | None = None
+    plan: ControllerPlan | None = None
     unleased: dict[str, str] = field(default_factory=dict)
     accepted: Counter[str] = field(default_factory=Counter)
     is_sending: bool = False

@@ -11,8 +11,20 @@ from msgspec import structs
 from gitops_ctl.controllers.adapters.model import Entry, Key, Observed, ObserveScope
 from gitops_ctl.controllers.worker.plan.diff import find_write_only, list_changed_leaves
 from gitops_ctl.controllers.worker.plan.first_push import hold_for_first_pushes
-from gitops_ctl.controllers.worker.plan.journal import Attempt, Journal, build_entry_id, get_entry_kind, hash_text
-from gitops_ctl.controllers.worker.plan.model import DesiredState, Difference, Plan, PlanPolicy, Progress
+from gitops_ctl.controllers.worker.plan.journal import (
+    Journal,
+    OperationAttempt,
+    build_entry_id,
+    get_entry_kind,
+    hash_text,
+)
+from gitops_ctl.controllers.worker.plan.model import (
+    ControllerPlan,
+    DesiredState,
+    Difference,
+    PlanPolicy,
+    ReconcileProgress,
+)
 from gitops_ctl.controllers.worker.plan.serial import find_serial_obstacles
 from gitops_ctl.controllers.worker.plan.settle import is_unreadable_push, settle_attempts
 from gitops_ctl.controllers.worker.plan.upgrade_hold import apply_upgrade_hold, end_upgrade_hold, is_kind_held
@@ -44,7 +56,7 @@ def build_scope(desired: DesiredState, journal: Journal, policy: PlanPolicy) -> 
 
 def compute_plan(
     desired: DesiredState, observed: Mapping[Key, Observed], journal: Journal, policy: PlanPolicy, now_s: float
-) -> Plan:
+) -> ControllerPlan:
     """Compare, and update the journal with what the observation shows."""
     desired = _fingerprint_hidden_values(desired, observed)
     planner = _Planner(desired, observed, settle_attempts(journal, desired, observed, policy, now_s), policy)
@@ -68,14 +80,14 @@ def compute_plan(
     ready = _limit_device_updates(differences, ready, observed, attempts, policy)
     # Deletes go first, so that a name or an address range can move from one entry to another.
     ready = [difference for difference in ready if difference.change == "Delete"] or ready
-    return Plan(observed, differences, ready, journal, desired.fingerprints)
+    return ControllerPlan(observed, differences, ready, journal, desired.fingerprints)
 
 
 def _limit_device_updates(
     differences: Sequence[Difference],
     ready: Sequence[Difference],
     observed: Mapping[Key, Observed],
-    attempts: Mapping[Key, Attempt],
+    attempts: Mapping[Key, OperationAttempt],
     policy: PlanPolicy,
 ) -> list[Difference]:
     """Leave at most one update that reaches devices, and only once the objects that it may name have been written."""
@@ -121,14 +133,14 @@ def forget_failed_pushes(journal: Journal, policy: PlanPolicy) -> Journal:
     return structs.replace(journal, attempts=attempts)
 
 
-def use_request(journal: Journal, request: str, policy: PlanPolicy) -> Journal:
+def handle_reconcile_request(journal: Journal, request: str, policy: PlanPolicy) -> Journal:
     """Release what waits for a person, once for each request: after a crash, status still shows it as unanswered."""
     if journal.request == (used := hash_text(request, 6)):
         return journal
     return structs.replace(forget_failed_pushes(end_upgrade_hold(journal), policy), request=used)
 
 
-def compute_retry_time_s(attempt: Attempt, policy: PlanPolicy) -> float:
+def compute_retry_time_s(attempt: OperationAttempt, policy: PlanPolicy) -> float:
     """Return the Unix time from which the entry of an attempt may be written again; infinite if it may not."""
     if (
         attempt.phase != "Failed"
@@ -140,7 +152,7 @@ def compute_retry_time_s(attempt: Attempt, policy: PlanPolicy) -> float:
     return attempt.ended_s + compute_backoff_s(attempt.failures, first_s=first_s, cap_s=longest_s)
 
 
-def compute_next_check_s(progress: Progress, now_s: float) -> float:
+def compute_next_check_s(progress: ReconcileProgress, now_s: float) -> float:
     """Return the seconds until an unfinished apply should continue; infinite if there is none."""
     if progress.plan is None or not progress.policy.applies:
         return float("inf")

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from gitops_ctl.controllers.adapters.model import Key, Observed
 from gitops_ctl.controllers.worker.plan.diff import list_changed_leaves
-from gitops_ctl.controllers.worker.plan.journal import Attempt, Journal, OwnedEntry, build_entry_id, hash_text
+from gitops_ctl.controllers.worker.plan.journal import Journal, OperationAttempt, OwnedEntry, build_entry_id, hash_text
 from gitops_ctl.controllers.worker.plan.model import DesiredState, PlanPolicy
 
 READ_BACK_S: Final = 60.0
@@ -45,13 +45,13 @@ def settle_attempts(
             is_current = attempt.revision == desired.revision
             sent = desired.fingerprints.get(attempt.key, attempt.fingerprint) if is_current else attempt.fingerprint
             _record_effect(settled, entry_id, replace(attempt, fingerprint=sent), current)
-    _own_deployments(settled, policy)
+    _mark_deployments_owned(settled, policy)
     if outdated := settled.outdated.union(_find_outdated(journal.attempts.values(), desired, policy)):
         settled.outdated = outdated & desired.entry_ids
     return settled
 
 
-def is_unreadable_push(attempt: Attempt, desired: DesiredState, policy: PlanPolicy) -> bool:
+def is_unreadable_push(attempt: OperationAttempt, desired: DesiredState, policy: PlanPolicy) -> bool:
     """Return True for a push that cannot be read back and whose values are still the declared ones.
 
     If its outcome is lost, the device may have it. A change of other entries is no request to send it again.
@@ -60,7 +60,7 @@ def is_unreadable_push(attempt: Attempt, desired: DesiredState, policy: PlanPoli
     return is_unchanged and not attempt.is_visible and not policy.kinds[attempt.kind].is_retried
 
 
-def _find_outdated(attempts: Iterable[Attempt], desired: DesiredState, policy: PlanPolicy) -> Iterator[str]:
+def _find_outdated(attempts: Iterable[OperationAttempt], desired: DesiredState, policy: PlanPolicy) -> Iterator[str]:
     """Yield the id of each entry that follows one which may have been updated."""
     followers = {name for name, kind in policy.kinds.items() if kind.follows_needs}
     changed = {item.key for item in attempts if item.change == "Update" and not item.is_skipped}
@@ -74,7 +74,7 @@ def _find_outdated(attempts: Iterable[Attempt], desired: DesiredState, policy: P
             changed.add(key)
 
 
-def _own_deployments(journal: Journal, policy: PlanPolicy) -> None:
+def _mark_deployments_owned(journal: Journal, policy: PlanPolicy) -> None:
     """A removal must reach the devices, whoever deployed the entry."""
     kinds = {kind.name: kind.deployed_by for kind in policy.kinds.values() if kind.deployed_by}
     for entry_id, owned in list(journal.owned.items()) if kinds else ():
@@ -83,7 +83,7 @@ def _own_deployments(journal: Journal, policy: PlanPolicy) -> None:
             journal.owned[f"{kinds[kind]}:{name_hash}"] = owned
 
 
-def _has_taken_effect(attempt: Attempt, *, exists: bool, is_equal: bool) -> bool:
+def _has_taken_effect(attempt: OperationAttempt, *, exists: bool, is_equal: bool) -> bool:
     if attempt.phase not in ("Succeeded", "Unknown"):
         return False
     if attempt.change == "Update":
@@ -91,7 +91,7 @@ def _has_taken_effect(attempt: Attempt, *, exists: bool, is_equal: bool) -> bool
     return exists == (attempt.change == "Add")
 
 
-def _record_effect(journal: Journal, entry_id: str, attempt: Attempt, current: Observed | None) -> None:
+def _record_effect(journal: Journal, entry_id: str, attempt: OperationAttempt, current: Observed | None) -> None:
     before = journal.owned.pop(entry_id, None)
     journal.outdated -= {entry_id}
     if current is not None:
@@ -101,7 +101,9 @@ def _record_effect(journal: Journal, entry_id: str, attempt: Attempt, current: O
             journal.owned[entry_id] = OwnedEntry(instance, is_created, attempt.fingerprint)
 
 
-def _check_deadline(attempt: Attempt, desired: DesiredState, policy: PlanPolicy, now_s: float) -> Attempt | None:
+def _check_deadline(
+    attempt: OperationAttempt, desired: DesiredState, policy: PlanPolicy, now_s: float
+) -> OperationAttempt | None:
     age_s = now_s - (attempt.ended_s or attempt.submitted_s)
     is_overdue = age_s >= policy.task_timeout_s
     if attempt.is_running:

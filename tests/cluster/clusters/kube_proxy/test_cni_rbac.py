@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus
-from gitops_ctl.clusters.kube_proxy.model import Cluster, Operation
+from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterOperation
 from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation
 from gitops_ctl.clusters.kube_proxy.values_lookup import ValuesLookup
 from gitops_ctl.core.clock import SystemClock
@@ -93,7 +93,9 @@ class AskingDesk(FakeProposals):
 
     real: ValuesLookup
 
-    async def locate_values(self, cluster: Cluster, operation: Operation, observed: ClusterObservation) -> ValuesStatus:
+    async def locate_values(
+        self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
+    ) -> ValuesStatus:
         in_git = replace(cluster, handover="git", locator={"sourceRef": {"name": "values"}})
         for each in (in_git, replace(cluster, handover="disabled")):
             await self.real.locate_values(each, operation, observed)

@@ -7,7 +7,13 @@ from typing import Any
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ANNOTATION_HOLD, ICHOR_API_VERSION
 from gitops_ctl.clusters.kube_proxy.decode import parse_cluster, parse_machine, parse_operation
-from gitops_ctl.clusters.kube_proxy.model import ClusterAuthorization, ConsentCommit, Mode, Operation, OperationControls
+from gitops_ctl.clusters.kube_proxy.model import (
+    ClusterAuthorization,
+    ClusterOperation,
+    ConsentCommit,
+    Mode,
+    OperationControls,
+)
 from gitops_ctl.clusters.kube_proxy.plan.operation import MigrationDecision, MigrationInputs, plan
 from gitops_ctl.clusters.kube_proxy.status import build_cluster_status, build_operation, build_operation_status
 from gitops_ctl.core.conditions import get_condition
@@ -84,7 +90,7 @@ class PlanHarness:
         changed = [self._store(operation, state) for operation, state in decision.states]
         return any(changed)
 
-    def _store(self, operation: Operation, state: Any) -> bool:
+    def _store(self, operation: ClusterOperation, state: Any) -> bool:
         obj = self.operations[operation.key.name]
         before = obj.get("status", {})
         after = {**before, **build_operation_status(state, obj=obj, now=self.now)}

@@ -10,7 +10,7 @@ from msgspec import structs
 
 from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.clusters.kube_proxy.decode import parse_cluster, parse_operation
-from gitops_ctl.clusters.kube_proxy.model import Cluster, Operation
+from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterOperation
 from gitops_ctl.clusters.kube_proxy.values_lookup import ValuesLookup
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
@@ -100,7 +100,7 @@ async def repository(tmp_path: Path) -> AsyncIterator[Repository]:
         yield Repository(client, tmp_path)
 
 
-def waiting(**cni: Any) -> tuple[PlanHarness, Cluster, Operation]:
+def waiting(**cni: Any) -> tuple[PlanHarness, Cluster, ClusterOperation]:
     bench = make_bench("replaced")
     values = {"sourceRef": {"name": "network"}, "path": "net/cni.yaml", "shape": "A"}
     bench.cluster["spec"]["cni"] |= {"handover": "git", "values": values, **cni}
@@ -111,7 +111,7 @@ def waiting(**cni: Any) -> tuple[PlanHarness, Cluster, Operation]:
     return bench, parse_cluster(bench.cluster), operation
 
 
-def observed(operation: Operation) -> Any:
+def observed(operation: ClusterOperation) -> Any:
     assert operation.observed is not None
     return operation.observed
 
@@ -134,7 +134,7 @@ async def test_values_that_are_found_become_a_proposal_with_exactly_their_edits(
     assert obj["spec"]["expires"] == "2026-03-02T08:00:20Z"
 
 
-def with_cilium(operation: Operation, **seen: Any) -> Operation:
+def with_cilium(operation: ClusterOperation, **seen: Any) -> ClusterOperation:
     before = observed(operation)
     return replace(operation, observed=structs.replace(before, cilium=structs.replace(before.cilium, **seen)))
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.controllers.adapters.model import Inventory
+from gitops_ctl.controllers.adapters.model import ControllerInventory
 from gitops_ctl.controllers.adapters.nexus_dashboard.plan import MISSING_ANNOTATION, plan_adoption, plan_pruning
 from gitops_ctl.core.timestamps import to_rfc3339
 from tests.support.controllers.nexus_dashboard_simulator.server import build_switch
@@ -34,7 +34,7 @@ def count_steps(
     devices: list[Any] = [write.body for write in plan_adoption(controller, adopted, [])[0]]
     for device in devices if mark else ():
         device["metadata"]["annotations"] = {MISSING_ANNOTATION: mark}
-    inventory = Inventory("", listed, ["east", "west"], NOW.timestamp())
+    inventory = ControllerInventory("", listed, ["east", "west"], NOW.timestamp())
     return Counter(step for _, step in plan_pruning(controller, inventory, devices))
 
 

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.controllers.adapters.definitions.attributes import normalize_attributes
-from gitops_ctl.controllers.adapters.definitions.model import Attribute
+from gitops_ctl.controllers.adapters.definitions.model import ProviderAttribute
 from gitops_ctl.controllers.adapters.model import Key
 from gitops_ctl.controllers.adapters.sdwan.profiles.model import FEATURES
 from gitops_ctl.controllers.adapters.sdwan.profiles.payload import build_payload, compare_feature
@@ -27,7 +27,7 @@ SAMPLES = {"Bool": True, "Int64": 7, "Float64": 7, "ipv4": "192.0.2.1", "ipv6": 
 IN_EVERY_RUN = ("system_omp", "system_aaa", "transport_management_ethernet", "transport_ipv4_acl")
 
 
-def build_sample(attributes: tuple[Attribute, ...], variant: int) -> dict[str, Any]:
+def build_sample(attributes: tuple[ProviderAttribute, ...], variant: int) -> dict[str, Any]:
     """Set every attribute. The variant chooses among words; 2 uses variables, and -1 sets only what is required."""
     values: dict[str, Any] = {}
     for item in attributes:

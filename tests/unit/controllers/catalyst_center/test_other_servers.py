@@ -7,14 +7,14 @@ from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.controllers.adapters.api import ControllerError
 from gitops_ctl.controllers.adapters.catalyst_center.adapter import CatalystCenterAdapter
-from gitops_ctl.controllers.adapters.model import Key, Operation
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key
 from gitops_ctl.controllers.worker.client import ControllerClient
 from gitops_ctl.controllers.worker.material import MaterialPaths
 from gitops_ctl.lab.simulators.controllers.catalyst_center.server import CatalystCenterSimulator
 from gitops_ctl.server.workers.volumes import write_volume
 from tests.support.kube.clocks import JumpingClock
 
-OPERATION = Operation("Add", Key("area", "Global/North"), {})
+OPERATION = EntryOperation("Add", Key("area", "Global/North"), {})
 
 
 class PointingSimulator(CatalystCenterSimulator):

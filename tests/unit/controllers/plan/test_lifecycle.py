@@ -13,7 +13,7 @@ from gitops_ctl.controllers.model import ConfigState
 from gitops_ctl.controllers.names import build_worker_name
 from gitops_ctl.controllers.plan.lifecycle import (
     decide_worker,
-    find_lookalikes,
+    find_equivalent_endpoints,
     needs_cleanup_finalizer,
     rank_claimants,
 )
@@ -81,7 +81,7 @@ def test_all_claimants_agree_on_the_oldest_then_the_first_name(order):
     listed = [objects[name] for name in order]
     for name in ("a", "b", "c", "older"):
         assert [obj["metadata"]["name"] for obj in rank_claimants(objects[name], listed)] == ["older", "a", "b", "c"]
-        assert find_lookalikes(objects[name], listed) == [("team-a", "slash"), ("team-b", "elsewhere")]
+        assert find_equivalent_endpoints(objects[name], listed) == [("team-a", "slash"), ("team-b", "elsewhere")]
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ from gitops_ctl.controllers import names
 from gitops_ctl.controllers.model import ConfigState, ControllerIdentity
 from gitops_ctl.controllers.plan.lifecycle import decide_worker
 from gitops_ctl.controllers.plan.manifests import build_manifests, list_worker_objects
-from gitops_ctl.controllers.plan.workers import WorkerPlan, is_owned, plan_quiesce, plan_worker
+from gitops_ctl.controllers.plan.workers import WorkerPlan, is_owned, plan_worker, plan_worker_removal
 from gitops_ctl.controllers.status import build_status
 from tests.support.api.documents import a_condition
 from tests.support.api.network_controllers import ALIAS, CA, SECRET_REF
@@ -106,12 +106,12 @@ def test_any_state_converges_without_a_write_to_a_foreign_object(states, may_mut
 def test_the_deployment_is_gone_before_anything_else_is_removed(states):
     live = {target: in_state(target, state) for target, state in states.items()}
     if states.get(DEPLOYMENT, "foreign") != "foreign":
-        assert [action.target for action in plan_quiesce(IDENTITY, live).actions] == [DEPLOYMENT]
+        assert [action.target for action in plan_worker_removal(IDENTITY, live).actions] == [DEPLOYMENT]
         live[DEPLOYMENT]["metadata"]["deletionTimestamp"] = "2026-11-30T08:00:00Z"
-        assert plan_quiesce(IDENTITY, live) == WorkerPlan(is_waiting=True)
+        assert plan_worker_removal(IDENTITY, live) == WorkerPlan(is_waiting=True)
         del live[DEPLOYMENT]
-    execute(plan_quiesce(IDENTITY, live), live)
-    assert plan_quiesce(IDENTITY, live) == WorkerPlan()
+    execute(plan_worker_removal(IDENTITY, live), live)
+    assert plan_worker_removal(IDENTITY, live) == WorkerPlan()
     assert live.keys() == {target for target, state in states.items() if state == "foreign"}
 
 

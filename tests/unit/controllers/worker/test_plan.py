@@ -12,15 +12,15 @@ from gitops_ctl.controllers.adapters.intent import parse_intent
 from gitops_ctl.controllers.adapters.model import Entry, EntryKind, Key, Observed
 from gitops_ctl.controllers.worker.plan.diff import list_changed_leaves
 from gitops_ctl.controllers.worker.plan.journal import (
-    Attempt,
     Journal,
+    OperationAttempt,
     OwnedEntry,
     build_entry_id,
     decode_journal,
     encode_journal,
     hash_text,
 )
-from gitops_ctl.controllers.worker.plan.model import DesiredState, Plan, PlanPolicy
+from gitops_ctl.controllers.worker.plan.model import ControllerPlan, DesiredState, PlanPolicy
 from gitops_ctl.controllers.worker.plan.operations import build_scope, compute_plan
 from gitops_ctl.controllers.worker.source import MAX_APPLIED_ENTRIES, build_desired_state
 from gitops_ctl.core.canonical import digest
@@ -52,11 +52,11 @@ def own(*keys: Key, fingerprint: str = "") -> Journal:
 
 def attempt(journal: Journal, change: Any, **more: Any) -> Journal:
     return Journal(
-        journal.owned, {build_entry_id(A): Attempt(*A, change, **{"revision": "r1", "submitted_s": 1, **more})}
+        journal.owned, {build_entry_id(A): OperationAttempt(*A, change, **{"revision": "r1", "submitted_s": 1, **more})}
     )
 
 
-def list_ready(plan: Plan) -> list[str]:
+def list_ready(plan: ControllerPlan) -> list[str]:
     return [f"{item.change} {item.key.name}" for item in plan.ready]
 
 
@@ -198,7 +198,7 @@ def test_a_journal_of_release_1b339986_opens_whole() -> None:
         "1:eJxVjDEKgDAMRe/y5yBWtx7AGziJQ6ARCq2KjTiIdzeKi8ML+Z+XnGBVyasW+BPzEsQz/"
         "PBuILDRr4H1CZsDuaqmxkDHMUmwVg2QbrtQSxOnIt9ExngRlmM27/c8hu8AkynXDVotKBg="
     )
-    failed = Attempt(*A, "Update", "r1", 1.0, 2.0, "Failed", "t", failures=3, message="m")
+    failed = OperationAttempt(*A, "Update", "r1", 1.0, 2.0, "Failed", "t", failures=3, message="m")
     assert decode_journal(packed) == Journal({"node:a": OwnedEntry("id", True, "f")}, {"node:a": failed})
 
 

@@ -9,7 +9,7 @@ from gitops_ctl.controllers.adapters.model import Entry, Key, Observed
 from gitops_ctl.controllers.adapters.sdwan.profiles import model
 from gitops_ctl.controllers.adapters.sdwan.values import OTHER_SETTINGS
 from gitops_ctl.controllers.worker.plan.journal import Journal, decode_journal, encode_journal
-from gitops_ctl.controllers.worker.plan.model import DesiredState, Plan, PlanPolicy
+from gitops_ctl.controllers.worker.plan.model import ControllerPlan, DesiredState, PlanPolicy
 from gitops_ctl.controllers.worker.plan.operations import compute_plan, forget_failed_pushes
 from gitops_ctl.controllers.worker.plan.upgrade_hold import end_upgrade_hold, start_upgrade_hold
 
@@ -29,7 +29,7 @@ def start(status: Any, journal: Journal | None = None) -> Journal:
     return start_upgrade_hold(journal or Journal(), {"metadata": {"generation": 3}, "status": status}, POLICY, "r1")
 
 
-def plan(journal: Journal, *, has_nat: bool = True, revision: str = "r1") -> Plan:
+def plan(journal: Journal, *, has_nat: bool = True, revision: str = "r1") -> ControllerPlan:
     """Plan as a restarted worker does."""
     stored = decode_journal(encode_journal(forget_failed_pushes(journal, POLICY)))
     observed = {LAN: Observed("id", {OTHER_SETTINGS: ["nat"] if has_nat else None})}

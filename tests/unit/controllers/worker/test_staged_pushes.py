@@ -6,9 +6,9 @@ from datetime import UTC, datetime
 import pytest
 
 from gitops_ctl.controllers.adapters.model import Entry, EntryKind, Key, Observed
-from gitops_ctl.controllers.worker.plan.journal import Attempt, Journal, OwnedEntry, build_entry_id, hash_text
+from gitops_ctl.controllers.worker.plan.journal import Journal, OperationAttempt, OwnedEntry, build_entry_id, hash_text
 from gitops_ctl.controllers.worker.plan.model import DesiredState, PlanPolicy
-from gitops_ctl.controllers.worker.plan.operations import compute_plan, forget_failed_pushes, use_request
+from gitops_ctl.controllers.worker.plan.operations import compute_plan, forget_failed_pushes, handle_reconcile_request
 from gitops_ctl.controllers.worker.plan.serial import split_batch
 from gitops_ctl.controllers.worker.plan.upgrade_hold import end_upgrade_hold, start_upgrade_hold
 from gitops_ctl.controllers.worker.status import build_refused_status
@@ -32,7 +32,7 @@ PRESENT = Observed("id", {"text": "a"})
 
 
 def record(**fields):
-    return Journal(attempts={build_entry_id(FIRST): Attempt(*FIRST, "Add", "r1", 0, task_id="t", **fields)})
+    return Journal(attempts={build_entry_id(FIRST): OperationAttempt(*FIRST, "Add", "r1", 0, task_id="t", **fields)})
 
 
 def list_ready(journal, observed=(), desired=DESIRED, policy=POLICY):
@@ -60,13 +60,13 @@ def test_a_failed_push_stops_the_others_even_if_the_controller_keeps_its_record(
 
 def test_one_request_lets_a_failed_push_be_sent_only_once_more():
     failed = record(phase="Failed")
-    released = use_request(failed, "first", POLICY)
+    released = handle_reconcile_request(failed, "first", POLICY)
     failed_again = Journal(
         attempts=failed.attempts, request=compute_plan(DESIRED, {}, released, POLICY, 0).journal.request
     )
     assert FIRST in list_ready(released)
-    assert FIRST not in list_ready(use_request(failed_again, "first", POLICY))
-    assert FIRST in list_ready(use_request(failed_again, "second", POLICY))
+    assert FIRST not in list_ready(handle_reconcile_request(failed_again, "first", POLICY))
+    assert FIRST in list_ready(handle_reconcile_request(failed_again, "second", POLICY))
 
 
 @pytest.mark.parametrize("phase", ["Unknown", "Running"])
@@ -78,12 +78,12 @@ def test_a_lost_push_that_cannot_be_read_back_is_repeated_only_on_request_or_wit
         return compute_plan(desired, observed, journal, POLICY, 7200)
 
     fingerprint = plan(Journal(), "a", "r1").fingerprints[FIRST]
-    lost = Attempt(*FIRST, "Update", "r1", 0, phase=phase, fingerprint=fingerprint, is_visible=False)
+    lost = OperationAttempt(*FIRST, "Update", "r1", 0, phase=phase, fingerprint=fingerprint, is_visible=False)
     after_other_change = plan(Journal(attempts={build_entry_id(FIRST): lost}), "a", "r2")
     journal = after_other_change.journal
 
     assert (after_other_change.ready, plan(journal, "a", "r3").ready) == ([], [])
-    assert [item.key for item in plan(use_request(journal, "again", POLICY), "a", "r2").ready] == [FIRST]
+    assert [item.key for item in plan(handle_reconcile_request(journal, "again", POLICY), "a", "r2").ready] == [FIRST]
     assert [item.key for item in plan(journal, "b", "r3").ready] == [FIRST]
 
 

@@ -12,7 +12,7 @@ from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConf
 from gitops_ctl.app.projects.check import check_all_projects
 from gitops_ctl.cli.main import run
 from gitops_ctl.controllers.adapters.base import ConfigAdapter
-from gitops_ctl.controllers.adapters.model import EntryKind, Intent, Problem
+from gitops_ctl.controllers.adapters.model import EntryKind, Intent, IntentProblem
 from gitops_ctl.controllers.adapters.registry import AdapterRegistry, Descriptor, Registration
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.files.nac_data import is_data_file
@@ -50,8 +50,8 @@ class FloorAdapter(ConfigAdapter):
     def parse(self, sections, managed):
         floors = {f"/sites/floors/{index}": floor for index, floor in enumerate(sections["sites"]["floors"])}
         return Intent(
-            problems=[Problem(f"{at}/height", "too low") for at, floor in floors.items() if floor["height"] < 1],
-            warnings=[Problem(at, "high") for at, floor in floors.items() if floor["height"] > 50],
+            problems=[IntentProblem(f"{at}/height", "too low") for at, floor in floors.items() if floor["height"] < 1],
+            warnings=[IntentProblem(at, "high") for at, floor in floors.items() if floor["height"] > 50],
             unsupported=[f"{at}/color" for at, floor in floors.items() if "color" in floor],
         )
 

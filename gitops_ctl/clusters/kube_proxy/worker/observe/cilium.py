@@ -14,7 +14,7 @@ from gitops_ctl.api.talos.fields import LiveMode
 from gitops_ctl.api.talos.observed import CiliumObservation, NodeOverride
 from gitops_ctl.clusters.kube_proxy.cilium_features import find_in_config
 from gitops_ctl.clusters.kube_proxy.helm.job import observe_jobs
-from gitops_ctl.clusters.kube_proxy.plan.mode import Replacement, parse_replacement
+from gitops_ctl.clusters.kube_proxy.plan.mode import ReplacementValue, parse_replacement
 from gitops_ctl.clusters.kube_proxy.plan.versions import parse_version
 from gitops_ctl.clusters.kube_proxy.worker.observe.rollout_status import (
     MAX_NAMES,
@@ -39,7 +39,10 @@ MAX_VALUE_LENGTH: Final = 253
 _HOST: Final = "KUBERNETES_SERVICE_HOST"
 _TEMPLATE: Final = ("f:spec", "f:template")
 
-_MODES: Final[Mapping[Replacement, LiveMode]] = {Replacement.FALSE: "enabled", Replacement.TRUE: "replaced"}
+_MODES: Final[Mapping[ReplacementValue, LiveMode]] = {
+    ReplacementValue.FALSE: "enabled",
+    ReplacementValue.TRUE: "replaced",
+}
 
 
 @dataclass(frozen=True, slots=True)

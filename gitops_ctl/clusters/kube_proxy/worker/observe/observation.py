@@ -4,7 +4,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from gitops_ctl.api.talos.observed import Observed, ServiceObservation
-from gitops_ctl.clusters.kube_proxy.model import Operation
+from gitops_ctl.clusters.kube_proxy.model import ClusterOperation
 from gitops_ctl.clusters.kube_proxy.worker.desired import (
     MAX_VERSION_LENGTH,
     DesiredMode,
@@ -59,7 +59,7 @@ def is_same_observation(old: JsonObject, new: JsonObject) -> bool:
     return _strip_times(old) == _strip_times(new)
 
 
-def select_operation(operations: Collection[Operation], *, lock: str) -> Operation | None:
+def select_operation(operations: Collection[ClusterOperation], *, lock: str) -> ClusterOperation | None:
     """Return the operation to observe: the lock holder, else the oldest running, else the newest finished.
 
     `lock` is the operation UID in the cluster's lock.

@@ -13,7 +13,7 @@ from typing import Final
 from gitops_ctl.controllers.adapters.api import ControllerApi, join_path
 from gitops_ctl.controllers.adapters.fields import build_number, to_address, to_text
 from gitops_ctl.controllers.adapters.model import EntryKind, Key
-from gitops_ctl.controllers.adapters.nexus_dashboard.codec import ItemList, Members, Setting, Table
+from gitops_ctl.controllers.adapters.nexus_dashboard.codec import ItemList, Members, SettingTable, TemplateSetting
 from gitops_ctl.controllers.adapters.nexus_dashboard.fabric import REST_PATH, read_list
 from gitops_ctl.controllers.adapters.nexus_dashboard.scalars import (
     build_optional,
@@ -51,9 +51,9 @@ class Overlay:
 
     kind: str
     id_key: str
-    table: Table
+    table: SettingTable
     cleared: tuple[str, ...]
-    switch_table: Table
+    switch_table: SettingTable
 
     @property
     def attachment(self) -> str:
@@ -91,7 +91,7 @@ def build_key(kind: str, fabric: str, name: str, switches: Iterable[str] = ()) -
 
 
 _ROUTE_TARGETS: Final = {
-    f"{way}_{family.lower() or 'vpn'}_rt": Setting(f"routeTarget{way.title()}{family}", to_text)
+    f"{way}_{family.lower() or 'vpn'}_rt": TemplateSetting(f"routeTarget{way.title()}{family}", to_text)
     for way in ("import", "export")
     for family in ("", "Evpn", "Mvpn")
 }
@@ -99,63 +99,63 @@ VRF: Final = Overlay(
     "vrf",
     "vrf_id",
     {
-        "name": Setting("vrfName", to_segment, required=True),
-        "vrf_id": Setting("vrfId", to_vni),
-        "vlan_id": Setting("vrfVlanId", build_number(2, 4094), when="enableL3VniNoVlan=false"),
-        "enable_l3_vni_no_vlan": Setting("enableL3VniNoVlan", to_flag),
-        "vrf_vlan_name": Setting("vrfVlanName", to_text),
-        "vrf_intf_desc": Setting("vrfIntfDescription", to_text),
-        "vrf_description": Setting("vrfDescription", to_text),
-        "vrf_int_mtu": Setting("mtu", _to_mtu),
-        "loopback_route_tag": Setting("tag", to_number),
-        "max_bgp_paths": Setting("maxBgpPaths", build_number(1, 64)),
-        "max_ibgp_paths": Setting("maxIbgpPaths", build_number(1, 64)),
-        "ipv6_linklocal_enable": Setting("ipv6LinkLocalFlag", to_flag),
-        "adv_host_routes": Setting("advertiseHostRouteFlag", to_flag),
-        "adv_default_routes": Setting("advertiseDefaultRouteFlag", to_flag),
-        "static_default_route": Setting("configureStaticDefaultRouteFlag", to_flag),
-        "bgp_password": Setting("bgpPassword", to_text),
-        "bgp_password_encryption_type": Setting("bgpPasswordKeyType", to_number),
-        "redist_direct_routemap": Setting("vrfRouteMap", to_text),
-        "ipv6_redist_direct_routemap": Setting("v6VrfRouteMap", to_text),
-        "disable_rt_auto": Setting("disableRtAuto", to_flag),
+        "name": TemplateSetting("vrfName", to_segment, required=True),
+        "vrf_id": TemplateSetting("vrfId", to_vni),
+        "vlan_id": TemplateSetting("vrfVlanId", build_number(2, 4094), when="enableL3VniNoVlan=false"),
+        "enable_l3_vni_no_vlan": TemplateSetting("enableL3VniNoVlan", to_flag),
+        "vrf_vlan_name": TemplateSetting("vrfVlanName", to_text),
+        "vrf_intf_desc": TemplateSetting("vrfIntfDescription", to_text),
+        "vrf_description": TemplateSetting("vrfDescription", to_text),
+        "vrf_int_mtu": TemplateSetting("mtu", _to_mtu),
+        "loopback_route_tag": TemplateSetting("tag", to_number),
+        "max_bgp_paths": TemplateSetting("maxBgpPaths", build_number(1, 64)),
+        "max_ibgp_paths": TemplateSetting("maxIbgpPaths", build_number(1, 64)),
+        "ipv6_linklocal_enable": TemplateSetting("ipv6LinkLocalFlag", to_flag),
+        "adv_host_routes": TemplateSetting("advertiseHostRouteFlag", to_flag),
+        "adv_default_routes": TemplateSetting("advertiseDefaultRouteFlag", to_flag),
+        "static_default_route": TemplateSetting("configureStaticDefaultRouteFlag", to_flag),
+        "bgp_password": TemplateSetting("bgpPassword", to_text),
+        "bgp_password_encryption_type": TemplateSetting("bgpPasswordKeyType", to_number),
+        "redist_direct_routemap": TemplateSetting("vrfRouteMap", to_text),
+        "ipv6_redist_direct_routemap": TemplateSetting("v6VrfRouteMap", to_text),
+        "disable_rt_auto": TemplateSetting("disableRtAuto", to_flag),
         **_ROUTE_TARGETS,
-        "netflow_enable": Setting("ENABLE_NETFLOW", to_flag),
-        "netflow_monitor": Setting("NETFLOW_MONITOR", to_text, when="ENABLE_NETFLOW=true"),
-        "trm_enable": Setting("trmEnabled", to_flag),
-        "trm_bgw_msite": Setting("trmBGWMSiteEnabled", to_flag),
-        "no_rp": Setting("isRPAbsent", to_flag),
-        "rp_external": Setting("isRPExternal", to_flag),
-        "rp_address": Setting("rpAddress", to_ip, when=_TRM),
-        "rp_loopback_id": Setting("loopbackNumber", to_number, when=_TRM),
-        "underlay_mcast_ip": Setting("L3VniMcastGroup", to_ip, when=_TRM),
-        "overlay_multicast_group": Setting("multicastGroup", to_prefixes, when=_TRM),
+        "netflow_enable": TemplateSetting("ENABLE_NETFLOW", to_flag),
+        "netflow_monitor": TemplateSetting("NETFLOW_MONITOR", to_text, when="ENABLE_NETFLOW=true"),
+        "trm_enable": TemplateSetting("trmEnabled", to_flag),
+        "trm_bgw_msite": TemplateSetting("trmBGWMSiteEnabled", to_flag),
+        "no_rp": TemplateSetting("isRPAbsent", to_flag),
+        "rp_external": TemplateSetting("isRPExternal", to_flag),
+        "rp_address": TemplateSetting("rpAddress", to_ip, when=_TRM),
+        "rp_loopback_id": TemplateSetting("loopbackNumber", to_number, when=_TRM),
+        "underlay_mcast_ip": TemplateSetting("L3VniMcastGroup", to_ip, when=_TRM),
+        "overlay_multicast_group": TemplateSetting("multicastGroup", to_prefixes, when=_TRM),
     },
     ("vrf_vlan_name", *_ROUTE_TARGETS, "netflow_monitor", "rp_address", "rp_loopback_id", "overlay_multicast_group"),
     {
-        "loopback_id": Setting("loopbackId", to_number),
-        "loopback_ipv4": Setting("loopbackIpAddress", to_ip),
-        "loopback_ipv6": Setting("loopbackIpV6Address", to_ip),
-        "freeform_config": Setting("freeformConfig", to_lines),
+        "loopback_id": TemplateSetting("loopbackId", to_number),
+        "loopback_ipv4": TemplateSetting("loopbackIpAddress", to_ip),
+        "loopback_ipv6": TemplateSetting("loopbackIpV6Address", to_ip),
+        "freeform_config": TemplateSetting("freeformConfig", to_lines),
     },
 )
 NETWORK: Final = Overlay(
     "network",
     "net_id",
     {
-        "name": Setting("networkName", to_segment, required=True),
-        "net_id": Setting("networkId", to_vni),
-        "vrf_name": Setting("vrf", to_segment),
-        "is_l2_only": Setting("isLayer2Only", to_flag),
-        "vlan_id": Setting("vlanId", build_number(2, 4094)),
-        "vlan_name": Setting("vlanName", to_text),
-        "int_desc": Setting("intfDescription", to_text),
-        "gw_ip_address": Setting("gatewayIpAddress", to_prefixes),
-        "gw_ipv6_address": Setting("gatewayIpV6Address", to_prefixes),
+        "name": TemplateSetting("networkName", to_segment, required=True),
+        "net_id": TemplateSetting("networkId", to_vni),
+        "vrf_name": TemplateSetting("vrf", to_segment),
+        "is_l2_only": TemplateSetting("isLayer2Only", to_flag),
+        "vlan_id": TemplateSetting("vlanId", build_number(2, 4094)),
+        "vlan_name": TemplateSetting("vlanName", to_text),
+        "int_desc": TemplateSetting("intfDescription", to_text),
+        "gw_ip_address": TemplateSetting("gatewayIpAddress", to_prefixes),
+        "gw_ipv6_address": TemplateSetting("gatewayIpV6Address", to_prefixes),
         "secondary_ip_addresses": ItemList(
             {
-                "ip_address": Setting("gatewayIpAddress", to_prefixes, required=True),
-                "route_tag": Setting("", to_number),
+                "ip_address": TemplateSetting("gatewayIpAddress", to_prefixes, required=True),
+                "route_tag": TemplateSetting("", to_number),
             },
             "secondaryGWs",
             tuple((f"secondaryGW{number}",) for number in (1, 2, 3, 4)),
@@ -163,21 +163,24 @@ NETWORK: Final = Overlay(
             most=4,
         ),
         "dhcp_servers": ItemList(
-            {"ip_address": Setting("srvrAddr", to_address, required=True), "vrf": Setting("srvrVrf", to_text)},
+            {
+                "ip_address": TemplateSetting("srvrAddr", to_address, required=True),
+                "vrf": TemplateSetting("srvrVrf", to_text),
+            },
             "dhcpServers",
             (("dhcpServerAddr1", "vrfDhcp"), ("dhcpServerAddr2", "vrfDhcp2"), ("dhcpServerAddr3", "vrfDhcp3")),
             most=16,
         ),
-        "dhcp_loopback_id": Setting("loopbackId", to_number),
-        "arp_suppress": Setting("suppressArp", to_flag),
-        "l3gw_on_border": Setting("enableL3OnBorder", to_flag),
-        "mtu_l3intf": Setting("mtu", _to_mtu),
-        "multicast_group_address": Setting("mcastGroup", to_ip, when="REPLICATION_MODE=multicast"),
-        "route_target_both": Setting("rtBothAuto", to_flag),
-        "route_tag": Setting("tag", to_number),
-        "trm_enable": Setting("trmEnabled", to_flag),
-        "netflow_enable": Setting("ENABLE_NETFLOW", to_flag),
-        "vlan_netflow_monitor": Setting("VLAN_NETFLOW_MONITOR", to_text, when="ENABLE_NETFLOW=true"),
+        "dhcp_loopback_id": TemplateSetting("loopbackId", to_number),
+        "arp_suppress": TemplateSetting("suppressArp", to_flag),
+        "l3gw_on_border": TemplateSetting("enableL3OnBorder", to_flag),
+        "mtu_l3intf": TemplateSetting("mtu", _to_mtu),
+        "multicast_group_address": TemplateSetting("mcastGroup", to_ip, when="REPLICATION_MODE=multicast"),
+        "route_target_both": TemplateSetting("rtBothAuto", to_flag),
+        "route_tag": TemplateSetting("tag", to_number),
+        "trm_enable": TemplateSetting("trmEnabled", to_flag),
+        "netflow_enable": TemplateSetting("ENABLE_NETFLOW", to_flag),
+        "vlan_netflow_monitor": TemplateSetting("VLAN_NETFLOW_MONITOR", to_text, when="ENABLE_NETFLOW=true"),
     },
     (
         "vlan_name",
@@ -188,15 +191,15 @@ NETWORK: Final = Overlay(
         "dhcp_loopback_id",
         "vlan_netflow_monitor",
     ),
-    {"ports": Setting("ports", to_interfaces)},
+    {"ports": TemplateSetting("ports", to_interfaces)},
 )
 OVERLAYS: Final = (VRF, NETWORK)
 OVERLAY_OF_KIND: Final[Mapping[str, Overlay]] = {
     kind: overlay for overlay in OVERLAYS for kind in (overlay.kind, overlay.attachment, overlay.deployment)
 }
-SWITCH_FACTS: Final[Table] = {
-    "serial_number": Setting("switchSerialNo", to_text),
-    "vlan_id": Setting("vlanId", to_vlan),
+SWITCH_FACTS: Final[SettingTable] = {
+    "serial_number": TemplateSetting("switchSerialNo", to_text),
+    "vlan_id": TemplateSetting("vlanId", to_vlan),
 }
 """The keys of an attached switch that come from the topology and from the definition."""
 KINDS: Final = tuple(

@@ -4,8 +4,13 @@ from collections.abc import Mapping
 from typing import Final
 
 from gitops_ctl.controllers.adapters.fields import Values, read_items, read_mapping, to_name
-from gitops_ctl.controllers.adapters.model import Entry, Intent, Key, Problem
-from gitops_ctl.controllers.adapters.nexus_dashboard.codec import ItemList, Setting, find_disabled_keys, read_table
+from gitops_ctl.controllers.adapters.model import Entry, Intent, IntentProblem, Key
+from gitops_ctl.controllers.adapters.nexus_dashboard.codec import (
+    ItemList,
+    TemplateSetting,
+    find_disabled_keys,
+    read_table,
+)
 from gitops_ctl.controllers.adapters.nexus_dashboard.fabric import SwitchRef
 from gitops_ctl.controllers.adapters.nexus_dashboard.overlay.model import (
     DEPLOYED,
@@ -19,8 +24,8 @@ from gitops_ctl.controllers.adapters.nexus_dashboard.overlay.model import (
 from gitops_ctl.controllers.adapters.nexus_dashboard.topology import DeclaredSwitches
 from gitops_ctl.core.json_value import JsonObject
 
-_NAME: Final = Setting("", to_name, required=True)
-_REFERENCE: Final = Setting("", to_name)
+_NAME: Final = TemplateSetting("", to_name, required=True)
+_REFERENCE: Final = TemplateSetting("", to_name)
 _HALF_PAIR: Final = "the attach group has one switch of a vPC pair, so it is not attached; add the peer, without ports"
 
 
@@ -48,7 +53,9 @@ class OverlayParser:
                     continue
                 group, at = values.pop(group_key, None), f"{pointer}/{group_key}"
                 disabled = find_disabled_keys(values, overlay.table)
-                intent.unused += (Problem(f"{pointer}/{name}", f"{other} turns it off") for name, other in disabled)
+                intent.unused += (
+                    IntentProblem(f"{pointer}/{name}", f"{other} turns it off") for name, other in disabled
+                )
                 # A misspelled key looks like an absent one, and must not clear a gateway.
                 for name in overlay.cleared if len(intent.unsupported) == known else ():
                     values.setdefault(name, [] if isinstance(overlay.table[name], ItemList) else "")
@@ -56,7 +63,7 @@ class OverlayParser:
                 if group in groups:
                     self._add_targets(overlay, values, at, groups[group])
                 elif group is not None:
-                    intent.problems.append(Problem(at, f"{group_key}s has no group of this name"))
+                    intent.problems.append(IntentProblem(at, f"{group_key}s has no group of this name"))
 
     def _read_groups(self, overlay: Overlay, section: JsonObject) -> dict[str, dict[SwitchRef, Values]]:
         intent, groups = self._intent, {}
@@ -65,9 +72,9 @@ class OverlayParser:
         for pointer, node in read_items(intent, section, "/overlay", f"{overlay.kind}_attach_groups"):
             name = read_table(intent, node, pointer, {"name": _NAME}, ("switches",)).get("name", pointer)
             if name not in used:
-                intent.unused.append(Problem(pointer, f"no item of {overlay.kind}s names it"))
+                intent.unused.append(IntentProblem(pointer, f"no item of {overlay.kind}s names it"))
             if name in groups:
-                intent.problems.append(Problem(pointer, "another attach group has this name"))
+                intent.problems.append(IntentProblem(pointer, "another attach group has this name"))
             members = groups[name] = dict[SwitchRef, Values]()
             for at, item in read_items(intent, node, pointer, "switches"):
                 known = len(intent.unsupported)
@@ -78,9 +85,11 @@ class OverlayParser:
                     continue
                 ref = self._switches.refs.get(values.pop("hostname").lower())
                 if ref is None:
-                    intent.problems.append(Problem(f"{at}/hostname", "topology.switches has no such name or address"))
+                    intent.problems.append(
+                        IntentProblem(f"{at}/hostname", "topology.switches has no such name or address")
+                    )
                 elif members.setdefault(ref, values) is not values:
-                    intent.problems.append(Problem(at, "this switch is in the attach group twice"))
+                    intent.problems.append(IntentProblem(at, "this switch is in the attach group twice"))
         return groups
 
     def _add_definition(self, overlay: Overlay, values: Values, pointer: str) -> None:
@@ -89,7 +98,7 @@ class OverlayParser:
         if overlay is NETWORK:
             needs += self._check_network(values, pointer)
         if (vni := values.get(overlay.id_key)) and (first := self._vnis.setdefault(vni, pointer)) != pointer:
-            self._intent.problems.append(Problem(f"{pointer}/{overlay.id_key}", f"{first} has the same VNI"))
+            self._intent.problems.append(IntentProblem(f"{pointer}/{overlay.id_key}", f"{first} has the same VNI"))
         if not (vni and (values.get("vlan_id") or values.get("enable_l3_vni_no_vlan"))):
             # The controller proposes the same free number until an object has taken it.
             needs, self._last_allocation = needs + self._last_allocation, (key,)
@@ -104,7 +113,7 @@ class OverlayParser:
         if values.setdefault("vrf_name", NO_VRF) != NO_VRF:
             return (build_key(VRF.kind, self._fabric, values["vrf_name"]),)
         if not values.get("is_l2_only"):
-            self._intent.problems.append(Problem(pointer, "vrf_name is required unless is_l2_only is true"))
+            self._intent.problems.append(IntentProblem(pointer, "vrf_name is required unless is_l2_only is true"))
         return ()
 
     def _add_targets(self, overlay: Overlay, values: Values, pointer: str, group: Mapping[SwitchRef, Values]) -> None:
@@ -118,7 +127,7 @@ class OverlayParser:
         for target, switches in targets.items():
             hold = _HALF_PAIR if len(switches) < len(target) else ""
             if hold:
-                self._intent.warnings.append(Problem(pointer, hold))
+                self._intent.warnings.append(IntentProblem(pointer, hold))
             attachment = build_key(overlay.attachment, self._fabric, values["name"], target)
             needs: tuple[Key, ...] = (build_key(overlay.kind, self._fabric, values["name"]),)
             deploy_needs: tuple[Key, ...] = (attachment,)
@@ -127,7 +136,7 @@ class OverlayParser:
                 needs, deploy_needs = (*needs, vrf), (*deploy_needs, Key(VRF.deployment, vrf.name))
             elif overlay is NETWORK and not values.get("is_l2_only"):
                 message = "the data does not attach the network's VRF to every switch of this attach group"
-                self._intent.warnings.append(Problem(pointer, message))
+                self._intent.warnings.append(IntentProblem(pointer, message))
             self._attached.add(attachment)
             deployment = Entry(Key(overlay.deployment, attachment.name), pointer, {"state": DEPLOYED}, deploy_needs)
             self._intent.entries += (Entry(attachment, pointer, switches, needs, hold), deployment)

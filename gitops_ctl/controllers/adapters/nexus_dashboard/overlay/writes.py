@@ -7,7 +7,7 @@ from urllib.parse import quote, unquote
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, ControllerError, Reply, Request, join_path
 from gitops_ctl.controllers.adapters.fields import Values
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation, TaskState
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key, Observed, TaskState
 from gitops_ctl.controllers.adapters.nexus_dashboard.codec import Members, encode_table, read_json_member
 from gitops_ctl.controllers.adapters.nexus_dashboard.fabric import REST_PATH, Fabric, SwitchRef, get_switch_name
 from gitops_ctl.controllers.adapters.nexus_dashboard.overlay.model import (
@@ -32,7 +32,7 @@ _REFUSALS: Final = {
 """A refused attachment has the status 200 and one of these texts: https://github.com/CiscoDevNet/ansible-dcnm/issues/388"""
 
 
-async def build_request(api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+async def build_request(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Return the request for an operation on a definition, an attachment or a deployment."""
     key, overlay = operation.key, OVERLAY_OF_KIND[operation.key.kind]
     fabric_name, name = key.name.split("/")[:2]
@@ -155,7 +155,7 @@ def _build_network_item(fabric: Fabric, serial: str, row: Members, values: Membe
     }
 
 
-def read_task_id(operation: Operation, reply: Reply) -> str:
+def read_task_id(operation: EntryOperation, reply: Reply) -> str:
     """The controller has no tasks. The id says which state to wait for, or why an attachment was refused."""
     overlay = OVERLAY_OF_KIND[operation.key.kind]
     if operation.key.kind == overlay.deployment:

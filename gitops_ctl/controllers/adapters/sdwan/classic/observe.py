@@ -52,7 +52,7 @@ class ClassicObserver(Observer):
             # Lists and feature templates refer to nothing that a delete must wait for.
             if key in self._scope.entries or (self._scope.is_complete and key.kind not in _TEMPLATE_KINDS.values()):
                 body = await self._read_body(key.kind, observed)
-                observed.needs = self._find_references(key, _drop_users(body), keys)
+                observed.needs = self._find_references(key, _drop_back_references(body), keys)
                 if entry := self._scope.entries.get(key):
                     self._compare(entry, observed, body)
         self._mark_objects_on_devices()
@@ -150,7 +150,7 @@ def _count_devices(observed: Observed) -> int:
     return int(observed.raw.get("devicesAttached") or 0)
 
 
-def _drop_users(body: Mapping[str, Any]) -> dict[str, Any]:
+def _drop_back_references(body: Mapping[str, Any]) -> dict[str, Any]:
     """A reply also lists the objects that use this one."""
     return {name: value for name, value in body.items() if name not in ("references", "activatedId")}
 

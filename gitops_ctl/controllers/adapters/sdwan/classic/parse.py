@@ -6,9 +6,9 @@ from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.definitions.operations import Located
 from gitops_ctl.controllers.adapters.definitions.rules import ItemMapper, describe_unknown_name, find_unknown_keys
-from gitops_ctl.controllers.adapters.model import DevicePush, Entry, Intent, Key, Problem
+from gitops_ctl.controllers.adapters.model import DevicePush, Entry, Intent, IntentProblem, Key
 from gitops_ctl.controllers.adapters.sdwan.classic import model
-from gitops_ctl.controllers.adapters.sdwan.reader import HOLD, DocumentReader, Variables
+from gitops_ctl.controllers.adapters.sdwan.reader import HOLD, DocumentReader, VariableNames
 from gitops_ctl.controllers.adapters.sdwan.waves import WAVES, split_into_waves
 from gitops_ctl.core.json_value import JsonObject, get_object
 
@@ -40,7 +40,7 @@ class ClassicParser(DocumentReader):
 
     def __init__(self, sections: JsonObject, managed: Collection[str]) -> None:
         super().__init__(sections, managed)
-        self._variables: dict[Key, Variables] = {}
+        self._variables: dict[Key, VariableNames] = {}
 
     def parse(self) -> Intent:
         present = {name: self._sections[name] for name in _SECTIONS if self._sections.get(name)}
@@ -80,7 +80,7 @@ class ClassicParser(DocumentReader):
         key = Key(kind, self._read_name(item, pointer))
         if kind.endswith("_policy_object") and len(key.name) > _LIST_NAME_LENGTH:
             self._report(f"{pointer}/name", f"the Manager shortens names of more than {_LIST_NAME_LENGTH} characters")
-        variables = self._variables[key] = Variables()
+        variables = self._variables[key] = VariableNames()
         if len(self._intent.problems) > count:
             return
         item = _drop_implied_flags(item, _KEYS[kind])
@@ -92,7 +92,7 @@ class ClassicParser(DocumentReader):
             variables.include(self._variables[need])
         unknown = list(find_unknown_keys(item, pointer, _KEYS[kind] + _IGNORED_KEYS.get(kind, ())))
         ignored = (place for place in find_unknown_keys(item, pointer, _KEYS[kind]) if place not in unknown)
-        self._intent.warnings += (Problem(place, _IGNORED) for place in ignored if kind in _IGNORED_KEYS)
+        self._intent.warnings += (IntentProblem(place, _IGNORED) for place in ignored if kind in _IGNORED_KEYS)
         self._intent.warnings += _find_false_encapsulations(item, pointer)
         self._intent.unsupported += unknown
         entry.hold = HOLD if unknown else ""
@@ -128,12 +128,14 @@ class ClassicParser(DocumentReader):
     def _parse_router(self, router: JsonObject, pointer: str) -> Entry:
         chassis = self._read_name(router, pointer, "chassis_id")
         template = self._read_reference(model.DEVICE_TEMPLATE, router, pointer, "device_template")
-        used = self._variables.get(template, Variables())
+        used = self._variables.get(template, VariableNames())
         here = f"{pointer}/device_variables"
         variables = self._read_variables(router.get("device_variables"), here, used.secret)
         if missing := used.required - variables.keys():
             # Not an error: a router that is attached keeps the values that it has.
-            self._intent.warnings.append(Problem(here, f"the device template also needs {', '.join(sorted(missing))}"))
+            self._intent.warnings.append(
+                IntentProblem(here, f"the device template also needs {', '.join(sorted(missing))}")
+            )
         values: Any = {"device_template": template.name, "device_variables": variables}
         status = Key(model.ATTACHMENT_STATUS, chassis)
         push = DevicePush(template, {"": status})
@@ -143,12 +145,12 @@ class ClassicParser(DocumentReader):
         return entry
 
 
-def _find_false_encapsulations(item: JsonObject, pointer: str) -> Iterator[Problem]:
+def _find_false_encapsulations(item: JsonObject, pointer: str) -> Iterator[IntentProblem]:
     """Yield a warning for each flag of which the module asks only whether it is there."""
     for name in ("gre_encapsulation", "ipsec_encapsulation"):
         if get_object(item, "tunnel_interface").get(name) is False:
             message = f"{name} turns the encapsulation on even if it is false, as in module 1.4.0; remove the key"
-            yield Problem(f"{pointer}/tunnel_interface/{name}", message)
+            yield IntentProblem(f"{pointer}/tunnel_interface/{name}", message)
 
 
 def _drop_implied_flags(item: JsonObject, known: Collection[str]) -> JsonObject:

@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, ControllerError, OpenEdit, Reply, Request, join_path
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key, Observed
 from gitops_ctl.controllers.adapters.sdwan.classic import model
 from gitops_ctl.controllers.adapters.sdwan.classic.observe import UNEDITED
 from gitops_ctl.controllers.adapters.sdwan.classic.variables import CONFIG_PATH, read_variables
@@ -33,7 +33,7 @@ def read_task_id(reply: Reply) -> str:
     raise ControllerError("ReplyInvalid", f"the reply to {reply.request} names no task")
 
 
-async def build_attachment(api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+async def build_attachment(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Attach one router, which also moves it from another template, or detach it, which leaves its configuration."""
     chassis = operation.key.name
     if operation.change == "Delete":
@@ -45,7 +45,7 @@ async def build_attachment(api: ControllerApi, operation: Operation, observed: M
     return Request("POST", _ATTACH_PATHS["template"], {"deviceTemplateList": [item]})
 
 
-def build_activation(operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+def build_activation(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Activate a policy in place of any other, or deactivate it. The Manager does so on all controllers at once."""
     if operation.change == "Delete":
         return Request(
@@ -59,7 +59,7 @@ def _activate(policy_id: str, body: Mapping[str, bool]) -> Request:
 
 
 def find_open_edit(
-    api: ControllerApi, operation: Operation, reply: Reply, observed: Mapping[Key, Observed]
+    api: ControllerApi, operation: EntryOperation, reply: Reply, observed: Mapping[Key, Observed]
 ) -> OpenEdit | None:
     """Return how to push the update of an object, if its reply says that devices use it."""
     try:

@@ -4,12 +4,12 @@ from collections.abc import Mapping
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, Request, join_path
 from gitops_ctl.controllers.adapters.definitions.codec import encode_body
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key, Observed
 from gitops_ctl.controllers.adapters.sdwan.classic import model, pushes
 from gitops_ctl.controllers.adapters.sdwan.values import resolve_values
 
 
-async def build_write(api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+async def build_write(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Return the one request that performs an operation."""
     kind = operation.key.kind
     if kind == model.ATTACHMENT:

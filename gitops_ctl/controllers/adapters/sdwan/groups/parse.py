@@ -5,11 +5,11 @@ from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.definitions.rules import format_reference
 from gitops_ctl.controllers.adapters.fields import mark_unused
-from gitops_ctl.controllers.adapters.model import DevicePush, Entry, Intent, Key, Problem
+from gitops_ctl.controllers.adapters.model import DevicePush, Entry, Intent, IntentProblem, Key
 from gitops_ctl.controllers.adapters.sdwan.groups import model, tags
 from gitops_ctl.controllers.adapters.sdwan.groups.model import GroupType
 from gitops_ctl.controllers.adapters.sdwan.profiles.model import FEATURES, POLICY_OBJECTS, PROFILES, SECTION
-from gitops_ctl.controllers.adapters.sdwan.profiles.parse import Content, ProfileParser
+from gitops_ctl.controllers.adapters.sdwan.profiles.parse import DeployContent, ProfileParser
 from gitops_ctl.controllers.adapters.sdwan.reader import HOLD
 from gitops_ctl.controllers.adapters.sdwan.waves import split_into_waves
 from gitops_ctl.core.json_value import JsonObject
@@ -56,7 +56,7 @@ class GroupParser(ProfileParser):
         }
         if names is model.POLICY and POLICY_OBJECTS in self.contents:
             named[POLICY_OBJECTS.kind] = POLICY_OBJECTS
-        content = Content()
+        content = DeployContent()
         for name, profile in named.items():
             content.include(self._find_content(profile, f"{pointer}/{name}", SECTION))
         self.contents[key] = content
@@ -69,7 +69,7 @@ class GroupParser(ProfileParser):
         self._add(entry)
         self._add(Entry(Key(names.group_status, key.name), pointer, {"routers_up_to_date": True}))
 
-    def _parse_topology(self, items: Any, group: Entry, content: Content) -> list[JsonObject]:
+    def _parse_topology(self, items: Any, group: Entry, content: DeployContent) -> list[JsonObject]:
         """Return for each tag the features that its router does not get, because they belong to another tag."""
         shared = [
             key for key in content.keys if key.kind.startswith(("transport_", "service_")) and key.kind in FEATURES
@@ -146,13 +146,13 @@ class GroupParser(ProfileParser):
                 self._report(here, f"a deploy needs {', '.join(sorted(missing))}")
             elif variables and (missing := frozenset(content.variables.required - set(variables))):
                 # Not an error: with device tags, a router has only some of its group's features.
-                self._intent.warnings.append(Problem(here, f"the features also use {', '.join(sorted(missing))}"))
+                self._intent.warnings.append(IntentProblem(here, f"the features also use {', '.join(sorted(missing))}"))
 
     def _add_deployments(
         self, names: GroupType, group: Key, routers: list[list[Entry]], earlier: dict[str, Key]
     ) -> None:
         """Add one for each wave. `earlier` has that of each router so far: its policies go after its configuration."""
-        content, waves = self.contents.get(group, Content()), list(split_into_waves(routers))
+        content, waves = self.contents.get(group, DeployContent()), list(split_into_waves(routers))
         hold = "" if content.is_complete or SECTION not in self._managed else _HOLD_DEPLOY
         first: tuple[Key, ...] = tuple(self._list_needs(content))
         for number, wave in enumerate(waves, 1):
@@ -169,11 +169,11 @@ class GroupParser(ProfileParser):
                 self._add(status := Entry(Key(names.deployment_status, key.name), pointer, values, (group,)))
                 first = (key, status.key)
 
-    def _list_needs(self, content: Content) -> list[Key]:
+    def _list_needs(self, content: DeployContent) -> list[Key]:
         return content.keys if SECTION in self._managed else []
 
-    def _find_content(self, key: Key, pointer: str, section: str) -> Content:
+    def _find_content(self, key: Key, pointer: str, section: str) -> DeployContent:
         """Resolve a reference. If the document lacks the whole section, the object must exist on the Manager."""
         if key not in self.contents and section in self._sections:
             self._report(pointer, f"{section} has no {key.kind.replace('_', ' ')} of this name")
-        return self.contents.get(key, Content())
+        return self.contents.get(key, DeployContent())

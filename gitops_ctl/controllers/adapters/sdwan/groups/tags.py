@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, Request
-from gitops_ctl.controllers.adapters.model import Entry, EntryKind, Key, Observed, Operation
+from gitops_ctl.controllers.adapters.model import Entry, EntryKind, EntryOperation, Key, Observed
 from gitops_ctl.controllers.adapters.sdwan.observer import read_list
 
 TAG: Final = "tag"
@@ -32,7 +32,7 @@ async def observe_tags(api: ControllerApi) -> dict[Key, Observed]:
     return observed
 
 
-def build_write(operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+def build_write(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Return the one request that performs an operation."""
     key, is_add = operation.key, operation.change == "Add"
     if key.kind == TAG and is_add:

@@ -9,7 +9,7 @@ from gitops_ctl.controllers.adapters.definitions.attributes import convert_scala
 from gitops_ctl.controllers.adapters.definitions.codec import get_member
 from gitops_ctl.controllers.adapters.definitions.model import ValueType
 from gitops_ctl.controllers.adapters.definitions.rules import format_reference
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key, Observed
 from gitops_ctl.controllers.adapters.sdwan.groups import model
 from gitops_ctl.controllers.adapters.sdwan.groups.observe import API_VARIABLE_NAMES, list_profiles
 from gitops_ctl.controllers.adapters.sdwan.profiles.model import FEATURES, PROFILES
@@ -23,7 +23,7 @@ _VARIABLE_TYPES: Final[Mapping[str, ValueType]] = {
 }
 
 
-async def build_write(api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+async def build_write(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Return the one request that performs an operation."""
     key, names = operation.key, model.TYPES_BY_KIND[operation.key.kind]
     if key.kind == names.router:
@@ -38,7 +38,9 @@ async def build_write(api: ControllerApi, operation: Operation, observed: Mappin
     return Request("POST", names.path, body) if operation.change == "Add" else Request("PUT", observed[key].raw, body)
 
 
-async def _build_group(api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]) -> dict[str, Any]:
+async def _build_group(
+    api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
+) -> dict[str, Any]:
     """An update replaces a group, so a topology that is not declared and the profiles of other types are sent again."""
     current: Any = {} if operation.change == "Add" else (await api.get(observed[operation.key].raw)).json_object()
     replaced = {*model.TYPES_BY_KIND[operation.key.kind].exclusive, *(need.kind for need in operation.needs)}
@@ -54,7 +56,7 @@ async def _build_group(api: ControllerApi, operation: Operation, observed: Mappi
     }
 
 
-def _build_topology(operation: Operation, observed: Mapping[Key, Observed]) -> dict[str, Any]:
+def _build_topology(operation: EntryOperation, observed: Mapping[Key, Observed]) -> dict[str, Any]:
     parcels = {
         format_reference(need): {"parcelType": FEATURES[need.kind].parcel_type, "parcelId": observed[need].id}
         for need in operation.needs
@@ -71,7 +73,7 @@ def _build_topology(operation: Operation, observed: Mapping[Key, Observed]) -> d
     return {"devices": devices, "siteDevices": 2} if devices else {}
 
 
-def _build_association(operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+def _build_association(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Associate a router, which also moves it from another group, or take it out. Neither deploys anything."""
     label = operation.values.get("topology_label")
     body = {"devices": [{"id": operation.key.name, **({"groupTopologyLabel": label} if label else {})}]}
@@ -80,7 +82,7 @@ def _build_association(operation: Operation, observed: Mapping[Key, Observed]) -
     return Request("PUT", f"{observed[operation.needs[0]].raw}/device/associate", body)
 
 
-async def _build_variables(api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+async def _build_variables(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Set the declared variables of one router, and send its others as they are."""
     path = f"{observed[operation.needs[0]].raw.group_path}/device/variables"
     types = await _read_variable_types(api, path)
@@ -123,7 +125,7 @@ def _convert_variable(text: Any, type_name: str) -> Any:
     return text
 
 
-def _build_deploy(operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+def _build_deploy(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Deploy a group to those routers that ask for it and that the plan lists, or to the first of them."""
     kind = model.TYPES_BY_KIND[operation.key.kind].router
     routers = [need for need in operation.needs if need.kind == kind and observed[need].raw.needs_deploy]

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.controllers.adapters.definitions.model import Resource, load_resources
+from gitops_ctl.controllers.adapters.definitions.model import ProviderResource, load_resources
 from gitops_ctl.controllers.adapters.definitions.rules import RuleSet, load_rules
 from gitops_ctl.controllers.adapters.model import EntryKind, Key
 from gitops_ctl.controllers.adapters.sdwan.values import SECRET
@@ -39,7 +39,7 @@ class FeatureType:
     key: str
     path: str
     parent: str
-    resource: Resource = field(repr=False)
+    resource: ProviderResource = field(repr=False)
     rules: RuleSet = field(repr=False)
     children: tuple["FeatureType", ...] = ()
 

@@ -7,10 +7,10 @@ from typing import Any, Final
 
 from gitops_ctl.controllers.adapters.definitions.operations import Located
 from gitops_ctl.controllers.adapters.definitions.rules import ItemMapper, find_unknown_keys
-from gitops_ctl.controllers.adapters.model import Entry, Key, Problem
+from gitops_ctl.controllers.adapters.model import Entry, IntentProblem, Key
 from gitops_ctl.controllers.adapters.sdwan.profiles import model
 from gitops_ctl.controllers.adapters.sdwan.profiles.model import FeatureType, ProfileType
-from gitops_ctl.controllers.adapters.sdwan.reader import HOLD, DocumentReader, Variables
+from gitops_ctl.controllers.adapters.sdwan.reader import HOLD, DocumentReader, VariableNames
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.nac.secrets import contains_secret
 
@@ -23,14 +23,14 @@ _EARLIER_KEYS: Final = {f"{family}_configuration_type": f"{family}_address_type"
 
 
 @dataclass(slots=True)
-class Content:
+class DeployContent:
     """What a profile or a group contributes to a deploy."""
 
     keys: list[Key] = field(default_factory=list)
-    variables: Variables = field(default_factory=Variables)
+    variables: VariableNames = field(default_factory=VariableNames)
     is_complete: bool = True
 
-    def include(self, other: "Content") -> None:
+    def include(self, other: "DeployContent") -> None:
         self.keys += other.keys
         self.variables.include(other.variables)
         self.is_complete &= other.is_complete
@@ -66,9 +66,9 @@ class ProfileParser(DocumentReader):
 
     def __init__(self, sections: JsonObject, managed: Collection[str]) -> None:
         super().__init__(sections, managed)
-        self.contents: dict[Key, Content] = {}
+        self.contents: dict[Key, DeployContent] = {}
         self._items: dict[Key, Located] = {}
-        self._features: list[tuple[tuple[Key, ...], Located, Content]] = []
+        self._features: list[tuple[tuple[Key, ...], Located, DeployContent]] = []
 
     def parse_profiles(self) -> None:
         section = self._sections.get(model.SECTION) or {}
@@ -106,11 +106,11 @@ class ProfileParser(DocumentReader):
         unknown = list(find_unknown_keys(profile, pointer, _list_known_keys(key.kind)))
         self._intent.unsupported += unknown
         self._add(Entry(key, pointer, values))
-        content = self.contents[key] = Content([key], is_complete=not unknown)
+        content = self.contents[key] = DeployContent([key], is_complete=not unknown)
         self._find_features(profile_type.features, Located(profile, pointer), (key,), content)
 
     def _find_features(
-        self, types: tuple[FeatureType, ...], owner: Located, parents: tuple[Key, ...], content: Content
+        self, types: tuple[FeatureType, ...], owner: Located, parents: tuple[Key, ...], content: DeployContent
     ) -> None:
         for feature_type in types:
             for feature, pointer in self._find_items(*owner, feature_type.key, is_list=feature_type.is_list):
@@ -121,7 +121,7 @@ class ProfileParser(DocumentReader):
                 self._features += [(keys, item, content)] if len(self._intent.problems) == count else []
                 self._find_features(feature_type.children, item, keys, content)
 
-    def _parse_feature(self, keys: tuple[Key, ...], item: Located, content: Content) -> None:
+    def _parse_feature(self, keys: tuple[Key, ...], item: Located, content: DeployContent) -> None:
         key, feature_type, count = keys[-1], model.FEATURES[keys[-1].kind], len(self._intent.problems)
         known = (*_list_known_keys(key.kind), *_list_shared_keys(key.kind))
         item, renamed = _rename_keys(item, known)
@@ -137,7 +137,7 @@ class ProfileParser(DocumentReader):
             content.keys.append(key)
         places = {f"{item.pointer}/{new}": f"{item.pointer}/{old}" for old, new in renamed.items()}
         self._intent.problems[count:] = [
-            Problem(places.get(pointer, pointer), message) for pointer, message in self._intent.problems[count:]
+            IntentProblem(places.get(pointer, pointer), message) for pointer, message in self._intent.problems[count:]
         ]
 
     def _find_target(self, parents: tuple[Key, ...], resource_type: str, name: str) -> tuple[Key, Located | None]:
@@ -156,19 +156,21 @@ def _rename_keys(item: Located, known: Collection[str]) -> tuple[Located, dict[s
     return Located(values, item.pointer), renamed
 
 
-def _check_tunnel(entry: Entry) -> Iterator[Problem]:
+def _check_tunnel(entry: Entry) -> Iterator[IntentProblem]:
     if entry.values["tunnel_interface"] and not entry.values["tunnel_interface_encapsulations"]:
-        yield Problem(f"{entry.pointer}/tunnel_interface", "ipsec_encapsulation or gre_encapsulation must be true")
+        yield IntentProblem(
+            f"{entry.pointer}/tunnel_interface", "ipsec_encapsulation or gre_encapsulation must be true"
+        )
 
 
-def _check_server_groups(entry: Entry) -> Iterator[Problem]:
+def _check_server_groups(entry: Entry) -> Iterator[IntentProblem]:
     """Find references to a server group that does not exist, which can lock everyone out of a router."""
     aaa: Any = entry.values
     names = {"local"}
     for key in ("radius_groups", "tacacs_groups"):
         for index, group in enumerate(aaa[key] or ()):
             if group["group_name"] in names:
-                yield Problem(
+                yield IntentProblem(
                     f"{entry.pointer}/{key}/{index}", "another server group has the same name; set group_name"
                 )
             names.add(group["group_name"])
@@ -178,7 +180,7 @@ def _check_server_groups(entry: Entry) -> Iterator[Problem]:
     for place, items in references.items():
         for index, name in enumerate(items or ()):
             if name not in names and not contains_secret(name):
-                yield Problem(f"{entry.pointer}/{place}/{index}", f"{place.partition('/')[0]} {_GROUP_RULE}")
+                yield IntentProblem(f"{entry.pointer}/{place}/{index}", f"{place.partition('/')[0]} {_GROUP_RULE}")
 
 
 _CHECKS: Final = {"system_aaa": _check_server_groups, "transport_wan_ethernet": _check_tunnel}

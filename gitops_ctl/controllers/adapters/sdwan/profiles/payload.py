@@ -9,7 +9,7 @@ from typing import Any, Final, TypeAlias
 
 from gitops_ctl.controllers.adapters.definitions.codec import encode_body, get_member, select_release
 from gitops_ctl.controllers.adapters.definitions.compare import compare_bodies
-from gitops_ctl.controllers.adapters.definitions.model import Attribute, Attributes, Resource
+from gitops_ctl.controllers.adapters.definitions.model import Attributes, ProviderAttribute, ProviderResource
 from gitops_ctl.controllers.adapters.model import Key, Observed
 from gitops_ctl.controllers.adapters.sdwan.profiles.model import FEATURES
 from gitops_ctl.controllers.adapters.sdwan.values import OTHER_SETTINGS, resolve_values
@@ -33,14 +33,14 @@ def parse_release(text: str) -> Release:
 
 
 @lru_cache(maxsize=512)
-def _select_resource(kind: str, release: Release) -> Resource:
+def _select_resource(kind: str, release: Release) -> ProviderResource:
     return select_release(FEATURES[kind].resource, release)
 
 
 def list_newer_keys(kind: str, values: Attributes, release: Release) -> list[str]:
     """Return the pointers of the values that this release has no place for."""
 
-    def find(attributes: tuple[Attribute, ...], item: Attributes, pointer: str) -> Iterator[str]:
+    def find(attributes: tuple[ProviderAttribute, ...], item: Attributes, pointer: str) -> Iterator[str]:
         known = {attribute.name: attribute for attribute in attributes}
         for name, value in item.items():
             attribute = known.get(name.removesuffix("_variable")) or known.get(name)
@@ -73,7 +73,7 @@ def _encode(kind: str, sent: Attributes, release: Release) -> Any:
     return payload
 
 
-def _spell_addresses(payload: Any) -> Any:
+def _normalize_addresses(payload: Any) -> Any:
     """Return a payload with its addresses below `either`, whichever release wrote them."""
     data = dict(payload.get("data") or {})
     for name in _ADDRESSES:
@@ -92,9 +92,9 @@ def compare_feature(
         return compare_bodies(resource, declared, encode_body(resource, resolve_values(declared, ids)), reply)
 
     def encode(values: Attributes) -> Any:
-        return _spell_addresses(_encode(kind, resolve_values(values, ids), release))
+        return _normalize_addresses(_encode(kind, resolve_values(values, ids), release))
 
-    reply, request = _spell_addresses(reply), encode(declared)
+    reply, request = _normalize_addresses(reply), encode(declared)
     values = compare_bodies(resource, declared, request, reply)
     request = request if values == declared else encode(values)
     return values | {OTHER_SETTINGS: _list_changes(reply["data"], request["data"])}

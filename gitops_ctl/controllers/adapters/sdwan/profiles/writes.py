@@ -3,14 +3,14 @@
 from collections.abc import Mapping
 
 from gitops_ctl.controllers.adapters.api import ControllerApi, ControllerError, Request
-from gitops_ctl.controllers.adapters.model import Key, Observed, Operation
+from gitops_ctl.controllers.adapters.model import EntryOperation, Key, Observed
 from gitops_ctl.controllers.adapters.sdwan.observer import read_release
 from gitops_ctl.controllers.adapters.sdwan.profiles import model
 from gitops_ctl.controllers.adapters.sdwan.profiles.payload import build_payload, list_newer_keys, parse_release
 from gitops_ctl.controllers.adapters.sdwan.values import resolve_values
 
 
-async def build_write(api: ControllerApi, operation: Operation, observed: Mapping[Key, Observed]) -> Request:
+async def build_write(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
     """Return the one request that performs an operation."""
     key = operation.key
     if operation.change == "Delete":

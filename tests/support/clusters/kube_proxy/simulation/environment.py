@@ -24,7 +24,7 @@ from gitops_ctl.api.names import (
 from gitops_ctl.clusters.kube_proxy.authorization import CONSENT
 from gitops_ctl.clusters.kube_proxy.controller import CniController, CniOptions
 from gitops_ctl.clusters.kube_proxy.messages import ValuesStatus
-from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterAuthorization, Mode, Operation, Phase
+from gitops_ctl.clusters.kube_proxy.model import Cluster, ClusterAuthorization, ClusterOperation, Mode, Phase
 from gitops_ctl.clusters.kube_proxy.observed import ClusterObservation
 from gitops_ctl.clusters.kube_proxy.proposals import build_cleanup_proposal, build_values_proposal, needs_cleanup
 from gitops_ctl.core.canonical import digest
@@ -143,11 +143,13 @@ class Git:
 class FakeProposals:
     """Fake proposals for a repository that has the values in one known location."""
 
-    async def locate_values(self, cluster: Cluster, operation: Operation, observed: ClusterObservation) -> ValuesStatus:
+    async def locate_values(
+        self, cluster: Cluster, operation: ClusterOperation, observed: ClusterObservation
+    ) -> ValuesStatus:
         return ValuesStatus("https://git.example.net/network, cni.yaml /kubeProxyReplacement")
 
     async def desired_proposal(
-        self, cluster: Cluster, operation: Operation, authorization: ClusterAuthorization
+        self, cluster: Cluster, operation: ClusterOperation, authorization: ClusterAuthorization
     ) -> JsonObject | None:
         clock = operation.state.timer("await-cni")
         if operation.state.phase is Phase.AWAITING and clock is not None and cluster.handover == "git":

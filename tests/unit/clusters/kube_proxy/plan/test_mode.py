@@ -6,16 +6,16 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from msgspec import structs
 
-from gitops_ctl.clusters.kube_proxy.model import Baseline, Cluster, ClusterRecord, Mode
+from gitops_ctl.clusters.kube_proxy.model import AgentBaseline, Cluster, ClusterRecord, Mode
 from gitops_ctl.clusters.kube_proxy.observed import (
     ClusterObservation,
+    NodeModeOverride,
     ObservedCilium,
     ObservedKubeProxy,
-    Override,
     RollOutCounts,
 )
 from gitops_ctl.clusters.kube_proxy.plan.mode import (
-    Replacement,
+    ReplacementValue,
     check_cilium,
     check_kube_proxy,
     current_mode,
@@ -27,7 +27,7 @@ from gitops_ctl.core.ids import NamespacedName
 
 AT = datetime(2026, 3, 1, 8, 0, tzinfo=UTC)
 FULL = RollOutCounts(3, 3, 5, 5, 5, 5, 5)
-BEFORE = Baseline("one", 4, AT - timedelta(hours=1))
+BEFORE = AgentBaseline("one", 4, AT - timedelta(hours=1))
 GOOD = ObservedCilium(
     present=True,
     value="true",
@@ -48,17 +48,17 @@ def seen(cilium: ObservedCilium | None) -> ClusterObservation:
 @pytest.mark.parametrize(
     ("value", "meaning"),
     [
-        ("true", Replacement.TRUE),
-        ("strict", Replacement.TRUE),
-        ("false", Replacement.FALSE),
-        ("disabled", Replacement.FALSE),
-        (None, Replacement.FALSE),
-        ("partial", Replacement.MIXED),
-        ("probe", Replacement.MIXED),
-        ("something new", Replacement.MIXED),
+        ("true", ReplacementValue.TRUE),
+        ("strict", ReplacementValue.TRUE),
+        ("false", ReplacementValue.FALSE),
+        ("disabled", ReplacementValue.FALSE),
+        (None, ReplacementValue.FALSE),
+        ("partial", ReplacementValue.MIXED),
+        ("probe", ReplacementValue.MIXED),
+        ("something new", ReplacementValue.MIXED),
     ],
 )
-def test_old_and_new_values_have_their_meaning(value: str | None, meaning: Replacement) -> None:
+def test_old_and_new_values_have_their_meaning(value: str | None, meaning: ReplacementValue) -> None:
     assert parse_replacement(value) is meaning
 
 
@@ -132,7 +132,7 @@ def test_the_operator_must_be_rolled_out_too() -> None:
 
 def test_an_override_for_some_nodes_is_named_with_them() -> None:
     [missing] = check_cilium(
-        seen(structs.replace(GOOD, overrides=(Override("kube-system/edge", "false", ("node-2",)),))),
+        seen(structs.replace(GOOD, overrides=(NodeModeOverride("kube-system/edge", "false", ("node-2",)),))),
         Mode.REPLACED,
         BEFORE,
     )
@@ -149,14 +149,14 @@ def test_what_cannot_be_read_does_not_serve() -> None:
 def test_the_baseline_is_the_last_observation_before_the_value_was_changed() -> None:
     early = structs.replace(GOOD, value="false", checksum="zero", template_generation=2)
     first = next_baseline(None, early, Mode.REPLACED, now=AT)
-    assert first == Baseline("zero", 2, AT)
+    assert first == AgentBaseline("zero", 2, AT)
     again = next_baseline(first, early, Mode.REPLACED, now=AT + timedelta(minutes=1))
     assert again is first
     moved = structs.replace(early, checksum="one", template_generation=4)
     second = next_baseline(first, moved, Mode.REPLACED, now=AT + timedelta(minutes=2))
-    assert second == Baseline("one", 4, AT + timedelta(minutes=2))
+    assert second == AgentBaseline("one", 4, AT + timedelta(minutes=2))
     assert next_baseline(second, GOOD, Mode.REPLACED, now=AT + timedelta(hours=1)) is second
-    assert next_baseline(None, GOOD, Mode.REPLACED, now=AT) == Baseline("two", 5, AT)
+    assert next_baseline(None, GOOD, Mode.REPLACED, now=AT) == AgentBaseline("two", 5, AT)
     assert next_baseline(None, None, Mode.REPLACED, now=AT) is None
 
 

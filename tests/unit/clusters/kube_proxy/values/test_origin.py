@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.clusters.kube_proxy.values.locate import Origin, ValuesRefused, plan_values
+from gitops_ctl.clusters.kube_proxy.values.locate import RepositoryOrigin, ValuesRefused, plan_values
 from tests.support.clusters.kube_proxy.values import REPLACED, files, planned
 
 URL = "https://git.example.net/net/values"
@@ -53,7 +53,7 @@ def deployed(deployer: str, url: str = URL, revision: str = "main") -> dict[str,
 
 
 def edited(repository: dict[str, bytes], branch: str = "main") -> set[str]:
-    plan = plan_values(repository, locator=None, desired=REPLACED, origin=Origin(f"{URL}.git", branch))
+    plan = plan_values(repository, locator=None, desired=REPLACED, origin=RepositoryOrigin(f"{URL}.git", branch))
     assert not any("this checkout" in warning for warning in plan.warnings)
     return {file for file, _ in plan.edits}
 

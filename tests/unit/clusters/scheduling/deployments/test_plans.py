@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from gitops_ctl.clusters.scheduling.deployments.admission import HELD, plan_admission
-from gitops_ctl.clusters.scheduling.deployments.model import Deployment, Member, QueuedWorkload, Replica
+from gitops_ctl.clusters.scheduling.deployments.model import Deployment, QueuedWorkload, Replica, ReplicaMember
 from gitops_ctl.clusters.scheduling.deployments.plan import plan_replicas
 from gitops_ctl.clusters.scheduling.deployments.preference import StoredModel, build_terms, list_stored_models
 from gitops_ctl.clusters.scheduling.deployments.writer import build_affinity, build_pod
@@ -31,7 +31,9 @@ def build_replica(deployment, role_name, index, state, **changes):
     members = []
     for number in range(role.size):
         pod = build_pod(deployment, role, index=index, member=number, affinity={"nodeAffinity": {}})
-        member = Member.from_json({**pod, "metadata": {**pod["metadata"], "creationTimestamp": "2031-04-02T06:00:00Z"}})
+        member = ReplicaMember.from_json(
+            {**pod, "metadata": {**pod["metadata"], "creationTimestamp": "2031-04-02T06:00:00Z"}}
+        )
         members.append(replace(member, is_gated=not is_admitted, is_ready=state == "ready"))
     workload = replace(
         QueuedWorkload.from_json({"metadata": {"name": group}}),

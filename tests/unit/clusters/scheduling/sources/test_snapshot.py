@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from gitops_ctl.clusters.scheduling.sources.snapshot import MAX_BYTES, Position, SnapshotRule, decode
+from gitops_ctl.clusters.scheduling.sources.snapshot import MAX_BYTES, SnapshotPosition, SnapshotRule, decode
 
 HEAD = "apiVersion: topology.gpustack.ai/v1alpha1\nrevision: a\n"
 
@@ -27,9 +27,9 @@ def test_a_block_of_yaml_with_one_node_is_read_with_its_places():
     snapshot = decoded.snapshot
     assert snapshot.revision == "a"
     assert snapshot.nodes == {"gpu-n01": {"topology.gpustack.ai/rack": "r1"}}
-    assert snapshot.position("nodes", "gpu-n01") == Position(4, 3)
-    assert snapshot.position("nodes", "gpu-n01", "topology.gpustack.ai/rack") == Position(5, 5)
-    assert snapshot.position("nodes", "gpu-n02", "x") == Position(3, 1)
+    assert snapshot.position("nodes", "gpu-n01") == SnapshotPosition(4, 3)
+    assert snapshot.position("nodes", "gpu-n01", "topology.gpustack.ai/rack") == SnapshotPosition(5, 5)
+    assert snapshot.position("nodes", "gpu-n02", "x") == SnapshotPosition(3, 1)
 
 
 def test_json_with_empty_nodes_is_read():
@@ -39,7 +39,7 @@ def test_json_with_empty_nodes_is_read():
 def test_a_revision_written_twice_is_refused():
     decoded = decode(f"{HEAD}revision: b\nnodes: {{}}\n")
     assert [(problem.rule, problem.position) for problem in decoded.problems] == [
-        (SnapshotRule.DUPLICATE_KEY, Position(3, 1))
+        (SnapshotRule.DUPLICATE_KEY, SnapshotPosition(3, 1))
     ]
     assert "line 2" in decoded.problems[0].message
 

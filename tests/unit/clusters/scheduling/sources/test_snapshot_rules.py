@@ -5,7 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
-from gitops_ctl.clusters.scheduling.sources.snapshot import Position, Snapshot, SnapshotRule, decode
+from gitops_ctl.clusters.scheduling.sources.snapshot import SnapshotPosition, SnapshotRule, TopologySnapshot, decode
 from gitops_ctl.clusters.scheduling.sources.snapshot_rules import (
     ALLOW_NODE_DROP,
     SourceScope,
@@ -29,7 +29,7 @@ BOTH = pytest.mark.parametrize(
 
 
 def snapshot(nodes, *, api_version="topology.gpustack.ai/v1alpha1", revision="a"):
-    return Snapshot(api_version, revision, nodes)
+    return TopologySnapshot(api_version, revision, nodes)
 
 
 def rules(nodes, reach=REACH, options=None, **members):
@@ -179,7 +179,9 @@ def test_the_first_problem_is_chosen_by_rule_then_node_then_level():
 def test_a_problem_stands_where_the_text_has_it():
     decoded = decode(f"apiVersion: topology.gpustack.ai/v1alpha1\nrevision: a\nnodes:\n  node-a:\n    {ZONE}: a\n")
     problems = content_problems(decoded.snapshot, REACH, options=SchedulingOptions())
-    assert [(problem.rule, problem.position) for problem in problems] == [(SnapshotRule.COARSER_LEVELS, Position(5, 5))]
+    assert [(problem.rule, problem.position) for problem in problems] == [
+        (SnapshotRule.COARSER_LEVELS, SnapshotPosition(5, 5))
+    ]
 
 
 NAMES = st.sampled_from(["a", "b", "c", "d"])

@@ -6,7 +6,7 @@ import pytest
 
 from gitops_ctl.clusters.scheduling.options import SchedulingOptions
 from gitops_ctl.clusters.scheduling.sources.model import TopologySource, last_success
-from gitops_ctl.clusters.scheduling.sources.node_features import Overlap
+from gitops_ctl.clusters.scheduling.sources.node_features import SourceOverlap
 from gitops_ctl.clusters.scheduling.sources.snapshot import SnapshotProblem, SnapshotRule
 from gitops_ctl.clusters.scheduling.sources.spec_rules import SpecProblem
 from gitops_ctl.clusters.scheduling.sources.status import (
@@ -74,7 +74,7 @@ def test_an_applied_snapshot_is_observed_and_only_a_webhook_polls(kind, poll, op
     ("poll", "requeue"), [(None, 60.0), (10.0, 10.0), (600.0, 60.0)], ids=["configMap", "webhook", "case 57"]
 )
 def test_a_conflict_removes_the_features_and_is_observed_within_a_minute(poll, requeue, options):
-    outcome = OwnershipConflict(Overlap(("first", "second"), ("node-a",)))
+    outcome = OwnershipConflict(SourceOverlap(("first", "second"), ("node-a",)))
     result = judged(outcome, source("Webhook" if poll else "ConfigMap", poll=poll), age=5, options=options)
     assert row(result) == ("False OwnershipConflict", "True Observed", "True OverlappingSources")
     assert "first, second" in result.conditions[2].message
