@@ -1,14 +1,10 @@
-"""`python -m tools.peers`: download or build everything that `make test-all` needs into the user's cache and say what is there.
+"""Download or build into the user's cache everything that `make test-all` needs. The first run takes minutes."""
 
-`python -m tools.peers --beside COMMAND ...` runs the command at once and builds beside it, quietly: whoever needs a component waits for
-it and shows what is being built.  The exit code is the command's; an interrupt ends the command too (130).
-
-`--quick`, as the first argument, fetches only what `make test` needs, and compiles nothing.
-"""
-
+import argparse
 import asyncio
 import sys
 import time
+from collections.abc import Sequence
 
 from gitops_ctl.cli.output import report_error
 from gitops_ctl.core.errors import GitopsError
@@ -47,7 +43,7 @@ async def fetch_quick(progress: ProgressDisplay) -> int:
 
 
 async def build_all(progress: ProgressDisplay) -> int:
-    """Have every component; returns how many programs and published files there are."""
+    """Download or build every component, and return the number of programs and published files."""
     programs = await fetch_quick(progress) + 1
     await find_gitea(progress=progress)
     for recipe in _COMPILED:
@@ -63,13 +59,28 @@ async def build_all(progress: ProgressDisplay) -> int:
     return programs + files
 
 
+def parse_arguments(argv: Sequence[str]) -> argparse.Namespace:
+    """Return `quick` and `beside`. Exit after `--help`, and for an unknown option."""
+    parser = argparse.ArgumentParser(prog="python -m tools.peers", description=__doc__, allow_abbrev=False)
+    parser.add_argument("--quick", action="store_true", help="fetch only what `make test` needs, and compile nothing")
+    parser.add_argument(
+        "--beside",
+        nargs=argparse.REMAINDER,
+        help="run the rest of the line as a command during the build, and exit with its code",
+    )
+    arguments = parser.parse_args(argv)
+    if arguments.beside == []:
+        parser.error("--beside needs a command")
+    return arguments
+
+
 def main() -> int:
-    """The program."""
-    quick = ["--quick"] if sys.argv[1:2] == ["--quick"] else []
-    arguments = sys.argv[1 + len(quick) :]
-    if arguments[:1] == ["--beside"]:
+    """Fetch and build the components, and return the exit code."""
+    arguments = parse_arguments(sys.argv[1:])
+    quick = ["--quick"] if arguments.quick else []
+    if arguments.beside:
         build = build_child_argv((sys.executable, "-m", "tools.peers", *quick))
-        return asyncio.run(run_beside(arguments[1:], build=build, log=get_programs_cache() / "build.log"))
+        return asyncio.run(run_beside(arguments.beside, build=build, log=get_programs_cache() / "build.log"))
     began = time.monotonic()
     try:
         with open_progress(sys.stderr) as progress:
