@@ -1,7 +1,7 @@
 """What the supervisor is asked to run. `up` passes it to the supervisor process as JSON."""
 
 import json
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, fields
 from pathlib import Path
 from typing import Any
 
@@ -11,29 +11,44 @@ from gitops_ctl.server.forge.gitea import GiteaProgram
 from gitops_ctl.server.programs.binaries import Binaries
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SupervisorOptions:
+    """The options that pass unchanged from a request to start a system to its supervisor.
+
+    Attributes:
+        owner: id of a process whose exit, even by a kill, stops the system; 0 for none.
+        manager: install gitops-ctl and run its manager as a local process.
+        devices: the namespace whose CiscoDevices get a network worker; requires `manager`.
+        controllers: the namespace whose NetworkControllers get workers; requires `manager`.
+        history: the manager's `--history`; it takes effect with `devices`.
+    """
+
+    owner: int = 0
+    manager: bool = False
+    devices: str = ""
+    controllers: str = ""
+    history: str = ""
+
+    def get_supervisor_options(self) -> dict[str, Any]:
+        """Return these options by name, without the fields of a subclass."""
+        return {field.name: getattr(self, field.name) for field in fields(SupervisorOptions)}
+
+
 @dataclass(frozen=True, slots=True)
-class SupervisorJob:
-    """What the supervisor runs.
+class SupervisorJob(SupervisorOptions):
+    """What the supervisor runs, with the programs already located.
 
     Attributes:
         binaries: the control plane programs; None for a kind cluster.
-        owner: id of a process whose exit stops the system; 0 for none.
-        manager: install gitops-ctl and run its manager.
+        kwok: the simulator of Nodes; None for the built-in simulated kubelet.
         forge: the Gitea to run, if any.
-        devices: namespace for managed topology and the network worker; requires `manager`.
-        controllers: namespace for network controllers and their workers; requires `manager`.
     """
 
     directory: Path
     binaries: Binaries | None
     options: ControlPlaneOptions
-    owner: int = 0
     kwok: Kwok | None = None
-    manager: bool = False
     forge: GiteaProgram | None = None
-    devices: str = ""
-    controllers: str = ""
-    history: str = ""
 
     def to_json(self) -> str:
         return json.dumps(asdict(self), default=str)

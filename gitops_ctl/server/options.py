@@ -19,7 +19,11 @@ from gitops_ctl.server.system import UpRequest
 
 @dataclass(frozen=True, slots=True)
 class SystemOptions:
-    """See `UpRequest` and `ControlPlaneOptions`. The field names are the keys of `options.json`."""
+    """The options of `up` or `server install` that a system remembers in `options.json`.
+
+    This class is the file's format, so it lists its fields itself: their names are the keys. `SupervisorOptions`,
+    `UpRequest` and `ControlPlaneOptions` say what they mean.
+    """
 
     devices: str = ""
     controllers: str = ""

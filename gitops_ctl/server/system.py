@@ -29,7 +29,7 @@ from gitops_ctl.server.cluster.kind import (
 )
 from gitops_ctl.server.cluster.kwok import MAX_NODES_WITHOUT_KWOK, find_kwok
 from gitops_ctl.server.forge.gitea import GiteaDirectory, find_gitea
-from gitops_ctl.server.job import SupervisorJob
+from gitops_ctl.server.job import SupervisorJob, SupervisorOptions
 from gitops_ctl.server.programs.binaries import find_asset_binaries, find_binaries
 from gitops_ctl.server.state import SystemDirectory, SystemState
 from gitops_ctl.server.supervisor import start_supervisor, stop_supervisor, supervise
@@ -47,19 +47,14 @@ class Provider(enum.Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class UpRequest:
-    """The options of `up`.
+class UpRequest(SupervisorOptions):
+    """A request to start a local system, or to reuse the running one.
 
     Only the processes provider supports a forge, simulated Nodes, an audit log, devices and controllers.
 
     Attributes:
         kubeconfig: an existing cluster to use; it overrides all other options.
-        manager: install gitops-ctl and run its manager as a local process.
         forge: also run a Gitea.
-        devices: the namespace whose CiscoDevices the manager and a network worker serve.
-        controllers: the namespace whose NetworkControllers get workers.
-        history: the manager's option of this name; it takes effect with `devices`.
-        owner: id of a process whose exit, even by a kill, stops the system; 0 for none.
     """
 
     directory: Path
@@ -67,12 +62,7 @@ class UpRequest:
     context: str | None = None
     provider: Provider = Provider.AUTO
     options: ControlPlaneOptions = field(default_factory=ControlPlaneOptions)
-    manager: bool = False
     forge: bool = False
-    devices: str = ""
-    controllers: str = ""
-    history: str = ""
-    owner: int = 0
     environment: Mapping[str, str] = field(default_factory=lambda: dict(os.environ))
 
     @property
@@ -160,7 +150,7 @@ async def _start_with_kind(request: UpRequest, kind: Path, *, progress: Progress
         if not request.manager:
             return replace(await _probe_external(request, directory.admin_kubeconfig, clock=clock), kind="kind")
         progress.update("installing gitops-ctl")
-        job = SupervisorJob(directory.path, None, request.options, request.owner, manager=True)
+        job = SupervisorJob(directory.path, None, request.options, owner=request.owner, manager=True)
         return await start_supervisor(job, clock=clock)
     except GitopsError as error:
         hint = format_recovery_hint(directory)
@@ -190,18 +180,7 @@ async def build_job(request: UpRequest, *, progress: ProgressDisplay) -> Supervi
     if (request.devices or request.controllers) and not options.nodes:
         options = replace(options, nodes=1)  # for the worker's Pod
     directory = request.directory.absolute()
-    return SupervisorJob(
-        directory,
-        binaries,
-        options,
-        request.owner,
-        kwok,
-        request.manager,
-        forge,
-        request.devices,
-        request.controllers,
-        request.history,
-    )
+    return SupervisorJob(directory, binaries, options, kwok=kwok, forge=forge, **request.get_supervisor_options())
 
 
 async def take_down(directory: SystemDirectory, *, purge: bool) -> bool:

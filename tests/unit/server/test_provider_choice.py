@@ -83,6 +83,9 @@ async def test_a_system_that_has_an_owner_ends_with_it(tmp_path: Path, monkeypat
     monkeypatch.setenv(ASSETS_VARIABLE, str(tmp_path))
     assert (await build_job(UpRequest(tmp_path, owner=7), progress=Silent())).owner == 7
     assert (await build_job(UpRequest(tmp_path), progress=Silent())).owner == 0
+    request = UpRequest(tmp_path, manager=True, devices="campus", controllers="wan", history="local")
+    job = await build_job(request, progress=Silent())
+    assert (job.manager, job.devices, job.controllers, job.history) == (True, "campus", "wan", "local")
 
 
 async def test_kind_counts_only_when_the_engine_that_it_takes_answers(

@@ -132,6 +132,14 @@ def test_the_devices_of_an_earlier_release_keep_their_worker():
     assert SystemOptions.load(SystemDirectory(FIXTURES / "1b339986/state/up")) == SystemOptions(devices="campus")
 
 
+def test_options_keep_their_stored_form(tmp_path):
+    SystemOptions("campus", "wan", port=7443, names=("gitops.example.net",)).save(SystemDirectory(tmp_path))
+    assert (tmp_path / "options.json").read_text() == (
+        '{"devices": "campus", "controllers": "wan", "forge": false, "audit": false, "nodes": 0, '
+        '"address": "127.0.0.1", "port": 7443, "names": ["gitops.example.net"], "history": ""}'
+    )
+
+
 @pytest.mark.parametrize("text", ["", "[]", '{"nodes": "1"}', '{"address": "nowhere"}'])
 def test_damaged_options_are_not_taken_for_the_defaults(tmp_path, text):
     (tmp_path / "options.json").write_text(text)
