@@ -5,6 +5,7 @@ from collections.abc import Coroutine
 from typing import Any, TypeVar
 
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.tasks import cancel_tasks
 
 T = TypeVar("T")
 
@@ -22,6 +23,4 @@ async def run_with_timeout(coroutine: Coroutine[Any, Any, T], *, seconds: float,
             raise TimeoutError
         return task.result()
     finally:
-        task.cancel()
-        timer.cancel()
-        await asyncio.gather(task, timer, return_exceptions=True)
+        await cancel_tasks(task, timer)

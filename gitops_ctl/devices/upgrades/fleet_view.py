@@ -11,6 +11,7 @@ from typing import Final, Protocol
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.model.device import Device
 from gitops_ctl.devices.model.node import DeviceNode
 from gitops_ctl.devices.model.policy.evaluate import FleetPolicy
@@ -160,8 +161,7 @@ class FleetView:
     async def close(self) -> None:
         """Cancel the background warm-up."""
         if self._warmup is not None:
-            self._warmup.cancel()
-            await asyncio.gather(self._warmup, return_exceptions=True)
+            await cancel_tasks(self._warmup)
 
     @property
     def _is_warming_up(self) -> bool:

@@ -22,6 +22,7 @@ import structlog
 
 from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, TerminalError, TransientError
 from gitops_ctl.core.redact import redact_text
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.kube.errors import StatusRefused
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue, QueueClosed
 from gitops_ctl.kube.runtime.informer import Informer, run_informers
@@ -84,9 +85,7 @@ class Controller(Generic[K]):
             await asyncio.wait({working, closing}, return_when=asyncio.FIRST_COMPLETED)
         finally:
             overdue = not working.done()
-            working.cancel()
-            closing.cancel()
-            await asyncio.gather(working, closing, return_exceptions=True)
+            await cancel_tasks(working, closing)
         if overdue:
             log.warning("drain deadline exceeded", controller=self.name)
         elif (error := working.exception()) is not None:
@@ -106,9 +105,7 @@ class Controller(Generic[K]):
         try:
             await asyncio.wait(awaited, return_when=asyncio.FIRST_COMPLETED)
         finally:
-            for future in awaited:
-                future.cancel()
-            await asyncio.gather(*awaited, return_exceptions=True)
+            await cancel_tasks(*awaited)
         await self.run()
 
     async def _wait_for_drain_deadline(self) -> None:

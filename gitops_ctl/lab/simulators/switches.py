@@ -25,6 +25,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, TerminalError
 from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
 from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.server.certificates import CertificateAuthority, write_ssh_key
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec
 
@@ -224,8 +225,7 @@ class SimulatedFleet:
                     raise TerminalError(message, code=ErrorCode.LOCAL_SYSTEM, subject=str(self._directory / "logs"))
                 await self._clock.sleep(_POLL_S)
         finally:
-            ending.cancel()
-            await asyncio.gather(ending, return_exceptions=True)
+            await cancel_tasks(ending)
 
 
 def _is_listening(switch: SwitchPorts) -> bool:

@@ -23,6 +23,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.system.ports import LOOPBACK, pick_ports
 from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.server.certificates import CertificateAuthority
 from gitops_ctl.server.processes import ProcessGroup, ProcessSpec
 
@@ -139,9 +140,7 @@ class TalosMachines:
                 what = f"not all machines were listening after {_START_S:g} s"
                 raise TerminalError(what, code=ErrorCode.LOCAL_SYSTEM, subject=str(self._directory / "logs"))
         finally:
-            ready_task.cancel()
-            exit_task.cancel()
-            await asyncio.gather(ready_task, exit_task, return_exceptions=True)
+            await cancel_tasks(ready_task, exit_task)
 
     async def _wait_for_ports(self, listen: Mapping[str, str]) -> None:
         for address in listen.values():

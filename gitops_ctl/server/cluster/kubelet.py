@@ -12,7 +12,7 @@ from ipaddress import IPv4Network
 from typing import Final
 
 from gitops_ctl.core.errors import Conflict, GitopsError
-from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.ids import NamespacedName, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import format_micro_time, to_rfc3339
 from gitops_ctl.kube.client import KubeClient
@@ -83,7 +83,7 @@ class SimulatedKubelet:
         path, metadata = POD.path(key.namespace, key.name), get_object(pod, "metadata")
         phase, now = get_str(pod, "status", "phase"), to_rfc3339(self._client.clock.wall())
         is_job = any(get_str(owner, "kind") == "Job" for owner in get_objects(metadata, "ownerReferences"))
-        if "deletionTimestamp" in metadata:
+        if is_terminating(pod):
             if metadata.get("deletionGracePeriodSeconds"):
                 await self._client.create(f"{path}/eviction", _build_eviction(key, get_str(metadata, "uid")))
         elif phase == "Pending":

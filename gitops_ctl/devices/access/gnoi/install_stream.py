@@ -16,6 +16,7 @@ from typing import Final, Protocol, TypeAlias
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.access.gnoi.errors import classify_rpc_error, sanitize_text, sanitize_version
 from gitops_ctl.devices.access.gnoi.libraries import grpc, os_pb2
 from gitops_ctl.devices.access.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
@@ -138,9 +139,7 @@ class InstallStream:
                     return self._build_unknown("the install deadline has passed")
         finally:
             self._call.cancel()
-            for task in (receiver, sender, timer):
-                task.cancel()
-            await asyncio.gather(receiver, sender, timer, return_exceptions=True)
+            await cancel_tasks(receiver, sender, timer)
 
     async def _receive(self) -> CallOutcome:
         """Return the device's first result, regardless of the status that follows it."""

@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Conflict, GitopsError
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.model.claim_gate import (
     BindingProblems,
     ClaimGate,
@@ -112,9 +113,7 @@ async def run_while_allowed(
         gate.result()
         raise GateClosed
     finally:
-        for pending in (task, gate, timer):
-            pending.cancel()
-        await asyncio.gather(task, gate, timer, return_exceptions=True)
+        await cancel_tasks(task, gate, timer)
 
 
 async def _sleep_until(clock: Clock, deadline_s: float) -> None:

@@ -10,6 +10,7 @@ import yaml
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.ids import GroupVersionKind, is_terminating
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.tasks import cancel_tasks
 from gitops_ctl.devices.model import names
 from gitops_ctl.devices.model.apps import TAINT_KEY
 from gitops_ctl.kube.resources import POD, Resource
@@ -97,7 +98,7 @@ class ProbeWorkload:
         rights = load_rendered_objects(DRAIN_FILE, NAMESPACE)
         await self._cluster.apply((namespace, *rights, *yaml.safe_load_all(_OBJECTS)))
         for informer in (self._pods, self._budgets):
-            self._stack.push_async_callback(_cancel, asyncio.create_task(informer.run()))
+            self._stack.push_async_callback(cancel_tasks, asyncio.create_task(informer.run()))
 
     async def can_schedule(self) -> bool:
         """Return True if both switches offer Pods and have only the taint of app hosting."""
@@ -133,8 +134,3 @@ class ProbeWorkload:
 
 def _count_healthy(budget: JsonObject) -> int:
     return get_int(budget, "status", "currentHealthy")
-
-
-async def _cancel(task: asyncio.Task[None]) -> None:
-    task.cancel()
-    await asyncio.gather(task, return_exceptions=True)

@@ -9,6 +9,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from gitops_ctl.core.tasks import cancel_tasks
+
 _CHUNK = 64 * 1024
 
 
@@ -78,9 +80,7 @@ class GnoiTlsProxy:
         try:
             await asyncio.wait(pumps, return_when=asyncio.FIRST_COMPLETED)
         finally:
-            for pump in pumps:
-                pump.cancel()
-            await asyncio.gather(*pumps, return_exceptions=True)
+            await cancel_tasks(*pumps)
             self._connections -= transports
             for transport in transports:
                 transport.abort()

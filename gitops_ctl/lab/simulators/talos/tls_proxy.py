@@ -13,6 +13,8 @@ from typing import Any
 from cryptography import x509
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
+from gitops_ctl.core.tasks import cancel_tasks
+
 _CHUNK = 64 * 1024
 
 
@@ -87,9 +89,7 @@ class TalosTlsProxy:
         try:
             pumps = [asyncio.create_task(_pump(reader, inner_writer)), asyncio.create_task(_pump(inner_reader, writer))]
             await asyncio.wait(pumps, return_when=asyncio.FIRST_COMPLETED)
-            for pump in pumps:
-                pump.cancel()
-            await asyncio.gather(*pumps, return_exceptions=True)
+            await cancel_tasks(*pumps)
         finally:
             self._roles.pop(port, None)
             self._connections -= transports
