@@ -23,7 +23,7 @@ _CHUNK_BYTES: Final = 32_768
 
 @dataclass(frozen=True, slots=True)
 class CommandReply:
-    """The output of a command as the device sent it, which may hold secrets, and why there is no more."""
+    """The output of a command as the device sent it, which may hold secrets. `end` says why reading stopped."""
 
     text: str = field(repr=False)
     end: CommandEnd = "complete"
@@ -38,10 +38,10 @@ class CommandRunner(Protocol):
 
 
 class CommandClient:
-    """Opens a connection for each command."""
+    """Runs commands on devices over SSH, with a new connection for each."""
 
     def __init__(self, route: Callable[[SshEndpoint], SshEndpoint] = lambda endpoint: endpoint) -> None:
-        """`route` returns the server that stands in for a device."""
+        """Create a client. `route` can redirect an endpoint to another server, such as a simulated switch."""
         self._route = route
 
     async def run_command(
@@ -55,7 +55,7 @@ class CommandClient:
         """
         endpoint, limits = self._route(endpoint), NetconfLimits()
         connection = SshConnection(endpoint, tcp_s=limits.tcp_s, step_s=limits.hello_s)
-        # Not the default threads, of which there are few, and which configuration writes need.
+        # Commands avoid the default thread pool, which is small and which configuration writes need.
         thread, loop = ThreadPoolExecutor(max_workers=1, thread_name_prefix="command"), asyncio.get_running_loop()
         data = bytearray()
         try:
@@ -72,7 +72,7 @@ class CommandClient:
 
 
 def start_command(transport: paramiko.Transport, command: str, *, open_s: float | None = None) -> paramiko.Channel:
-    """Return the channel of an `exec` request. It blocks, and raises one of `SSH_ERRORS`."""
+    """Start a command with an SSH `exec` request, and return its channel. Blocks; raises one of `SSH_ERRORS`."""
     channel = transport.open_session(timeout=open_s)
     try:
         channel.exec_command(command)

@@ -36,14 +36,17 @@ _KEY_CLASSES: Final = (
 
 
 class LoginRejected(BlockedError):
-    """The device itself, and not its jump host, has answered a login with no."""
+    """The device itself, not its jump host, rejected the login."""
 
     code = ErrorCode.DEVICE_CREDENTIAL_REFUSED
 
 
 @dataclass(slots=True, eq=False, weakref_slot=True)
 class LoginChoice:
-    """Which of two logins to try first; see `open_with_either_login`. `rejections` counts those since the last success."""
+    """Remembers which login to try first during a password change; see `open_with_either_login`.
+
+    `rejections` counts the rejected logins since the last success.
+    """
 
     prefers_next: bool = False
     rejections: int = 0
@@ -63,7 +66,7 @@ class Login:
 
     @property
     def preferred(self) -> "Login":
-        """The login to send: this one, or the next if that is more likely to work."""
+        """The login to try first: this one, or the next one of a password change if `choice` prefers it."""
         return self.next if self.next and self.choice.prefers_next else self
 
     @property

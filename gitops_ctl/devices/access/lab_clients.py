@@ -1,4 +1,4 @@
-"""Device clients for a rehearsal. They never use the address of a device, so they cannot reach it."""
+"""Device clients for the lab of simulated switches. They never use a device's address, so they cannot reach it."""
 
 import json
 from collections.abc import AsyncIterator
@@ -39,7 +39,7 @@ class LabNetconfClient(NetconfClient):
 
 
 class LabShell:
-    """Opens no session."""
+    """The shell of the lab, which does not simulate SCP or exec commands. Every call raises Unavailable."""
 
     def __init__(self, endpoint: SshEndpoint) -> None:
         self._error = Unavailable("the lab does not simulate SCP or exec commands", subject=endpoint.name)
@@ -52,7 +52,7 @@ class LabShell:
 
 
 class LabGnoiClient(GnoiClient):
-    """Opens no session."""
+    """The gNOI client of the lab, which does not simulate gNOI. Opening a session raises Unavailable."""
 
     def session(self, target: GnoiTarget) -> NoReturn:
         raise Unavailable("the lab does not simulate gNOI or software upgrades", subject=target.address)

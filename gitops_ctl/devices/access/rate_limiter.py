@@ -11,7 +11,7 @@ CONNECTION_INTERVAL_S: Final = 1.1
 
 
 class ConnectionSpacer:
-    """Gives each connection to a server its own turn. It is thread-safe."""
+    """Keeps a minimum interval between the starts of connections to the same server. It is thread-safe."""
 
     def __init__(self, clock: Clock) -> None:
         self.interval_s = CONNECTION_INTERVAL_S
@@ -20,7 +20,7 @@ class ConnectionSpacer:
         self._lock = threading.Lock()
 
     def reserve(self, server: Hashable) -> float:
-        """Take the next turn, and return the seconds until it begins."""
+        """Reserve the next free start time for a connection to a server, and return the seconds until then."""
         with self._lock:
             now_s = self._clock.boot_s()
             self._free_at_s = {key: at_s for key, at_s in self._free_at_s.items() if at_s > now_s}

@@ -68,7 +68,7 @@ class SshShell:
             connection.abort()
 
     async def _require_ack(self, channel: paramiko.Channel) -> None:
-        """SCP confirms each part with a zero byte. Anything else starts an error text."""
+        """Read the zero byte with which SCP confirms each part, or raise Unavailable with the device's error."""
         first = await asyncio.to_thread(channel.recv, 1)
         if first != b"\0":
             text = self._format(first.strip(b"\1\2") + await asyncio.to_thread(channel.recv, _MAX_OUTPUT_BYTES))

@@ -1,4 +1,4 @@
-"""Goes on after an error that must not end the work on a device, and logs it."""
+"""Suppresses and logs errors that must not end the work on a device."""
 
 from types import TracebackType
 

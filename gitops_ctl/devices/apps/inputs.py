@@ -54,7 +54,7 @@ def find_reference(holder: JsonObject) -> InputReference | None:
 
 
 def parse_field_path(value_from: JsonObject) -> tuple[str, ...]:
-    """Return the path of a `fieldRef` that is known before the application starts, or nothing."""
+    """Return the path of a `fieldRef` whose value is known before the application starts, or an empty tuple."""
     match = _FIELD.fullmatch(get_str(value_from, "fieldRef", "fieldPath"))
     return tuple(filter(None, match.groups())) if match else ()
 
@@ -75,7 +75,7 @@ def list_variable_sources(pod: JsonObject) -> set[InputSource]:
 
 
 def list_sources(pod: JsonObject) -> list[InputSource]:
-    """Return what `resolve_inputs` needs."""
+    """Return the Secrets and ConfigMaps that the Pod's variables and mounts use, sorted."""
     return sorted(list_variable_sources(pod) | {reference.source for _, _, reference in iter_mounts(pod)})
 
 
@@ -88,7 +88,7 @@ def resolve_inputs(pod: JsonObject, data: SourceData) -> PodInputs | AppProblem:
 
 
 def _iter_variables(pod: JsonObject, data: SourceData) -> Iterator[tuple[str, str]]:
-    """A later variable replaces an earlier one of the same name."""
+    """Yield the name and value of each variable of `envFrom`, then of `env`. A later one overrides an earlier one."""
     container = get_container(pod)
     for entry in get_objects(container, "envFrom"):
         if reference := find_reference(entry):
@@ -118,7 +118,7 @@ def _iter_files(pod: JsonObject, data: SourceData) -> Iterator[tuple[str, bytes]
 
 
 def _select(reference: InputReference, data: SourceData, *keys: str) -> Mapping[str, bytes]:
-    """Return these keys of a source, or all of them."""
+    """Return the given keys of a source, or all if none is given. Raise if a required source or key is missing."""
     values, subject = data[reference.source], " ".join(reference.source)
     if not get_bool(reference.fields, "optional"):
         if values is None:

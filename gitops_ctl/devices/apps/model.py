@@ -20,7 +20,7 @@ DAEMON_SET: Final = "DaemonSetNotSupported"
 
 
 class AppStep(StrEnum):
-    """One request that changes the device."""
+    """One request that changes an application on the device, such as an install or a start."""
 
     CONFIGURE = "Configure"
     CONFIGURE_WITHOUT_SAVE = "ConfigureWithoutSave"
@@ -65,7 +65,7 @@ class StepRecord:
 
     @property
     def is_start(self) -> bool:
-        """True if the application was seen running, since `at`."""
+        """True if this record says that the application was seen running. `at` is then the time of its start."""
         return self.outcome is AppStepOutcome.DONE and self.step not in FILE_STEPS
 
 

@@ -76,7 +76,10 @@ AppAction: TypeAlias = AppStep | AppWait | GiveUp | AppRunning | AppRemoved
 
 
 def plan_without_device(workload: AppWorkload) -> AppWait | GiveUp | AppRemoved | None:
-    """Decide without the device, if possible: nothing was sent for a Pod without a record."""
+    """Return the action for a Pod that can be decided without reading the device, or None for any other.
+
+    That is a Pod for which no step was ever sent, and which is being deleted or cannot run.
+    """
     if workload.record is not None:
         return None
     if workload.is_ending:
@@ -121,7 +124,7 @@ def _has_effect(step: AppStep, app: DeviceApp) -> bool:
 def _plan_unfinished(
     workload: AppWorkload, record: StepRecord, inventory: AppInventory, *, age_s: float
 ) -> AppWait | GiveUp | None:
-    """Handle a step without an effect. None lets the removal go on."""
+    """Decide whether to wait or give up after a step that shows no effect. None lets a removal continue."""
     is_recent = age_s < workload.timeout_s
     rejection = record.message if record.outcome is AppStepOutcome.REJECTED else ""
     if record.step is AppStep.INSTALL:
@@ -143,7 +146,10 @@ def _plan_unfinished(
 
 
 def _plan_removal(workload: AppWorkload, app: DeviceApp, inventory: AppInventory) -> AppStep | AppRemoved:
-    """The configuration goes last, because it marks the application as ours."""
+    """Return the next step that removes an application, or AppRemoved if nothing is left.
+
+    The configuration is removed last, because it marks the application as ours.
+    """
     if app.state:
         return _REMOVING.get(app.state, AppStep.UNINSTALL)
     if app.uses_flash and not _is_confirmed(workload, AppStep.DELETE_FILES):
@@ -165,7 +171,10 @@ def _compute_restart_backoff_s(workload: AppWorkload) -> float:
 
 
 def _plan_running(workload: AppWorkload, app: DeviceApp, *, now: datetime) -> AppStep | AppRunning:
-    """A Pod becomes Ready only by a probe that passed, and stays so until the device counts the probe as failed."""
+    """Return the readiness of a running application, or the step STOP if its liveness probe calls for a restart.
+
+    A Pod becomes Ready only by a probe that passed, and stays so until the device counts the probe as failed.
+    """
     probe, record = workload.spec.probe if isinstance(workload.spec, AppSpec) else None, workload.record
     if probe is None:
         return AppRunning(app.address)

@@ -1,4 +1,4 @@
-"""How a DeviceOperation stands or ended."""
+"""The state of a DeviceOperation."""
 
 from dataclasses import dataclass
 

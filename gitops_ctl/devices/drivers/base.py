@@ -48,7 +48,7 @@ class ConfigSession(Protocol):
         """Return what a filter selects, or None if it selects nothing."""
 
     async def read_release(self, running: Payload | None) -> str:
-        """Return the release, or nothing. `running` was read with a filter of `build_filter`."""
+        """Return the device's software release, or "". `running` was read with a filter of `build_filter`."""
 
     async def lock(self, target: Datastore) -> None: ...
 
@@ -71,7 +71,7 @@ class ConfigSession(Protocol):
         """Make the device read its running configuration into the datastore again."""
 
     async def save_config(self) -> None:
-        """Make running survive a reload."""
+        """Save the running configuration, so that it survives a reload."""
 
 
 @runtime_checkable
@@ -134,7 +134,7 @@ class ConfigDriver(Protocol):
 
     @property
     def profile_type(self) -> type[DeviceProfile]:
-        """A profile leads to the driver's `Dialect`, with which the YANG engine renders and plans."""
+        """The driver's profile class. Its `Dialect` is what the YANG engine renders and plans with."""
 
     def connect(
         self,
@@ -163,13 +163,13 @@ class ConfigDriver(Protocol):
     def build_edit(self, edit: EditNode) -> Payload: ...
 
     def build_redacted(self, tree: ConfigNode) -> Payload:
-        """Return a tree as a read would, without its secrets."""
+        """Return a tree as a payload in the form of a read, without its secrets."""
 
     def format_masked(self, running: Payload, mask: SecretMask, profile: DeviceProfile) -> bytes:
         """Return a whole configuration as text that `decode` reads, with no secret even in an unknown node."""
 
     def list_lines(self, masked: Payload, profile: DeviceProfile) -> list[str]:
-        """Return one line for each value."""
+        """Return one line of text for each value of a masked configuration."""
 
     # Payloads without a schema. What these return is stored, so it must stay the same from version to version.
 
@@ -191,7 +191,7 @@ class ConfigDriver(Protocol):
     def split_edit(self, edit: EditNode) -> EditStages: ...
 
     def list_resends(self, plan: ConfigPlan) -> list[tuple[ResendCause, Change]]:
-        """Return what the edits hold besides the plan's changes."""
+        """Return the unchanged values that the plan's edits send too, each with the cause."""
 
     def list_unwritable(self, edit: EditNode, profile: DeviceProfile) -> Iterable[str]:
         """Return a message for each part of an edit that the device would accept without any effect."""

@@ -39,7 +39,7 @@ def normalize_host(text: str) -> str:
 
 
 def list_steps(changes: Iterable[Change]) -> Iterator[str]:
-    """Yield `+path=value` for each leaf that is set, and `-path` for each node that goes, the upper ones included."""
+    """Yield `+path=value` for each leaf that is set, and `-path` for each removed node and its removed parents."""
     for change in changes:
         if change.operation == "remove":
             ends = range(change.kept_steps + 1, len(change.steps) + 1)

@@ -1,4 +1,4 @@
-"""Reads a whole device for `nac import` and `onboard`, and tells from what it sends which driver it needs."""
+"""Reads a whole device for `nac import` and `onboard`, and detects its driver from what it sends."""
 
 import re
 from collections.abc import Collection, Iterable
@@ -81,7 +81,7 @@ class NetconfImporter:
         )
 
     def check_import(self, configuration: JsonObject) -> "Iterable[ObjectDiagnostic]":
-        """Return what `check` would find in data that a device may well have."""
+        """Return what `check` would report for imported data. A device's real configuration can have such problems."""
         profile = self.build_profile("", "")
         return profile.dialect.check_data(configuration, profile, ())
 

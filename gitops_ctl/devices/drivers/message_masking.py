@@ -55,7 +55,7 @@ class MessageMasker:
                 self._mask.add_placed(self._list_placed(payload))
 
     def format_message(self, message: str) -> tuple[str, bool]:
-        """Return well-formed XML, or "" for a message that is none, and whether a part of it is left out."""
+        """Return a message as masked XML ("" if it is not XML), and whether a part of it was left out."""
         if (root := _parse(message)) is None:
             return "", bool(message)
         for child in root.iterchildren("*"):

@@ -1,4 +1,4 @@
-"""A configuration driver for a device that does as NETCONF and its YANG models say. Drivers derive from it."""
+"""The base configuration driver, for a device that follows NETCONF and its YANG models exactly."""
 
 import re
 from abc import ABC, abstractmethod
@@ -111,7 +111,7 @@ class NetconfConfigSession(NetconfEditor, ABC):
 
 
 class NetconfDriver(ABC):
-    """A `ConfigDriver` whose payloads are XML. What protects the access to a device has no default."""
+    """A `ConfigDriver` whose payloads are XML. A subclass must supply the rules that protect management access."""
 
     profile_type: type[DeviceProfile]
     session_type: type[NetconfConfigSession]

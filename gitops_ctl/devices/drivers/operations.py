@@ -44,7 +44,7 @@ class StateReader(Protocol):
 
 
 class InstallReader(StateReader, Protocol):
-    """Also reads the software, the files and the applications of a device."""
+    """A `StateReader` that also reads the software, the files and the applications of a device."""
 
     async def read_install_state(self, session: NetconfSession) -> DeviceReading[InstallState]: ...
     async def read_install_history(self, session: NetconfSession) -> DeviceReading[InstallHistory]: ...

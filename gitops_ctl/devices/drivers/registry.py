@@ -30,7 +30,7 @@ DRIVERS: Final[dict[str, str]] = {
 
 @dataclass(frozen=True, slots=True)
 class DriverCapability(Generic[T]):
-    """Something that a driver may offer. It is declared next to `T`, the protocol that the driver then implements."""
+    """A feature that a driver may offer. `T` is the protocol that the driver then implements."""
 
     name: str
 

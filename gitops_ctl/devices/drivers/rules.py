@@ -47,6 +47,9 @@ PODS: Final[DriverCapability[PodTranslator]] = DriverCapability("pods")
 
 
 def list_problems(capability: DriverCapability[T], check: Callable[[T], Iterable[P]]) -> list[P]:
-    """Check a document that names no driver. Return nothing if a driver accepts it, else what the first one finds."""
+    """Run `check` with each driver that has the capability, for a document that names no driver.
+
+    Return an empty list if any driver accepts the document, and otherwise the problems that the first one finds.
+    """
     results = [list(check(load_capability(name, capability))) for name in list_drivers(capability.name)]
     return results[0] if results and all(results) else []

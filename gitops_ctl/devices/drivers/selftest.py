@@ -33,7 +33,7 @@ class SelftestGuide:
 
 
 def build_shut_loopback(number: int, description: str) -> JsonObject:
-    """Return a loopback in Network as Code. It is down and has no address, so no routing process picks it up."""
+    """Return Network as Code data for a loopback that is shut down and has no address, so that nothing routes it."""
     return {"interfaces": {"loopbacks": [{"id": number, "description": description, "shutdown": True}]}}
 
 

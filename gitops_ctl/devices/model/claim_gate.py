@@ -105,7 +105,7 @@ def _evaluate_admission(upgrade: Upgrade) -> ClaimGate:
 
 
 def _get_idle_state(control: ManagerControl | None) -> str:
-    """An upgrade without a control from the manager is denied."""
+    """Return the state that the manager's control asks for: Cancelled, Paused or Ready; Denied without one."""
     if control is None:
         return "Denied"
     if control.cancel:
@@ -188,7 +188,10 @@ def _check_node(upgrade: Upgrade, device: Device, node: DeviceNode | None) -> It
 
 
 def _check_admission(upgrade: Upgrade, admission: UpgradeAdmission | None) -> Iterator[str]:
-    """Without an admission there is nothing to compare, and `evaluate_gate` denies the upgrade."""
+    """Yield a message for each mismatch between the admission and the binding, and for an unknown protocol.
+
+    Without an admission there is nothing to compare, and `evaluate_gate` denies the upgrade.
+    """
     if admission is None:
         return
     bound = upgrade.binding

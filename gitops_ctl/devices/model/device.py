@@ -157,7 +157,7 @@ class WorkerRevision(Record, frozen=True):
 
 
 class JournalStatus(Record, frozen=True):
-    """State of the network worker's claim journal."""
+    """The state of the network worker's claim journal, as the worker reported it."""
 
     id: str
     sequence: int

@@ -99,7 +99,7 @@ def _read_mapping(entry: JsonValue, pointer: str) -> PeerMapping:
 
 
 def _read_link(entry: JsonValue, pointer: str) -> tuple[DeclaredLink, str]:
-    """Return a link and its source, which only tells two entries of a cable apart."""
+    """Parse a declared link, and return it with its `source`, which tells two entries for one cable apart."""
     reader = StrictReader(entry, pointer)
     local, peer = _read_identity(reader, "local"), _read_identity(reader, "peer")
     source, domain = _read_source(reader, required=False)
@@ -115,7 +115,7 @@ def _read_link(entry: JsonValue, pointer: str) -> tuple[DeclaredLink, str]:
 
 
 def _read_source(reader: StrictReader, *, required: bool) -> tuple[str, str]:
-    """Return the protocol, and the routing domain."""
+    """Parse and return an entry's `source` (its protocol) and its routing domain, which is "" for the default."""
     source = reader.read_str("source", default=None if required else "")
     if source not in (*DISCOVERY_SOURCES, *_ROUTING_SOURCES) and (required or source):
         raise MalformedError(reader.pointer_for("source"), "source must be cdp, lldp, bgp, ospf or isis")

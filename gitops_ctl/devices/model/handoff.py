@@ -16,7 +16,7 @@ RECORDED_BY: Final = "gitops-ctl"
 
 
 class HandoffPhase(enum.StrEnum):
-    """The phases in their order. None is ever left for an earlier one."""
+    """The phases of a handoff, in their order. A handoff never returns to an earlier one."""
 
     NONE = ""
     PREPARING = "Preparing"

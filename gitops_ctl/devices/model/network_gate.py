@@ -220,7 +220,10 @@ def _check_interfaces(sample: NetworkSample, rules: NetworkRules) -> Iterator[st
 
 
 def _check_neighbors(sample: NetworkSample, rules: NetworkRules) -> Iterator[str]:
-    """A required neighbor is matched by its ID or by the full identity of the adjacency."""
+    """Yield a reason if a required neighbor is missing or ambiguous, or a checked neighbor is not fully up.
+
+    A required neighbor is matched by its ID or by the full identity of the adjacency.
+    """
     matches = [
         [item for item in sample.neighbors if name in (item.id, item.identity)] for name in rules.required_neighbors
     ]

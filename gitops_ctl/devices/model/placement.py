@@ -38,7 +38,7 @@ def matches_term(term: JsonObject, node: JsonObject) -> bool:
 
 
 def _matches_requirement(requirement: JsonObject, labels: JsonObject) -> bool:
-    """Node selectors have the operators of label selectors, and Gt and Lt."""
+    """Return True if the labels meet a node selector requirement. Besides the label operators, it has Gt and Lt."""
     key, operator = get_str(requirement, "key"), get_str(requirement, "operator")
     values = get_list(requirement, "values")
     if operator in OPERATORS:

@@ -48,7 +48,7 @@ _DECIMAL: Final = re.compile(r"[1-9][0-9]{0,18}")
 
 
 def _read_generation(annotations: JsonObject, name: str) -> int:
-    """A generation that is not a plain decimal counts as missing."""
+    """Return the generation in an annotation, or 0 if it is missing or not a plain decimal."""
     text = get_str(annotations, name)
     return int(text) if _DECIMAL.fullmatch(text) else 0
 
@@ -113,13 +113,19 @@ class NetworkAuthorization(Record, frozen=True):
 
 
 def _read_network_authorization(admission: JsonObject, _name: str) -> NetworkAuthorization | None:
-    """If only some of the fields are set, the result matches no sample."""
+    """Return the admission's network authorization, or None if it has none of its fields.
+
+    If only some of the fields are set, the result matches no sample.
+    """
     is_absent = admission.keys().isdisjoint(NetworkAuthorization.__struct_encode_fields__)
     return None if is_absent else decode_record(NetworkAuthorization, admission)
 
 
 class UpgradeAdmission(Record, frozen=True):
-    """`status.managerAdmission`. `control_revision` is None if absent."""
+    """The manager's decision on whether the worker may change the device, from `status.managerAdmission`.
+
+    `control_revision` is None if absent.
+    """
 
     state: str
     protocol_version: str

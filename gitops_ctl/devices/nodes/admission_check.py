@@ -138,7 +138,7 @@ async def verify_policies(client: KubeClient, namespace: str) -> str:
 
 
 def _get_version(obj: JsonObject) -> JsonValue:
-    """Return what identifies an object's spec. Labels and annotations change with every chart upgrade."""
+    """Return an object's UID, generation and spec. Labels and annotations change with every chart upgrade."""
     return [get_str(obj, "metadata", "uid"), get_int(obj, "metadata", "generation"), get_object(obj, "spec")]
 
 

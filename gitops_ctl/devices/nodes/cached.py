@@ -53,7 +53,7 @@ class _Packer:
         self._zdict = b""
 
     def __call__(self, obj: JsonObject) -> PackedObject:
-        """Compress without managedFields. An object 25% longer than the dictionary replaces it."""
+        """Compress an object without its managedFields. One that is 25% longer than the dictionary becomes it."""
         text = _encode(strip_managed_fields(obj))
         if 4 * len(text) > 5 * len(self._zdict):
             self._zdict = text

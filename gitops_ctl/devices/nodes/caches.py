@@ -222,7 +222,7 @@ class TopologyCaches:
 
 
 def _trim_daemon_set(obj: JsonObject) -> JsonObject:
-    """Keep the Pod placement and the Pod count, which changes when a Node starts to match."""
+    """Return a DaemonSet with only its Pod placement and its Pod count, which changes when a Node starts to match."""
     metadata, pod = get_object(obj, "metadata"), get_object(obj, "spec", "template", "spec")
     placement = {name: pod[name] for name in ("nodeName", "nodeSelector", "affinity", "tolerations") if name in pod}
     return {
@@ -247,7 +247,7 @@ class TopologyInformers:
     """Starts informers on demand. A started informer runs until shutdown."""
 
     def __init__(self, caches: TopologyCaches, *, on_synced: Callable[[], None]) -> None:
-        """`on_synced` is called when all informers have synced."""
+        """Prepare the informers without starting them. `on_synced` is called when all have synced."""
         self._caches, self._on_synced = caches, on_synced
         self._running: dict[Informer[Any], asyncio.Task[None]] = {}
         self._dirty = asyncio.Event()
@@ -260,7 +260,10 @@ class TopologyInformers:
             self._dirty.set()
 
     async def relist(self, clock: Clock) -> None:
-        """Start every cache again. As at a start, none is usable before its list, and only the essential ones are awaited."""
+        """Restart all informers, and wait until the essential ones have listed their objects again.
+
+        As at startup, no cache is usable before its list.
+        """
         self._must_relist = True
         self._dirty.set()
         essential = (self._caches.policies, self._caches.devices, *self._caches.fleet_informers)
@@ -268,7 +271,10 @@ class TopologyInformers:
             await clock.sleep(_RELIST_POLL_S)
 
     async def _restart(self) -> None:
-        """`Informer.relist` alone would wait for the end of the current watch."""
+        """Cancel the running informers, and start them again with a fresh list.
+
+        `Informer.relist` alone would wait for the end of the current watch.
+        """
         await cancel_tasks(*self._running.values())
         for informer in self._running:
             informer.relist()

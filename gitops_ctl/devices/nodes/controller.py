@@ -64,7 +64,7 @@ class ManagedTopologyController(ManagedController):
         pace: RetryIntervals | None = None,
         prove: VerifyAdmission = verify_policies,
     ) -> None:
-        """`require_leader` raises LeadershipLost once the manager may no longer write."""
+        """Build the caches and reconcilers. `require` raises LeadershipLost once the manager may not write."""
         self.options, self.timing = options or ManagedTopologyOptions(), timing
         self.policy: FleetPolicy | None = None
         self.caches = TopologyCaches(client, options=self.options, timing=timing)
@@ -117,7 +117,7 @@ class ManagedTopologyController(ManagedController):
             )
 
     async def relist(self) -> None:
-        """Return once the caches show what another replica wrote before this call."""
+        """List the cached objects again, so that the caches show what another replica wrote before this call."""
         await self._informers.relist(self._client.clock)
 
     def restart(self) -> None:

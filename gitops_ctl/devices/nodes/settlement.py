@@ -16,7 +16,10 @@ def format_object(kind: str, obj: JsonObject) -> str:
 
 
 def awaits_outcome(upgrade: JsonObject) -> bool:
-    """Return True if a worker is observing a claim. A retired device's claim stays open unobserved."""
+    """Return True if the upgrade has an unresolved claim and is not released, so a worker is still observing it.
+
+    The claim of a retired device stays open, but nobody observes it.
+    """
     decoded = decode_upgrade(upgrade)
     return decoded.has_unresolved_claim and not decoded.is_released
 

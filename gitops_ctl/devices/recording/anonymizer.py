@@ -74,7 +74,7 @@ class Anonymizer:
         self.texts = TextAnonymizer(random)
 
     def replace_capability(self, capability: str) -> str:
-        """Keep what a standard or a vendor has defined. The ID of a module set is not kept."""
+        """Anonymize a capability URI. What a standard or a vendor defines stays; the ID of a module set does not."""
         uri, mark, query = capability.partition("?")
         parameters = [
             item if _PUBLIC_URI.fullmatch(uri) and _PUBLIC_PARAMETER.fullmatch(item) else self._replace_keyword(item)
@@ -83,7 +83,7 @@ class Anonymizer:
         return self._replace_uri(uri) + mark + "&".join(parameters)
 
     def replace_xml(self, text: str) -> list[str]:
-        """Return a request, a reply or a notification as indented lines."""
+        """Anonymize a request, a reply or a notification, and return it as indented lines."""
         try:
             root = parse_xml(text)
         except UnusableResponse:
@@ -100,9 +100,10 @@ class Anonymizer:
         harmless: Container[str] = (),
         fields: Container[str] = (),
     ) -> JsonValue:
-        """Return a copy. A text is of the kind `default`, unless it is `harmless` or its key says what it is.
+        """Return an anonymized copy of a JSON value.
 
-        A key can be a user's name too, so only those in `fields` are sure to stay.
+        A text is treated as the kind `default`, unless it is `harmless` or its key says what it is. A key can be a
+        user's name too, so only those in `fields` are sure to stay.
         """
         replace = partial(self.replace_json, default=default, harmless=harmless, fields=fields)
         if isinstance(value, Mapping):
@@ -133,7 +134,10 @@ class Anonymizer:
         return uri if _PUBLIC_URI.fullmatch(uri) else self._replace_keyword(uri)
 
     def _replace_malformed(self, text: str) -> str:
-        """Keep the markup, so that the text is malformed at the same place. What a value is cannot be known."""
+        """Anonymize text that is not well-formed XML. Its markup stays, so it is malformed at the same place.
+
+        The types of its values are unknown, so each counts as a name, or as a secret after a tag that suggests one.
+        """
         parts, done = list[str](), 0
         for found in _MARKUP.finditer(text):
             is_public = found["uri"] and _PUBLIC_URI.fullmatch(found["uri"][1:-1])
@@ -149,7 +153,10 @@ class Anonymizer:
     def _format_element(
         self, element: etree._Element, node: YangNode | None, *, depth: int, is_below_word: bool
     ) -> Iterator[str]:
-        """`is_below_word`: the element or one above it is named like a secret."""
+        """Yield the anonymized, indented lines of an element and its children.
+
+        `is_below_word` is True if an element above it is named like a secret.
+        """
         namespace, _, name = element.tag.lstrip("{").rpartition("}")
         is_below_word = is_below_word or _is_sensitive(name)
         name = name if node or _PUBLIC_URI.fullmatch(namespace) else self._replace_keyword(name)
@@ -166,7 +173,7 @@ class Anonymizer:
         yield f"{indent}</{name}>"
 
     def _format_attributes(self, element: etree._Element, namespace: str) -> str:
-        """Declare the element's namespace as the default, and the prefixes that its attributes and its text use."""
+        """Return an element's anonymized attributes as text, with the namespace declarations that it needs."""
         parent, attributes = element.getparent(), {}
         if parent is None or namespace != parent.tag.lstrip("{").rpartition("}")[0]:
             attributes["xmlns"] = self._replace_uri(namespace)
@@ -199,7 +206,10 @@ class Anonymizer:
 
 
 def anonymize(build: Callable[[Anonymizer], T], *, random: Random | None = None) -> T:
-    """Return the result of `build`, which passes all its texts through the anonymizer. It is called twice."""
+    """Call `build` twice with one anonymizer, and return the second result.
+
+    `build` must pass all its texts through the anonymizer. The first call only learns the names, secrets and addresses.
+    """
     anonymizer = Anonymizer(random or SystemRandom())
     build(anonymizer)
     anonymizer.texts.is_learning = False

@@ -165,7 +165,10 @@ def _restore_replies(recording: Recording) -> None:
 
 
 def _check_xml(recording: Recording) -> None:
-    """A reply is not checked, because a malformed one may be what the recording is to show."""
+    """Raise ValueError if the configuration or a request is not well-formed XML.
+
+    Replies are not checked, because a malformed one may be what the recording is to show.
+    """
     requests = {f"request {item.number}": item.request for item in (*recording.state, *recording.exchanges)}
     for name, lines in {"the configuration": recording.configuration, **requests}.items():
         try:

@@ -1,7 +1,7 @@
-"""Draws the replacements for words, numbers, addresses and secrets. No I/O.
+"""Generates random replacements for words, numbers, addresses and secrets. No I/O.
 
-Each replacement is random and remembered for one file only. Nothing is derived from the value, so there is no key, and
-no list of guesses can be tested against a file.
+Each replacement is remembered for one file only. Nothing is derived from the value, so there is no key, and no list of
+guesses can be tested against a file.
 """
 
 import re
@@ -53,7 +53,10 @@ class Pseudonyms:
         return {"secrets": len(self._secrets), "addresses": len(self._addresses), "words": len(self._words)}
 
     def replace_word(self, word: str) -> str:
-        """Return a word with the same kind of character at each place. Spellings that differ in case stay such."""
+        """Return a random word with the same kind of character at each place.
+
+        Words that differ only in case get replacements that differ only in case.
+        """
         if word.isascii() and word.isdecimal() and word[0] != "0" and len(word) <= 10:
             band = bisect_right(_BANDS, int(word))
             return self._draw_once(word, lambda: str(self._random.randrange(_BANDS[band - 1], _BANDS[band])))
@@ -69,7 +72,10 @@ class Pseudonyms:
         return "".join(new.upper() if old in ascii_uppercase else new for old, new in pairs)
 
     def _draw_once(self, value: str, draw: Callable[[], str]) -> str:
-        """The last free word of a very short form may be the value itself, or there may be none."""
+        """Return the value's replacement, generating an unused one with `draw` on the first call.
+
+        For a very short value the choices can run out. The result may then be the value itself, or one in use.
+        """
         if value not in self._words:
             for attempt in range(_MAX_DRAWS):
                 drawn = draw()
@@ -92,7 +98,10 @@ class Pseudonyms:
         yield from (str(number).zfill(length) for length in (1, 16, 32, 40, 64))
 
     def reserve_address(self, address: IPv4Address | IPv6Address) -> None:
-        """Keep the zeros at the end of an address, so that a network stays one. Call it before any is replaced."""
+        """Make the replacement of an address keep its trailing zeros, so that a network address stays one.
+
+        Call it before any address is replaced.
+        """
         value, width = int(address), address.max_prefixlen
         for position in range(width):
             is_in_zero_byte = width == 128 and address.packed[position // 8] == 0
@@ -100,7 +109,10 @@ class Pseudonyms:
                 self._flips[width, position, value >> (width - position)] = 0
 
     def replace_ipv4(self, address: IPv4Address) -> IPv4Address:
-        """Keep masks and well-known addresses. The others keep their class, their last octet and their subnets."""
+        """Return the replacement of an address, with the same class, last octet and shared prefixes.
+
+        Masks and well-known addresses are returned unchanged.
+        """
         value, first = int(address), address.packed[0]
         is_mask = any(bits & (bits + 1) == 0 for bits in (value, value ^ 0xFFFFFFFF))
         if is_mask or first in (0, 127) or first >= 240 or address.packed[:2] in (b"\xe0\x00", b"\xa9\xfe"):
@@ -109,7 +121,10 @@ class Pseudonyms:
         return IPv4Address(self._first_octets.get(first, first) << 24 | self._flip_bits(value, 32, 8) & 0xFFFFFF)
 
     def replace_ipv6(self, address: IPv6Address) -> IPv6Address:
-        """Keep the well-known groups. The others keep their kind, their last byte and their subnets."""
+        """Return the replacement of an address, with the same kind, last byte and shared prefixes.
+
+        Well-known multicast groups are returned unchanged.
+        """
         if int(address) < 256 or (address.is_multicast and int(address) % 2**112 < 2**20):
             return address
         self._addresses.add(address)
@@ -117,7 +132,10 @@ class Pseudonyms:
         return IPv6Address(self._flip_bits(int(address), 128, 16 if is_special else 8))
 
     def _flip_bits(self, value: int, width: int, start: int) -> int:
-        """A bit is inverted or not by the bits before it, so two addresses share as long a prefix as they did."""
+        """Scramble the bits of an address from `start` up to its last byte, preserving common prefixes.
+
+        Whether a bit is inverted depends only on the bits before it.
+        """
         result = value
         for position in range(start, width - 8):
             key = width, position, value >> (width - position)
@@ -125,7 +143,10 @@ class Pseudonyms:
         return result
 
     def replace_mac(self, hexadecimal: str) -> str:
-        """Replace twelve lower-case digits. Masks and the addresses of protocols stay, and so does the group bit."""
+        """Return a random MAC address for one of twelve lower-case hex digits, with the same group and local bits.
+
+        Masks and the well-known addresses of protocols are returned unchanged.
+        """
         if not hexadecimal.strip("0f") or hexadecimal.startswith(_SHARED_MAC_PREFIXES):
             return hexadecimal
         self._addresses.add(hexadecimal)

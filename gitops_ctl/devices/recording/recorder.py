@@ -80,7 +80,7 @@ class DeviceRecorder:
     """Collects the exchanges with one device in memory. Only their anonymized form reaches the disk."""
 
     def __init__(self, path: Path, *, clock: Clock | None = None, random: Random | None = None) -> None:
-        """Raise Refused if the file cannot be written."""
+        """Prepare a recording to `path`. Raises Refused if the file cannot be written."""
         require_writable(path)
         self._path, self._clock, self._random = path, clock or SystemClock(), random
         self._start_s = self._clock.boot_s()
@@ -169,7 +169,10 @@ class DeviceRecorder:
             self._gaps.append(f"{what} was not read completely: {error.message}")
 
     async def _read_configuration(self, driver: str, session: NetconfSession) -> None:
-        """Keep the reply itself: a driver may rearrange what it returns."""
+        """Read the running configuration, and store it with the release and platform.
+
+        The reply is stored as it was received, because a driver may rearrange what it returns.
+        """
         heard: list[NetconfExchange] = []
         with listen_to_exchanges(heard.append):
             _, profile = await load_importer(driver).read(session)

@@ -1,7 +1,7 @@
-"""Decides what stays of one text, by the kind of the text.
+"""Anonymizes single texts. The kind of a text decides how much of it stays.
 
-Every text is seen twice. The first time, its names, secrets and addresses are learned. The second time it is replaced,
-and a message then loses even an ordinary word if that is a name or a secret anywhere in the file.
+Every text is seen twice. The first time, its names, secrets and addresses are learned. The second time it is replaced.
+An ordinary word in a message is then replaced too, if it is a name or a secret anywhere in the file.
 """
 
 import enum
@@ -163,7 +163,10 @@ class TextAnonymizer:
         return self._replace_parts(value, lambda start, end: self._replace_words(value[start:end]), secrets)
 
     def _blur_line(self, line: str) -> str:
-        """The punctuation of a banner can draw a name. So each sign stays once, and the rest becomes one word."""
+        """Anonymize a line of a banner, including its punctuation, because ASCII art can draw a name.
+
+        Each punctuation character stays only once. Its repeats become part of the replaced words.
+        """
         seen: set[str] = set()
 
         def blur(found: re.Match[str]) -> str:
@@ -199,7 +202,7 @@ class TextAnonymizer:
         )
 
     def _find_learned(self, value: str) -> Iterator[tuple[tuple[int, int], str]]:
-        """Yield the place of each name, with nothing, and that of each secret, with the secret."""
+        """Yield the span of each learned name or secret in a text, with the secret, or with "" for a name."""
         found = [word for word in _WORD.finditer(value) if word["word"]]
         words = [word[0].lower() for word in found]
         for index, word in enumerate(words):
@@ -217,7 +220,10 @@ class TextAnonymizer:
     def _replace_parts(
         self, value: str, replace_rest: Callable[[int, int], str], secrets: dict[tuple[int, int], str] | None = None
     ) -> str:
-        """Replace the secrets at these places, and all addresses. `replace_rest` gets each place between them."""
+        """Return the text with its addresses and the spans in `secrets` replaced.
+
+        `replace_rest` gets the start and end of each span between them, and returns its replacement.
+        """
         places = {}
         for found in ADDRESS.finditer(value):
             length = suffix[0] if (suffix := _PREFIX_LENGTH.match(value, found.end())) else ""

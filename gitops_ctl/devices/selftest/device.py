@@ -99,7 +99,7 @@ class DeviceUnderTest:
         return self.driver.connect(self, self.endpoint, lambda: self.mask.values)
 
     def allow_refusal(self, action: str) -> log_and_suppress:
-        """Go on after a refusal, where a later read decides."""
+        """Return a context manager that logs and suppresses NetconfRefused. A later read shows the outcome."""
         return log_and_suppress(NetconfRefused, action=action, device=self.endpoint.name)
 
     async def read_all(self, session: ConfigSession) -> Payload | None:

@@ -48,11 +48,11 @@ class ScratchLoopback:
         return any(map(self.owns_line, self.list_mentions(config)))
 
     def shows(self, desired: DesiredConfig, config: Payload | None) -> bool:
-        """Return True if a configuration has all of `created` or of `changed`."""
+        """Return True if `config` has everything in `desired`, which is `created` or `changed`."""
         return not self._device.plan(desired, config).changes
 
     def is_marked(self, config: Payload | None) -> bool:
-        """Return True if it has one of the two descriptions, and nothing else in the description."""
+        """Return True if the loopback's description in `config` is one of the selftest's two markers."""
         endings = (f" {MARKER}", f" {CHANGED_MARKER}")
         return any(self.owns_line(line) and line.endswith(endings) for line in self.list_mentions(config))
 
@@ -76,7 +76,10 @@ class ScratchLoopback:
 
 
 def list_lines(device: DeviceUnderTest, config: Payload | None) -> list[str]:
-    """Return one line for each value. They are not masked, because a script can name an interface too."""
+    """Return one line for each value of a configuration, secrets included.
+
+    Masking could hide a script that names an interface.
+    """
     return [] if config is None else device.driver.list_lines(config, device.profile)
 
 

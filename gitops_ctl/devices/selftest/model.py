@@ -212,7 +212,7 @@ class SelftestReport:
         return result.verdict if result else SelftestVerdict.NOT_TRIED
 
     def list_results(self) -> list[SelftestResult]:
-        """Return a row for every assumption, in the order of the table. Those of single tables are before the last."""
+        """Return a result for every assumption, in order. Those of single tables come just before the last one."""
         known = {
             item.id: SelftestResult(item, SelftestVerdict.NOT_TRIED, "the run ended before")
             for item in (*READS, *ALL_WRITES)

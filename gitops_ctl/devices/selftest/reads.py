@@ -118,7 +118,10 @@ async def _check_sync_state(device: DeviceUnderTest, session: ConfigSession) -> 
 
 
 async def _check_import(device: DeviceUnderTest, session: ConfigSession, running: Payload) -> None:
-    """Import as `onboard` does. Then plan as the worker does, from a read with the filter of that data."""
+    """Check how much of the device an import covers, and that the imported data would change nothing on it.
+
+    It imports as `onboard` does, and plans as the worker does, from a read with the filter of that data.
+    """
     report, profile = device.report, device.profile
     if not supports(report.driver, IMPORT.name) and not isinstance(device.driver, NetconfDriver):
         report.skip((model.IMPORT, model.IMPORT_PLAN), "the driver has no import")

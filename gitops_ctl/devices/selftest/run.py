@@ -47,7 +47,7 @@ def _find_obstacle(device: DeviceUnderTest, *, allows_unconfirmed: bool) -> str:
 
 
 def describe_writes(writer: TrialWriter, tables: Sequence[str] = ()) -> list[str]:
-    """Return what the user is asked to agree to."""
+    """Return the lines that tell the user what the selftest will write, for the confirmation prompt."""
     device, timer_s = writer.device, writer.timers.timer_s
     leftovers = [loopback.name for loopback in find_marked(device, writer.guide, device.running)]
     duration = "for about four minutes" + (" and then several commits for each table" if tables else "")

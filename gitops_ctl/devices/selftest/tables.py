@@ -97,7 +97,7 @@ class RowSelector:
         return groups, len(cases) + len(samples) - sum(map(len, groups))
 
     def plan(self, case: RowCase) -> ConfigPlan | None:
-        """Return the plan of some rows, or None if it may not be sent."""
+        """Return the plan that writes a case, or None if it is invalid, changes nothing, or is not safe to send."""
         data, driver = case.build_configuration(), self._device.driver
         if self._takes_used_address(data):
             return None
@@ -192,7 +192,7 @@ class TableChecks:
             await self._try_batch(batch[len(batch) // 2 :], findings)
 
     async def _write(self, plan: ConfigPlan, findings: _TableFindings) -> str:
-        """Commit, judge and cancel. Returns the device's refusal, if any."""
+        """Commit a plan under the timer, review the read-back, and cancel. Return the device's refusal, or ""."""
         writer, device, refused = self._writer, self._device, ""
         async with device.connect() as session:
             self._require_unchanged(await writer.lock(session), "someone else has changed the device")
@@ -215,7 +215,10 @@ class TableChecks:
         return refused
 
     async def _synchronize(self, session: ConfigSession) -> bool:
-        """Make the device show the form in which it keeps the rows. Returns False if it does not under the timer."""
+        """Force a device sync, so that the device shows the rows as it keeps them.
+
+        Return False if the device needs a sync, but completes none while the commit is pending.
+        """
 
         async def is_done() -> bool:
             return await session.read_sync_state() is DeviceSyncState.DONE
@@ -233,7 +236,10 @@ class TableChecks:
             raise Refused(f"{problem} at {format_list(paths, limit=3)}")
 
     def _review_read(self, plan: ConfigPlan, after: Payload, findings: _TableFindings) -> None:
-        """Review the read as the worker does, which tells another form of a value from a lost one."""
+        """Compare the read-back with the plan, and add the lost and the rewritten values to `findings`.
+
+        It uses the worker's review, which tells another form of a value from a lost one.
+        """
         observed = self._device.parse(after)
         missing = compute_plan(plan.declared, observed, Ownership()).changes
         # A form that the driver knows is no change for the planner, so only the text shows it.

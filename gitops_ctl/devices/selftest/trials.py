@@ -1,4 +1,4 @@
-"""The writes that all checks share: locks, a commit under the timer, and the way back to what the device had.
+"""The writes that all checks share: taking locks, committing under the rollback timer, and restoring the device.
 
 Three rules keep a selftest safe beside other users of a device:
 
@@ -44,7 +44,7 @@ _WORKER: Final = TransactionOptions()
 
 @dataclass(frozen=True, slots=True)
 class SelftestTimers:
-    """Seconds. The first two are the worker's.
+    """The timers of a selftest, in seconds. `timer_s` and `margin_s` default to those of the worker.
 
     Attributes:
         margin_s: how late the device may be, and how long a selftest waits for someone else.
@@ -104,7 +104,10 @@ class TrialWriter:
         return everything
 
     async def _require_no_pending_commit(self, session: ConfigSession) -> None:
-        """Tell a device that never grants the lock on running from one that has a commit pending (RFC 6241, 7.5)."""
+        """Retry a refused lock on running, and raise DeviceBusy unless the device never grants that lock.
+
+        A pending confirmed commit makes a device refuse the lock too (RFC 6241, 7.5).
+        """
         try:
             await session.lock("running")
         except NetconfRefused as refusal:
@@ -125,7 +128,7 @@ class TrialWriter:
     async def commit(
         self, session: ConfigSession, edit: Payload, timer_s: int, *, follows: bool = False, has_marker: bool = True
     ) -> float:
-        """Send an edit under the timer. Returns the earliest time at which that ends."""
+        """Send an edit as a confirmed commit. Return the earliest `boot_s` time at which its timer ends."""
         clock, has_token = self.device.clock, session.mode is TransactionMode.CONFIRMED_COMMIT
         token = self._pending.token if follows and self._pending else secrets.token_hex() if has_token else ""
         self.device.mask.remember(token)
@@ -190,7 +193,10 @@ class TrialWriter:
     # Reads
 
     async def read_all(self, session: ConfigSession) -> Payload:
-        """An empty reply would look as if the loopback were gone, and its number free."""
+        """Read the whole running configuration; raise UnusableResponse if the reply is empty.
+
+        An empty reply would look as if the loopback were gone, and its number free.
+        """
         if (everything := await self.device.read_all(session)) is None:
             raise UnusableResponse("the device showed an empty configuration", subject=self.device.endpoint.name)
         return everything
@@ -206,17 +212,17 @@ class TrialWriter:
         return self._pending.deadline_s - self.device.clock.boot_s() if self._pending else 0.0
 
     async def wait_until(self, condition: Callable[[], Awaitable[bool]], end_s: float) -> bool:
-        """Poll, because no device tells of these events. Returns False if the condition is not met by `end_s`."""
+        """Poll until `condition` is met. Return False if it is not by `end_s`, a `boot_s` time."""
         while not await condition():
             if self.device.clock.boot_s() >= end_s:
                 return False
             await self.device.clock.sleep(self.timers.poll_s)
         return True
 
-    # The way back
+    # Restoring the device
 
     async def clear(self) -> Payload:
-        """End our commit, remove the marked loopbacks, and return the whole configuration as it then is.
+        """Cancel our pending commit, remove the marked loopbacks, and return the resulting configuration.
 
         Raises:
             DeviceBusy: someone else has the device for longer than a selftest waits.
@@ -269,7 +275,10 @@ class TrialWriter:
         return everything
 
     async def _discard_own_changes(self, session: ConfigSession) -> bool:
-        """Discard the candidate if it has only our edit. Some servers, Clixon among them, keep that after a rollback."""
+        """Discard the candidate and return True, if it holds only our own edit.
+
+        Some servers, Clixon among them, keep that edit after a rollback.
+        """
         driver = self.device.driver
         running, candidate = await self.read_all(session), await session.read("candidate", driver.select_all())
         is_as_sent = self._own_candidate is not None and not driver.list_differences(self._own_candidate, candidate)
@@ -286,7 +295,7 @@ class TrialWriter:
             item.find_use(side, is_of_this_run=True) for side in sides for item in marked if item.is_in(side)
         ):
             return False
-        # As lists, because the order of an ACL is content too.
+        # The lines are compared as lists, because the order of an ACL is content too.
         running, candidate = (
             [line for line in list_lines(device, side) if not any(item.owns_line(line) for item in marked)]
             for side in sides

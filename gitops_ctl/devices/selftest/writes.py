@@ -40,12 +40,12 @@ class _SessionDropped(Exception):
 
 
 class _FailingCheck:
-    """A check of the network that makes the worker take its change back."""
+    """A network check that always fails, so that the worker undoes its change."""
 
     settle_s = grace_s = 0
 
     async def wait(self) -> None:
-        """There is nothing to wait for."""
+        """Return at once, because this check needs no time to settle."""
 
     async def judge(self, _session: object) -> tuple[TransactionReason, str]:
         return TransactionReason.NETWORK_DEGRADED, "the selftest asked for the undo"
@@ -97,7 +97,7 @@ class WriteChecks:
         self._report.add(self._current, verdict, seen)
 
     async def _try(self, check: Callable[[], Awaitable[None]], *, clears: bool = True) -> None:
-        """Run a check. One that meets a busy device is repeated, as the worker repeats a change."""
+        """Run a check, and record an error as its failure. Repeat it if the device is busy, as the worker would."""
         for tries_left in reversed(range(_BUSY_TRIES)):
             busy = None
             try:
@@ -142,7 +142,7 @@ class WriteChecks:
     # Under the timer
 
     async def _check_timer(self) -> bool:
-        """Return False if the device takes no confirmed commit."""
+        """Run the checks of the rollback timer. Return False if the device takes no confirmed commit."""
         await self._try(self._check_commit_and_cancel)
         if (took_s := self._writer.slowest_commit_s) is not None:
             verdict = SelftestVerdict.DIFFERS if took_s > _SLOW_COMMIT_S else SelftestVerdict.HOLDS
@@ -240,7 +240,10 @@ class WriteChecks:
                 )
 
     async def _check_closed_session(self) -> None:
-        """Drop a session that has the locks and a pending commit, and take over as a restarted worker does."""
+        """Check that a dropped session's pending commit can be ended, and that its locks are released.
+
+        A second session takes over, as a restarted worker does.
+        """
         self._begin(model.CLOSED_SESSION)
         mode = self._device.mode
         with suppress(_SessionDropped):
@@ -266,7 +269,7 @@ class WriteChecks:
                 self._conclude()
 
     async def _retry(self, attempt: Callable[[], Awaitable[bool]]) -> bool:
-        """Repeat a request until the device has noticed that the other session is gone."""
+        """Repeat a refused request until the device notices that the other session is gone. False on timeout."""
 
         async def has_worked() -> bool:
             with self._device.allow_refusal("take over from a closed session"):
@@ -285,7 +288,10 @@ class WriteChecks:
         return True
 
     async def _check_expiry(self, assumption: Assumption) -> None:
-        """Let the timer run out. A device that was cut off does not notice the end of a session, so its locks stay."""
+        """Check that an unconfirmed commit is rolled back when its timer ends.
+
+        For EXPIRY_LOCKED the locks stay held, as on a device that was cut off and did not notice the end of a session.
+        """
         self._begin(assumption)
         timers, took_s = self._timers, self._writer.slowest_commit_s or 0.0
         timer_s = max(timers.short_timer_s, round(3 * took_s))
@@ -348,7 +354,10 @@ class WriteChecks:
             self._conclude(SelftestVerdict.FAILS, f"{outcome.result}, {outcome.reason}: {outcome.message}")
 
     async def _check_confirm(self) -> None:
-        """Only the end of the timer shows that a confirm worked. A session idles meanwhile, as in a network check."""
+        """Check that a confirmed change is still there after its timer would have ended.
+
+        Meanwhile, check that an idle session survives the wait, as it must in a network check.
+        """
         self._begin(model.CONFIRM)
         wait_s = max(self._timers.timer_s, self._writer.compute_timer_left_s()) + self._lateness_s + self._timers.poll_s
         async with self._device.connect() as idle:
@@ -395,7 +404,7 @@ class WriteChecks:
                 self._conclude(seen=f"within {self._clock.boot_s() - started_s:.0f} s")
 
     async def _check_notification(self) -> None:
-        """Listen while the loopback is removed."""
+        """Check that the device sends a change notification when the loopback is removed."""
         self._begin(model.NOTIFICATION)
         async with AsyncExitStack() as stack:
             session = await stack.enter_async_context(self._device.connect())

@@ -93,7 +93,11 @@ class RolloutController(ManagedController):
         options: RolloutOptions,
         withdrawn: RevocationCheck | None = None,
     ) -> None:
-        """`read` loads a revision's documents under a directory and `read_file` one file, from any thread."""
+        """Build the informers and reconcilers.
+
+        `read` loads a revision's documents under a directory, and `read_file` one file. Both may be called from any
+        thread.
+        """
         self._client, self._options, self._fleet_source = client, options, fleet_source
         self.rollouts: Informer[CachedRollout] = Informer(client, ROLLOUT, trim=trim_rollout, timing=options.timing)
         self.rollouts.cache.add_index(BY_DEVICE, _index_by_device)
@@ -273,7 +277,10 @@ class RolloutController(ManagedController):
 
 
 def _index_by_device(key: NamespacedName, cached: CachedRollout) -> Iterable[str]:
-    """Index by target, even after the end, to catch late locks. Before freezing, index by namespace."""
+    """Return a rollout's index keys: its targets once it is frozen, and its namespace until then.
+
+    An ended rollout stays indexed by its targets, so that a lock that is taken late is noticed.
+    """
     if cached.is_ended and not cached.is_planned:
         return ()
     return (f"{key.namespace}/{name}" for name in cached.devices) if cached.is_planned else (key.namespace,)

@@ -69,7 +69,7 @@ class FleetView:
     def __init__(
         self, source: FleetSource, *, clock: Clock, on_ready: Callable[[], None], list_busy: ListBusy = frozenset
     ) -> None:
-        """`on_ready` is called when a scan that returned None can be repeated."""
+        """Create an empty view. `on_ready` is called when a scan that returned None can be repeated."""
         self._source, self._clock, self._on_ready = source, clock, on_ready
         self._list_busy = list_busy
         self._scanner = FleetScanner()

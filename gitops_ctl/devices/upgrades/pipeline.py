@@ -143,7 +143,10 @@ class RolloutPipeline:
         return await self._handle_policy(self._rollout.decide_epoch(policy))
 
     def _find_hold(self) -> WriteHold | None:
-        """Return what holds a device that is not upgraded yet. It stops the whole rollout, which keeps its order."""
+        """Return the write hold, such as a pause, on any target that has not succeeded yet, or None.
+
+        It stops the whole rollout, so that the order of the targets is kept.
+        """
         now, namespace = self._deps.clock.wall(), self._rollout.namespace
         for target in self._rollout.targets:
             before = self._before.get(target.device_uid)
@@ -387,7 +390,10 @@ class RolloutPipeline:
         return sources if isinstance(sources, Blocker) else None
 
     async def _fail(self, failed: Upgrade) -> ReconcileResult:
-        """Fence before anything else, so that nothing is granted or re-armed after a failure."""
+        """Fail the rollout after a failed upgrade: fence the other targets, then observe accepted work.
+
+        The fence comes first, so that nothing is granted or re-armed after a failure.
+        """
         # A recovery may have ended an upgrade that was never admitted. Fencing gives it an admission to settle.
         await self._fence_all(RevocationCause.SIBLING, skip_uid=failed.binding.device_uid if failed.admission else "")
         results = await self._observe_upgrades()

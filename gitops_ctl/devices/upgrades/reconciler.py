@@ -145,7 +145,10 @@ class RolloutReconciler:
         return await self._run_pipeline(obj)
 
     async def _release_late_locks(self, obj: JsonObject) -> None:
-        """A manager that lost its Lease during an admission may lock a finished target and exit unaware."""
+        """Release this rollout's locks on the devices of targets that have already ended.
+
+        A manager that lost its Lease during an admission may lock a finished target, and exit without noticing.
+        """
         steps, namespace, uid = self._deps.steps, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "uid")
         for target in (item for item in parse_target_progress(obj).values() if item.phase in _TARGET_ENDED):
             device = steps.get_cached_device(NamespacedName(namespace, target.device_name))
@@ -266,7 +269,10 @@ class RolloutReconciler:
         return False
 
     async def _release_upgrades(self, namespace: str, *, ending: str) -> None:
-        """Finalize deleted, settled upgrades only with their rollout, or the target would be admitted again."""
+        """Remove the finalizer of each deleted, released upgrade whose rollout is gone or is `ending`.
+
+        While the rollout exists, the target of a removed upgrade would be admitted again.
+        """
         page = await self._client.list_all(UPGRADE.path(namespace))
         for obj in page.items:
             upgrade = decode_upgrade(obj)

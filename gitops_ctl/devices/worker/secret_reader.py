@@ -56,7 +56,7 @@ def decode_observed_secret(obj: JsonObject) -> ObservedSecret:
 
 
 def _decode_value(encoded: str) -> bytes:
-    """Invalid base64 becomes an empty value, which its user then reports as missing."""
+    """Decode a Secret's value. Invalid base64 becomes an empty value, which its user then reports as missing."""
     try:
         return base64.b64decode(encoded, validate=True)
     except (binascii.Error, ValueError):

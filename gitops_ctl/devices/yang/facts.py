@@ -119,7 +119,7 @@ class YangFacts:
         return root
 
     def _select_targets(self, words: str) -> frozenset[Target]:
-        """Return what words such as `17.9 17.12/ISR` name."""
+        """Return the pairs of release and platform that words such as `17.9 17.12/ISR` select."""
         return frozenset(target for target in self.targets if {*target, "/".join(target)}.intersection(words.split()))
 
     def _list_forms(self, record: NodeRecord, targets: frozenset[Target]) -> tuple[str, ...]:

@@ -171,7 +171,7 @@ class Dialect:
         """Remove from a tree what no trail leads through, to explain a few changes quickly."""
 
     def add_owner(self, root: ConfigNode, trail: Trail) -> None:
-        """Create the entry in which the data has a node, if that is not one of the node's parents."""
+        """Add the list entry under which the data keeps a node, if that is not one of its YANG parents."""
 
     def render_commands(
         self, before: DataNode, after: DataNode, changes: Sequence[DataChange]

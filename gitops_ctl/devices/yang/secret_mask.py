@@ -64,7 +64,10 @@ class SecretMask:
         self._search = compile_search(self._referenced) if self._referenced else None
 
     def add_placed(self, values: Iterable[str]) -> None:
-        """Learn what a device has in place of such values. It can be ordinary text, so only an equal value is hidden."""
+        """Learn the values that a device has where the data uses a Secret.
+
+        They can be ordinary text, so only an exactly equal value is hidden.
+        """
         self._placed |= {value.strip() for value in values} - _NO_SECRETS
 
     def has_referenced(self, text: str) -> bool:

@@ -1,4 +1,7 @@
-"""gRPC and the gNOI messages, which take 10 MiB and are loaded with the first session. Do not use them at import time."""
+"""Imports gRPC and the gNOI messages lazily, with the first session, because they take 10 MiB.
+
+Do not use them at import time.
+"""
 
 from typing import TYPE_CHECKING
 

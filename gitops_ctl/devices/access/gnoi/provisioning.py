@@ -93,7 +93,9 @@ class CertificateSigner:
 
 
 def parse_provisioning_material(data: Mapping[str, bytes]) -> ProvisioningMaterial:
-    """Parse what a connection needs. An expired template or an unusable `ca.key` does not end access to a device.
+    """Parse the data of the provisioning Secret, and find the chain from its template to the root CA.
+
+    Expiry and `ca.key` are not checked here, so that they cannot end the access to a device.
 
     Raises:
         Refused: GNOI_MATERIAL_INVALID.
@@ -148,7 +150,10 @@ def is_issued_by(certificate: x509.Certificate, issuer: x509.Certificate) -> boo
 
 
 def _require_accepted(material: ProvisioningMaterial, *, address: str, now: datetime) -> None:
-    """The issued certificate differs from the template only in its key, so the template stands in for it."""
+    """Raise unless the worker would accept the issued certificate as the TLS server at `address`.
+
+    The template is checked in its place, because the two differ only in their key.
+    """
     policies = x509.verification
     any_ca = policies.ExtensionPolicy.permit_all().require_present(
         x509.BasicConstraints, policies.Criticality.AGNOSTIC, None

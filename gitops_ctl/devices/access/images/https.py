@@ -136,7 +136,10 @@ async def _iter_chunks(
 
 
 def _add_private_cas(context: ssl.SSLContext, file: Path | None) -> str:
-    """Return what a failed handshake should say about them. An unusable file does not block other servers."""
+    """Add the CAs in `file` to the TLS context, and return a hint for the message of a failed handshake.
+
+    An unusable file is no error, so that it does not block servers with public certificates.
+    """
     if file is None:
         return "a private CA needs the manager's --image-source-ca"
     try:

@@ -63,7 +63,10 @@ async def open_sftp_download(
 
 
 async def _open_with_timeout(connection: "_Connection", endpoint: ImageEndpoint, addresses: Sequence[str]) -> int:
-    """The library waits forever for the subsystem and its version; closing the connection ends that wait."""
+    """Connect and open the file within a time limit, and return its size.
+
+    paramiko would wait forever for the sftp subsystem and its version; closing the connection ends that wait.
+    """
     try:
         async with asyncio.timeout(_OPEN_TIMEOUT_S):
             return await connection.run_in_thread(partial(connection.open, addresses))

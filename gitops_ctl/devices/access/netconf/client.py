@@ -172,7 +172,7 @@ class NetconfSessionFactory(Protocol):
 
 
 class NetconfClient:
-    """Opens NETCONF sessions. The limit exceeds a worker's device count, so no device waits."""
+    """Opens NETCONF sessions, at most `max_sessions` at once. The default exceeds a worker's device count."""
 
     def __init__(self, *, limits: NetconfLimits | None = None, max_sessions: int = MAX_SESSIONS) -> None:
         silence_library_logs()

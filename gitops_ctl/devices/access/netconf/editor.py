@@ -87,9 +87,10 @@ class NetconfEditor:
         await self._write(request)
 
     async def commit_confirmed(self, timeout_s: int, *, persist_id: str = "", follows: bool = False) -> None:
-        """Commit until the timeout; without `persist_id`, at most until this session ends.
+        """Send a confirmed commit, which the device rolls back unless it is confirmed within `timeout_s`.
 
-        A commit that `follows` a pending one adds to it and restarts the timer (RFC 6241, 8.4.1).
+        Without `persist_id`, it is also rolled back when this session ends. A commit that `follows` a pending one adds
+        to it and restarts the timer (RFC 6241, 8.4.1).
         """
         request = _build_request("commit")
         etree.SubElement(request, f"{BASE}confirmed")

@@ -1,8 +1,10 @@
-"""One login for consecutive steps with a device, because a login costs both sides more than the requests after it.
+"""Reuses one NETCONF session for consecutive steps with a device, because a login is slow.
 
-A session is kept only within a block in which the caller has the device to itself, so it outlives neither credentials nor
-an address. Two steps must not share freely, and have factories of their own. A login that is to prove something must be
-new. A session that takes locks must end with its step, because its end releases them.
+A session is kept only within a block in which the caller has the device to itself, so it outlives neither the
+credentials nor the address. Two kinds of step have their own session factories:
+
+- A step that proves that a login still works needs a new session (`for_proof`).
+- A step that takes locks must close its session afterwards, because that releases them (`for_locks`).
 """
 
 import asyncio
@@ -20,7 +22,7 @@ T = TypeVar("T")
 
 
 class SessionKeeper:
-    """Keeps at most one idle session until its block ends."""
+    """A context manager that keeps one NETCONF session open for reuse, and closes it on exit."""
 
     def __init__(self, client: NetconfSessionFactory) -> None:
         self._client = client
@@ -39,12 +41,12 @@ class SessionKeeper:
 
     @property
     def for_locks(self) -> NetconfSessionFactory:
-        """Gives the kept session if it is still open, and closes it afterwards."""
+        """The factory for a step that takes locks. It reuses the kept session if possible, then closes it."""
         return _Sessions(self, is_new=False, is_kept=False)
 
     @property
     def for_proof(self) -> NetconfSessionFactory:
-        """Gives a new login, and keeps it afterwards."""
+        """The factory for a step that proves the login. It always logs in anew, and keeps that session."""
         return _Sessions(self, is_new=True, is_kept=True)
 
     async def read(self, send: Callable[[NetconfSessionFactory], Awaitable[T]]) -> T:

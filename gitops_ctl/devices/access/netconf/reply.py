@@ -39,7 +39,7 @@ class SubsystemRejected(Unavailable):
 
 
 class LoginUnanswered(Unavailable):
-    """A login was neither admitted nor rejected. An AAA server may have counted it as a failure."""
+    """The server neither accepted nor rejected a login. An AAA server may have counted it as a failure."""
 
     code = ErrorCode.NETCONF_UNAVAILABLE
 
@@ -132,7 +132,7 @@ def _redact_data(root: etree._Element, secrets: tuple[str, ...]) -> None:
 
 
 def needs_huge_tree(data: bytes) -> bool:
-    """Return True if a document may have a text that libxml2 refuses by default, and declares no entities."""
+    """Return True if a document is large enough to need lxml's `huge_tree`, and has no DOCTYPE to abuse it."""
     return len(data) >= _MAX_ORDINARY_BYTES and b"<!DOCTYPE" not in data.replace(b"\0", b"")
 
 
@@ -178,7 +178,7 @@ def redact_secrets(text: str, secrets: tuple[str, ...]) -> str:
 
 
 def _list_spellings(secret: str) -> set[str]:
-    """A device may escape a value once more, fold its white space, or quote one line of it."""
+    """Return the forms in which a device may repeat a secret: XML-escaped, with folded white space, or by line."""
     plain = {secret, " ".join(secret.split()), *(line.strip() for line in secret.splitlines())}
     quotes: tuple[dict[str, str], ...] = ({}, {'"': "&quot;"}, {'"': "&quot;", "'": "&apos;"})
     return plain | {escape(value, entities) for value in plain for entities in quotes}

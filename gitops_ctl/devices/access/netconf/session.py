@@ -123,7 +123,7 @@ class PinnedSession(SSHSession):
             Unavailable: the request was not sent.
             NetconfRefused, UnusableResponse: see `parse_reply`.
         """
-        # Asynchronous, so that ncclient leaves the reply unparsed. `parse_reply` keeps all errors and expands no entities.
+        # In async mode ncclient leaves the reply unparsed. `parse_reply` keeps all errors and expands no entities.
         call = RPC(self, self._device_handler, async_mode=True)
         try:
             call._request(operation)
@@ -188,7 +188,7 @@ class PinnedSession(SSHSession):
         self.disconnect()
 
     def start(self) -> None:
-        """Read the device's hello, where ncclient would start its reader thread."""
+        """Read the device's hello. This overrides ncclient's `start`, which would start a reader thread."""
         self._dispatch_until(lambda: self.server_capabilities is not None, self._limits.hello_s)
 
     def send(self, message: str) -> None:
@@ -212,7 +212,10 @@ class PinnedSession(SSHSession):
                     self._dispatch_message(message)
 
     def _dispatch_message(self, raw: str) -> None:
-        """Like ncclient's, which parses 32 KiB to find the first tag. An unusual start is left to it."""
+        """Pass a received message to the listeners, finding its first tag faster than ncclient does.
+
+        ncclient parses 32 KiB for that. A message with an unusual start is still left to it.
+        """
         match = _FIRST_TAG.match(raw)
         try:
             root = etree.fromstring(f"{match[1]}/>" if match else "")

@@ -38,7 +38,7 @@ class _ClosedAtOnce(Unavailable):
 
 
 def _shut_down(connection: socket.socket) -> None:
-    """It is no error if either side has closed the socket already, as after every `close-session`."""
+    """Shut a socket down. It is no error if either side has closed it already, as after every `close-session`."""
     try:
         connection.shutdown(socket.SHUT_RDWR)
     except OSError as error:
@@ -50,7 +50,10 @@ class SshConnection:
     """An SSH connection. Its errors have the device as their subject, and name the jump host if that hop failed."""
 
     def __init__(self, endpoint: SshEndpoint, *, tcp_s: float, step_s: float, device: str = "") -> None:
-        """`step_s` limits each step of the handshake. `device` is given if `endpoint` is that device's jump host."""
+        """Prepare a connection without opening it.
+
+        `step_s` limits each step of the handshake. `device` is given if `endpoint` is that device's jump host.
+        """
         self._endpoint = endpoint
         self._tcp_s = tcp_s
         self._step_s = step_s
@@ -113,7 +116,7 @@ class SshConnection:
         """Close the connection immediately, from any thread."""
         self._aborted.set()
         if self._jump is not None:
-            # First, so that closing the tunnel has nothing to send and cannot block.
+            # The jump host is aborted first, so that closing the tunnel has nothing to send and cannot block.
             self._jump.abort()
         self._close_own()
 
@@ -134,14 +137,17 @@ class SshConnection:
         return self.describe_lost_jump_host() or text[:200] or type(error).__name__
 
     def describe_lost_jump_host(self) -> str:
-        """Return a message if it was the connection to the jump host that ended, and otherwise nothing."""
+        """Return a message if it was the connection to the jump host that ended, and otherwise ""."""
         jump = self._jump
         if jump is None or jump._transport is None or self._aborted.is_set() or not jump._transport.is_lost:
             return ""
         return f"the connection to {jump._peer} was lost"
 
     def _start_transport(self) -> PinnedTransport:
-        """Connect and exchange keys. Another client may have taken the device's turn, so a reset is tried again."""
+        """Connect and exchange keys, and try again if the server closes the connection at once.
+
+        A device does that above its rate limit, which other clients may have used up.
+        """
         if self._jump is not None:
             self._jump.open()
         for _ in range(_TRIES - 1):
@@ -153,7 +159,10 @@ class SshConnection:
         return self._try_transport()
 
     def _wait_for_rate_limit(self) -> None:
-        """A jump host has no turns, because a whole fleet is reached through it."""
+        """Wait until the device may get another connection; raise Unavailable if aborted meanwhile.
+
+        Connections to a jump host are not delayed, because a whole fleet is reached through it.
+        """
         endpoint, jump_host = self._endpoint, self._endpoint.jump_host
         if not self._is_jump_host:
             self._aborted.wait(SSH_SPACER.reserve((jump_host and jump_host.address, endpoint.address, endpoint.port)))

@@ -28,7 +28,7 @@ _REJECTED: Final = "the credential was rejected"
 
 
 class LoginDenied(Exception):
-    """The server answered, and did not admit the login."""
+    """The server answered, and did not accept the login."""
 
 
 def log_in(transport: PinnedTransport, login: Login, *, name: str) -> None:
@@ -46,7 +46,10 @@ def log_in(transport: PinnedTransport, login: Login, *, name: str) -> None:
 
 
 class _LoginAttempts(AuthHandler):
-    """All attempts of one connection. paramiko would request the service again for each, which some servers refuse."""
+    """Makes the login attempts of one connection, requesting the authentication service only once.
+
+    paramiko would request it again for each attempt, which some servers refuse.
+    """
 
     def __init__(self, transport: PinnedTransport, login: Login) -> None:
         super().__init__(transport)
@@ -86,7 +89,7 @@ class _LoginAttempts(AuthHandler):
             raise LoginDenied(_REJECTED)
 
     def _attempt(self, send: Callable[[threading.Event], None]) -> bool:
-        """Return whether the server admitted the login."""
+        """Make one login attempt with `send`, and return True if the server accepted it."""
         done = threading.Event()
         self._is_answered = False
         send(done)
@@ -137,7 +140,10 @@ class _LoginAttempts(AuthHandler):
         return self._signature
 
     def _select_rsa_signature(self) -> str:
-        """A server that does not list its signature algorithms (RFC 8308) may predate SHA-2."""
+        """Choose the signature algorithm for an RSA login key: SHA-2 if listed, SHA-1 only if allowed.
+
+        A server that does not list its algorithms (RFC 8308) may predate SHA-2, so the type of its host key counts too.
+        """
         listed = self.transport.server_extensions.get("server-sig-algs", b"").decode(errors="replace").split(",")
         if common := [name for name in RSA_SHA2_SIGNATURES if name in listed]:
             return common[0]

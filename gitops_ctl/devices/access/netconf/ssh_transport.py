@@ -68,7 +68,7 @@ class PinnedTransport(paramiko.Transport):
 
     @property
     def preferred_keys(self) -> tuple[str, ...]:
-        """Without the certificates that paramiko adds, which cannot be pinned."""
+        """The host key types to ask for, without paramiko's certificate types, which cannot be pinned."""
         return self._preferred_keys
 
     @property

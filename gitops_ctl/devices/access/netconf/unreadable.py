@@ -1,6 +1,7 @@
-"""Keeps values that could not be read whole out of requests. No I/O.
+"""Keeps unreadable values out of NETCONF requests. No I/O.
 
-NETCONF cannot carry their bytes back, and writing the marks instead would change the value on the device.
+A value is unreadable if the device sent bytes that are not text, which were replaced by marks. NETCONF cannot carry
+those bytes back, and writing the marks instead would change the value on the device.
 """
 
 from copy import deepcopy
@@ -17,16 +18,16 @@ _MESSAGE = (
 
 
 def require_readable(request: etree._Element, *, subject: str) -> None:
-    """Raise NetconfRefused, with the path, if a request other than a read holds such a value."""
+    """Raise NetconfRefused, with the path, if a request other than a read holds an unreadable value."""
     if request.tag not in (f"{BASE}get", f"{BASE}get-config") and (leaves := _find_unreadable(request)):
         error = RpcError("application", "invalid-value", "error", _format_path(leaves[0]), _MESSAGE)
         raise NetconfRefused((error,), subject=subject)
 
 
 def drop_unreadable(edit: etree._Element) -> etree._Element:
-    """Return a copy of an edit without such values, so that the rest of it can be sent.
+    """Return a copy of an edit without its unreadable values, so that the rest of it can be sent.
 
-    A first child may be the key of a list entry, so its parent goes with it.
+    A first child may be the key of a list entry, so its parent is dropped with it.
     """
     result = deepcopy(edit)
     for leaf in _find_unreadable(result):
@@ -44,7 +45,7 @@ def _find_unreadable(root: etree._Element) -> list[etree._Element]:
 
 
 def _format_path(leaf: etree._Element) -> str:
-    """Only interfaces are named, because other keys can be secrets."""
+    """Return the path of a leaf for a message. Only interfaces show their key, because others can be secrets."""
     steps = [""]
     for element in (*reversed(list(leaf.iterancestors())), leaf):
         if not element.tag.startswith(BASE):

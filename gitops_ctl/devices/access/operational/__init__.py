@@ -1,1 +1,1 @@
-"""The operational state of a device in types that know no vendor (`model`), and what is concluded from it."""
+"""Vendor-neutral types for the operational state of a device (`model`), and the conclusions drawn from it."""

@@ -1,4 +1,7 @@
-"""What a device sees of the network, and what a change of its configuration means for that. A driver fills both."""
+"""Vendor-neutral types for the network check: a device's neighbors, interfaces and routes, and a change's impact.
+
+A driver fills them.
+"""
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -82,7 +85,7 @@ class PingTarget(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ChangeImpact:
-    """What a change can reach. The defaults suit a change of which nothing is known.
+    """What a configuration change can affect in the network. The defaults suit a change of which nothing is known.
 
     Attributes:
         is_harmless: it cannot affect any entry.

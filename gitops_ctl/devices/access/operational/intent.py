@@ -1,6 +1,7 @@
-"""What a device's configuration asks of the network. A driver reads it in the same request as the state.
+"""The neighbors and interfaces that a device is configured to have. A driver reads this together with the state.
 
-A change is meant to end a neighbor or an interface if the configuration asked for it before, and no longer does.
+The network check uses it to tell a deliberate loss from a fault. A change is meant to end a neighbor or an interface if
+the configuration asked for it before, and no longer does.
 """
 
 from collections.abc import Mapping, Sequence
@@ -38,7 +39,10 @@ class BgpOrigins(NamedTuple):
 
 
 class NetworkIntent:
-    """This base class stands for a configuration that is unknown, and so excuses no loss."""
+    """The neighbors and interfaces that a configuration asks for. Drivers subclass it.
+
+    The base class stands for an unknown configuration, under which no loss of a neighbor counts as deliberate.
+    """
 
     @property
     def interfaces(self) -> Mapping[str, InterfaceIntent]:
@@ -48,7 +52,7 @@ class NetworkIntent:
         return None
 
     def list_conditions(self, entry: HealthEntry) -> set[str] | None:
-        """Name the settings that an entry needs and that hold, such as `not shut down`. None means unknown."""
+        """Return the names of the settings that an entry needs and has, such as `not shut down`; None if unknown."""
         return None
 
     def runs_level(self, entry: HealthEntry) -> bool:
@@ -70,6 +74,6 @@ class NetworkState(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class HealthReading(DeviceReading[list[HealthEntry]]):
-    """What `read_health` of a session returns if its driver also reads the configuration."""
+    """The result of `read_health` together with the configuration's intent, if the driver reads that too."""
 
     intent: NetworkIntent = field(default_factory=NetworkIntent)

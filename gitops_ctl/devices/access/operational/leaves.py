@@ -43,7 +43,7 @@ class GapReader:
         return None
 
     def read_enum(self, entry: etree._Element, path: str, *, subject: str, known: tuple[str, ...]) -> str:
-        """Return the entry of `known` that the leaf ends with; otherwise add a gap and return nothing."""
+        """Return the entry of `known` that the leaf ends with; otherwise add a gap and return ""."""
         value = self.read_str(entry, path, subject=subject)
         for word in known:
             if value.endswith(f"-{word}"):

@@ -46,7 +46,7 @@ async def prepare_command(
     driver: Diagnostics,
     command: DiagnosticCommand,
 ) -> PreparedCommand:
-    """Read the Secrets, without contacting the device; raises GitopsError."""
+    """Read the Secrets needed to send a command and mask its output. Contacts no device; raises GitopsError."""
     endpoint = require_endpoint(await context.reload_credentials(), subject=device.name)
     if (port := select_ssh_port(device.annotations, endpoint)) is None:
         message = f"{ANNOTATION_SSH_PORT} of CiscoDevice {device.name} is not a port from 1 to 65535"
@@ -66,7 +66,10 @@ async def prepare_command(
 
 
 async def read_transcript(deps: DiagnosticsDependencies, device: str, command: str) -> DiagnosticState:
-    """Return the stored transcript, without the values that have been put into Secrets since; raises GitopsError."""
+    """Return a result with the stored transcript of the device's last failed transaction; raises GitopsError.
+
+    The current values of the device's Secrets are redacted, because they may be newer than the transcript.
+    """
     secrets = compile_search(await deps.fetch_secrets(device))
     try:
         stored = await asyncio.to_thread(deps.read_transcript, device)
@@ -109,7 +112,7 @@ async def send_command(deps: DiagnosticsDependencies, prepared: PreparedCommand)
 
 
 async def _send_ping(deps: DiagnosticsDependencies, prepared: PreparedCommand) -> DiagnosticState | None:
-    """Return None if the command needs the command line."""
+    """Run a plain ping over NETCONF and return its result, or None if the command needs the command line."""
     if (target := prepared.command.ping) is None:
         return None
     async with deps.netconf.session(prepared.netconf) as session:
@@ -138,7 +141,7 @@ def _judge_reply(driver: Diagnostics, reply: CommandReply) -> DiagnosticState:
 
 
 def build_output(command: str, reply: CommandReply, mask: SecretMask) -> OperationOutput:
-    """Return printable lines without secrets, as many as fit into the limit as JSON."""
+    """Turn a device's reply into the output for the status: printable, without secrets, and cut to the limit."""
     lines = reply.text.replace("\r", "").split("\n")
     if reply.end != "complete":
         lines.pop()  # it can end in the first half of a secret
@@ -154,5 +157,5 @@ def build_output(command: str, reply: CommandReply, mask: SecretMask) -> Operati
 
 
 def _drop_controls(line: str) -> str:
-    """A neighbor chooses its own name, and could move the cursor of whoever reads it."""
+    """Remove control characters from a line. A neighbor chooses its own name, and could move the reader's cursor."""
     return line if line.isprintable() else "".join(filter(str.isprintable, line.expandtabs()))

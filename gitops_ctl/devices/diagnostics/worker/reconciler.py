@@ -40,7 +40,7 @@ _MAX_MESSAGE: Final = 1000
 
 
 class OperationReconciler:
-    """Runs one command at a time on each device, because a device has few terminal lines."""
+    """Reconciles DeviceOperations. It runs one command at a time on a device, which has few terminal lines."""
 
     def __init__(self, deps: DiagnosticsDependencies) -> None:
         self._deps = deps
@@ -116,7 +116,7 @@ class OperationReconciler:
             return DiagnosticState("Failed", "CredentialsUnusable", error.message)
 
     async def _store(self, obj: JsonObject, state: DiagnosticState) -> JsonObject:
-        """Store a state that differs from the stored one, announce it, and return the object."""
+        """Write a changed state to the status, log it and emit its Event, and return the object."""
         old, now = get_object(obj, "status"), self._client.clock.wall()
         message = truncate(state.message, limit=_MAX_MESSAGE)
         if (get_str(old, "phase"), get_str(old, "message")) == (state.phase, message):
@@ -138,7 +138,10 @@ class OperationReconciler:
         return stored
 
     def _log_and_emit(self, obj: JsonObject, state: DiagnosticState) -> None:
-        """The log keeps who ran what after the object is deleted. Neither it nor the Event has the output."""
+        """Log who ran which command, and emit an Event if it has ended. Neither includes the output.
+
+        The log keeps this record after the object is deleted.
+        """
         operation = parse(DeviceOperation, obj)
         spec, name = operation.spec, operation.metadata.name
         device, user, command = spec.device_ref.name, spec.requested_by, spec.operation.commands[0]

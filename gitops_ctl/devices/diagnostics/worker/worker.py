@@ -18,7 +18,7 @@ _PAGE_SIZE: Final = 20
 
 
 class DiagnosticsWorker:
-    """Runs until `stop` is called."""
+    """Watches and runs the DeviceOperations of one namespace, until `stop` is called."""
 
     def __init__(self, deps: DiagnosticsDependencies) -> None:
         worker = deps.devices.deps
@@ -50,5 +50,8 @@ class DiagnosticsWorker:
 
 
 def _identify(obj: JsonObject) -> tuple[str, str]:
-    """The spec never changes, so only a new object calls for a reconcile. The output is not kept in memory."""
+    """Return the device name and the UID of an operation, which is all that the informer keeps of it.
+
+    The spec never changes, so only a new object needs a reconcile, and no output stays in memory.
+    """
     return get_str(obj, "spec", "deviceRef", "name"), get_str(obj, "metadata", "uid")

@@ -30,7 +30,10 @@ def is_sync_refusal(refusal: NetconfRefused) -> bool:
 
 
 class IosXeSession(NativeEditor, NetconfConfigSession):
-    """The datastore of IOS-XE is a copy of its running configuration, which it brings up to date after each command."""
+    """A configuration session with IOS-XE, which adds the device sync, saving and CLI blocks.
+
+    The datastore of IOS-XE is a copy of its running configuration, which it brings up to date after each command.
+    """
 
     @property
     def platform(self) -> str:
@@ -92,7 +95,10 @@ class IosXeSession(NativeEditor, NetconfConfigSession):
 
 
 def _reports_failure(output: dict[str, str]) -> bool:
-    """Success is `Save running-config successful` or `RPC request successful`, or a plain `<ok/>`."""
+    """Return True if the output of a Cisco RPC has a `result` that does not say `successful`.
+
+    Success is `Save running-config successful`, `RPC request successful`, or a plain `<ok/>`.
+    """
     return "result" in output and "successful" not in output["result"].lower().replace(".", " ").split()
 
 

@@ -1,4 +1,7 @@
-"""How https://github.com/netascode/terraform-iosxr-nac-iosxr resolves its data: see `modules/model` and `defaults`."""
+"""The defaults and rules with which each version of the Network as Code module for IOS-XR resolves its data.
+
+They follow `modules/model` and `defaults` of https://github.com/netascode/terraform-iosxr-nac-iosxr.
+"""
 
 import re
 from typing import Final

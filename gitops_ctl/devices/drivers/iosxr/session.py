@@ -27,7 +27,10 @@ _SECOND_EDIT: Final = "running lacks a part of the commit, and the router takes 
 
 
 class IosXrSession(NetconfConfigSession):
-    """A commit of IOS-XR is permanent, and running shows it as it is, so there is neither a sync nor a save."""
+    """A configuration session with IOS-XR.
+
+    A commit is permanent, and running shows it as it is, so there is neither a device sync nor a save.
+    """
 
     _is_pending = False
     """This session has sent a confirmed commit that has not ended."""
@@ -79,7 +82,7 @@ class IosXrSession(NetconfConfigSession):
         except NetconfRefused as refusal:
             if not self._is_pending:
                 raise
-            # What holds the router is our own commit, so it must not be waited for.
+            # The router is busy with our own commit, so waiting would not help.
             error = RpcError("application", "operation-failed", "error", "", _SECOND_EDIT)
             raise NetconfRefused((error,), subject=self.session.name) from refusal
         self._is_edited = True

@@ -30,7 +30,10 @@ from gitops_ctl.kube.runtime.status import patch_status
 
 
 class HandoffStep(NamedTuple):
-    """The device as it was written, or else the condition of a device that is still managed."""
+    """The result of a handoff step. Both fields are None if there was nothing to do.
+
+    `written` is the device after a write. `condition` is for a device that is still managed, and says why.
+    """
 
     written: JsonObject | None = None
     condition: Condition | None = None
@@ -43,7 +46,7 @@ class DeviceHandoff:
         self._client, self._emit, self._require_leader = client, emit, require_leader
 
     async def advance(self, device: JsonObject) -> HandoffStep:
-        """Take the next step. A device without a request costs no request."""
+        """Take the next step of a device's handoff. Without a handoff request, no API call is made."""
         match get_handoff_phase(device):
             case HandoffPhase.NONE:
                 return await self._accept(device) if get_request(device) else HandoffStep()
@@ -122,7 +125,7 @@ class DeviceHandoff:
         return plan.find_pod_blocker(device, pods.items)
 
     async def _find_node(self, device: JsonObject) -> JsonObject | None:
-        """Return the Node that the request names. One that took its name is not touched."""
+        """Return the Node with the UID that the handoff recorded, or None if it is gone or was replaced."""
         node = await self._client.find(NODE.path("", get_node_name(device)))
         is_named = get_str(node or {}, "metadata", "uid") == get_str(device, "status", RECORD, "nodeUID")
         return node if is_named else None

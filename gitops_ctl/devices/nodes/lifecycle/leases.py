@@ -80,7 +80,7 @@ async def ensure(deps: TopologyDependencies, policy: FleetPolicy, device: JsonOb
         if await deps.client.find(path) is None:
             await deps.client.create(LEASE.path(desired.namespace), obj)
         else:
-            # Created without our labels, by kubelet code for example. Keep its spec and add the binding.
+            # The Lease was created without our labels, by kubelet code for example. Keep its spec and add the binding.
             await deps.client.patch_merge(path, {"metadata": obj["metadata"]})
 
 

@@ -134,14 +134,14 @@ class DeviceReconciler:
         return requeue_after_s
 
     async def _advance_handoff(self, device: JsonObject) -> HandoffStep:
-        """The watch event of a write enqueues the device for the next step."""
+        """Take one handoff step and track its write. The write's watch event triggers the next step."""
         step = await self._handoff.advance(device)
         if step.written is not None:
             self._written.add(NamespacedName.from_object(device), step.written)
         return step
 
     async def _add_finalizer(self, device: JsonObject) -> JsonObject:
-        """Must run before anything is created for the device."""
+        """Add our finalizer and return the updated device. Call it before anything is created for the device."""
         finalizers = [*get_list(device, "metadata", "finalizers"), names.DEVICE_FINALIZER]
         self._deps.require_leader()
         written = await self._set_finalizers(device, finalizers)
@@ -357,7 +357,10 @@ class _DeviceContext:
         return self._handoff is not None and self._handoff.reason == ErrorCode.HANDOFF_BLOCKED.reason
 
     def _get_requeue_delay(self, status: JsonObject) -> float | None:
-        """Requeue soon while anything is not ready, otherwise when the evidence is due."""
+        """Return the seconds until the next reconcile, or None to wait for the next heartbeat.
+
+        The delay is short while anything is not ready, and otherwise lasts until the health evidence is due.
+        """
         missing = {kind for kind in (*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY) if not is_true(status, kind)}
         reason = get_str(get_condition(status, names.TOPOLOGY_READY) or {}, "reason")
         # Only a write to the Node ends this wait, and that enqueues the device. Without a node worker it lasts for good.

@@ -97,7 +97,7 @@ def _build_conditions(result: DeviceResult) -> Iterable[Condition]:
 
 
 def _build_node_identity(topology: TopologyState) -> JsonObject:
-    """Set once, when the Node has both UID annotations, and immutable afterwards."""
+    """Return `status.nodeIdentity`. It is set once, when the Node has both UID annotations, and never changes."""
     stored = get_object(topology.device, "status", "nodeIdentity")
     node = topology.node
     if stored or topology.identity is not None or node is None or not is_bound(topology.device, node):

@@ -90,7 +90,7 @@ class AccountRotator:
         """Take the steps that are possible now, for both planes."""
         found = await self._inspect_planes(tenant)
         verdicts = dict.fromkeys(Plane, AccountVerdict(AccountState.CURRENT))
-        # Exposed accounts first, so that an error in the other plane does not delay them.
+        # Exposed accounts are handled first, so that an error in the other plane does not delay them.
         for plane in sorted(found, key=lambda plane: not found[plane][1].exposures):
             verdicts[plane] = await self._advance_plane(tenant, plane, *found[plane])
         return verdicts
@@ -164,7 +164,11 @@ class AccountRotator:
         exposures: Sequence[Exposure],
         cause: str,
     ) -> None:
-        """Waits for no mutation: the next worker reads its claim from the journal, and does not send it again."""
+        """Revoke an exposed account at once, delete what exposes it, and stop its workers.
+
+        It does not wait for a running mutation: the next worker finds the claim in the journal, and does not send it
+        again.
+        """
         code = ErrorCode.WORKER_QUARANTINED
         self._emit(account or _build_ref(tenant, plane), "Warning", code.reason, f"{cause}; {code.fix}")
         if account is not None and not _get_annotation(account, QUARANTINED):
@@ -179,7 +183,10 @@ class AccountRotator:
             await self._delete(POD, pod.obj)
 
     async def _annotate(self, account: JsonObject, key: str, value: str) -> None:
-        """Only the UID is a precondition, so that other writes to the account cannot delay this one."""
+        """Set an annotation on the account, or remove it if `value` is empty.
+
+        Only the UID is a precondition, so that other writes to the account cannot delay this one.
+        """
         namespace, name, uid = (get_str(account, "metadata", field) for field in ("namespace", "name", "uid"))
         patch: JsonObject = {"metadata": {"uid": uid, "annotations": {key: value or None}}}
         self._require_leader()

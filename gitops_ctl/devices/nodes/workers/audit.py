@@ -156,7 +156,10 @@ def _is_applied_by_manager(obj: JsonObject) -> bool:
 
 
 def _digest_grant(obj: JsonObject) -> str:
-    """Identify what a Role or a binding grants. The object names of a rule follow the devices with a delay."""
+    """Return a digest of what a Role or a binding grants.
+
+    Of a rule's `resourceNames`, only their presence counts, because they follow the devices with a delay.
+    """
     metadata, role = get_object(obj, "metadata"), get_object(obj, "roleRef")
     rules = [{**rule, "resourceNames": bool(get_list(rule, "resourceNames"))} for rule in get_objects(obj, "rules")]
     names = [get_str(metadata, "name"), get_str(role, "kind"), get_str(role, "name")]
@@ -189,7 +192,10 @@ def find_exposures(
 
 
 def _iter_possible_objects(tenant: WorkerNamespace, plane: Plane) -> Iterator[DesiredObject]:
-    """Yield what the manager creates under any settings. What is left from earlier ones exposes nothing."""
+    """Yield the objects that the manager creates for a plane under any settings.
+
+    An object that is left from earlier settings is thus not taken for an exposure.
+    """
     for access in (WorkerAccess.READ_ONLY, WorkerAccess.READ_WRITE):
         for lease_namespace in (tenant.namespace, NODE_LEASES):
             widest = replace(tenant, secrets=("any",), app_nodes=("any",), lease_namespace=lease_namespace)

@@ -55,7 +55,7 @@ class MutationFence:
             return blocker
         # No worker releases the Lease of a retired device, or changes that device.
         retired = {name for name, _ in devices.items if name}
-        # Repeated until nothing is left, because a new device may get its Lease meanwhile.
+        # This repeats until no Lease is left to take, because a new device may get its Lease meanwhile.
         while leases := [
             lease
             for lease in await self._list_leases(tenant)
@@ -80,7 +80,10 @@ class MutationFence:
                 await self._set_holder(lease, None)
 
     async def _find_journal_user(self, namespace: str) -> str:
-        """Return a message if a device may yet be activated. A worker with another journal would stop that (ADR 17)."""
+        """Return a message if an open rollout or a prepared upgrade still needs the current journal, or "".
+
+        A worker with another journal could not activate the device (ADR 17).
+        """
         rollouts = await self._client.collect(ROLLOUT.path(namespace), keep=find_rollout_blocker)
         upgrades = await self._client.collect(UPGRADE.path(namespace), keep=decode_upgrade)
         prepared = (
@@ -110,7 +113,7 @@ class MutationFence:
 
 
 def _summarize_device(device: JsonObject) -> tuple[str, str]:
-    """Return the device's name if it is retired, and what holds it."""
+    """Return the device's name if it is retired (else ""), and a message if a rollout or session holds it."""
     is_retired = "retired" in get_object(device, "status")
     return get_str(device, "metadata", "name") if is_retired else "", find_device_blocker(device)
 

@@ -57,7 +57,7 @@ _ALL: Final = WorkerShare()
 
 
 class Plane(enum.StrEnum):
-    """The role of a worker."""
+    """The type of a device worker: the node worker or the network worker."""
 
     NETWORK = "network"
     NODE = "node"
@@ -228,7 +228,7 @@ def _role_bindings(
     if plane is Plane.NODE:
         yield everywhere, f"app-hosting-{suffix}", ""
         yield f"{account}-devices", "app-hosting-device-read", tenant.namespace
-        # Only in that namespace: a cluster-wide permission would cover other programs' Leases.
+        # The permission is limited to that namespace: a cluster-wide one would cover other programs' Leases.
         yield f"{everywhere}-heartbeats", f"network-management-lease-{suffix}", NODE_LEASES
         return
     yield f"{everywhere}-read", "network-management-global-read", ""
@@ -337,7 +337,10 @@ def pod_template(
 
 
 def _build_option_args(tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions) -> Iterable[str]:
-    """Pass only non-default options, because every added argument restarts the Pod."""
+    """Return a worker's arguments for the options that differ from their defaults.
+
+    Defaults are left out, because every added argument restarts the Pod.
+    """
     args = [f"--image-source-allow={network}" for network in options.image_source_allow]
     if plane is Plane.NODE:
         is_strict = tenant.freshness_s < DEFAULT_OBSERVATION_AGE_S
@@ -369,7 +372,7 @@ def _build_storage(
     volumes.append({"name": "spool", "emptyDir": {}})
     arguments.append(f"--spool-dir={SPOOL_DIR}")
     if options.image_source_ca:
-        # Optional, so that a namespace without the ConfigMap still has a worker.
+        # The volume is optional, so that a namespace without the ConfigMap still has a worker.
         volumes.append({"name": "image-source-ca", "configMap": {"name": options.image_source_ca, "optional": True}})
         mounts.append({"name": "image-source-ca", "mountPath": _IMAGE_CA_DIR, "readOnly": True})
         arguments.append(f"--image-source-ca-file={_IMAGE_CA_DIR}/ca.crt")

@@ -67,7 +67,10 @@ class WorkersReconciler:
         return None
 
     async def observe(self, key: NamespacedName) -> float | None:
-        """Only look for a cause of quarantine, so that devices report it while another replica acts on it."""
+        """Audit the namespace's accounts without writing, and return the seconds until the next audit or None.
+
+        The devices can then report a quarantine that another replica carries out.
+        """
         deps, policy = self._deps, self._deps.policy()
         is_audited = deps.options.quarantine and deps.options.worker_image
         if policy is None or not is_audited or deps.caches.get_secret_versions(key.namespace) is None:
@@ -106,7 +109,10 @@ class WorkersReconciler:
         return bool(upgrade)
 
     async def _apply_if_allowed(self, key: NamespacedName, desired: DesiredObject) -> bool:
-        """Return False if the chart does not allow app hosting, which must not keep the workers from running."""
+        """Apply an object. Return False, with an Event, if the chart forbids this binding for app hosting.
+
+        That refusal must not keep the workers from running.
+        """
         try:
             await self._apply(desired)
         except Forbidden as error:
@@ -180,7 +186,10 @@ class WorkersReconciler:
 
 
 def _is_volume_claim_fixed(claim: JsonObject) -> bool:
-    """Return True once a claim has a class or a volume. From then on the server refuses another class or a smaller size."""
+    """Return True if a PersistentVolumeClaim has a storage class or a volume.
+
+    From then on, the server refuses another class or a smaller size.
+    """
     spec = get_object(claim, "spec")
     return "storageClassName" in spec or "volumeName" in spec
 

@@ -163,7 +163,7 @@ def _is_excluded(chain: tuple[_Link, ...]) -> bool:
 
 
 def _is_available(chain: tuple[_Link, ...], base: tuple[ConfigNode, ...]) -> bool:
-    """Return True if the chain has the forms that are chosen below `base`, and reaches a node."""
+    """Return True if the release supports a row: its variants are the chosen forms, and its path reaches a node."""
     variant = chain[0].variant
     cursors = [base[:1] if variant.path.absolute else base[: len(base) - variant.path.up]]
     for step in variant.path.steps:

@@ -1,4 +1,4 @@
-"""What generated rows need beside their own value. The file of a driver explains the patterns."""
+"""Finds the other values that a generated row needs. Each driver's prerequisites file explains the patterns."""
 
 import re
 from collections.abc import Mapping
@@ -39,5 +39,5 @@ def find_prerequisites(name: str, prerequisites: Prerequisites) -> dict[Key, Any
 
 @cache
 def _compile_pattern(pattern: str) -> re.Pattern[str]:
-    """A dot is literal, except in `.*`."""
+    """Compile a pattern as a regular expression in which a dot is literal, except in `.*`."""
     return re.compile(re.sub(r"\.(?!\*)", r"\\.", pattern))

@@ -119,7 +119,10 @@ def has_acknowledged(upgrade: Upgrade, control: RolloutControl) -> bool:
 
 
 def _needs_no_acknowledgement(upgrade: Upgrade) -> bool:
-    """A settled or unclaimed revoked upgrade cannot start anything, and a new Pod may never respond to it."""
+    """Return True if the upgrade is settled, or revoked without a claim.
+
+    It cannot start anything, and a new worker Pod may never respond to it.
+    """
     state = upgrade.admission_state
     return state == "Settled" or (state == "Revoked" and not upgrade.claims)
 

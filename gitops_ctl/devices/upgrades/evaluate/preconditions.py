@@ -274,7 +274,7 @@ def _check_policy(inputs: TargetInputs, initial: FrozenRollout) -> Blocker | Non
 
 
 def _check_prepared_owner(inputs: TargetInputs, initial: FrozenRollout, target: FrozenTarget) -> Blocker | None:
-    """Another rollout's prepared upgrade owns the device until it is activated or invalidated."""
+    """Return a blocker if another rollout has prepared the device, and neither activated nor invalidated that."""
     for upgrade in find_retained(inputs.upgrades):
         if upgrade.binding.device_uid == target.device_uid and upgrade.binding.campaign_uid != initial.uid:
             owner = f"{upgrade.binding.campaign_namespace}/{upgrade.binding.campaign_name}"
@@ -348,7 +348,7 @@ def _check_target(
 
 
 def _check_fleet(inputs: TargetInputs, rollout: FrozenRollout, record: PolicyRecord) -> Blocker | None:
-    """One malformed device anywhere in the fleet blocks all admissions, and is named."""
+    """Return a blocker if the fleet is not read yet, has a malformed device, or its risk groups have changed."""
     if inputs.fleet is None:
         return Blocker(RolloutBlockReason.FLEET_INVALID, "the fleet has not been read yet")
     if inputs.fleet.problems:

@@ -206,7 +206,7 @@ def build_status(rollout: JsonObject, progress: RolloutProgress, *, now: datetim
 
 
 def _set_transition_time(target: TargetProgress, stored: TargetProgress | None, timestamp: str) -> TargetProgress:
-    """Keep the transition time while the phase is unchanged."""
+    """Return the target with `since` set: the stored time if its phase is unchanged, otherwise `timestamp`."""
     same = stored is not None and stored.phase is target.phase and stored.since
     return replace(target, since=stored.since if same and stored is not None else timestamp)
 
@@ -248,7 +248,10 @@ def _desired_conditions(progress: RolloutProgress) -> Iterable[Condition]:
 
 
 def _keep_generation(condition: dict[str, JsonValue], status: JsonObject) -> JsonObject:
-    """A resume needs a higher generation than when the canaries passed, so that one must be preserved."""
+    """Return the condition, keeping the stored `observedGeneration` of an unchanged CanaryResumeRequired.
+
+    A resume must have a higher generation than the one at which the canaries passed.
+    """
     before = get_condition(status, CANARY_RESUME) if condition["type"] == CANARY_RESUME else None
     if before is not None and get_str(before, "status") == condition["status"]:
         condition["observedGeneration"] = get_int(before, "observedGeneration")

@@ -164,7 +164,10 @@ def _get_condition(status: JsonObject, kind: str) -> JsonObject:
 
 
 def _get_ready(status: JsonObject, phase: str) -> str:
-    """Return "False" only if waiting cannot help: the rollout failed, cannot be planned, or is fenced."""
+    """Return the rollout's readiness: "True", "False" or "Unknown".
+
+    It is "False" only if waiting cannot help: the rollout failed, cannot be planned, or is fenced.
+    """
     if _get_reason(status, phase) == "PlanningFailed":
         return "False"
     if any(get_str(_get_condition(status, kind), "status") == "True" for kind in _STOPPED):

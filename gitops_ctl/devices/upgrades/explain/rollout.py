@@ -173,7 +173,7 @@ def _explain_policy(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[U
 
 
 def _explain_transition(inputs: ExplainInputs, rollout: FrozenRollout, number: int) -> UnmetCondition:
-    """The previous epoch is fenced first. Claimed work keeps its reservation."""
+    """Explain that policy epoch `number` waits until the upgrades of the previous one are fenced."""
     upgrades = inputs.list_upgrades(rollout)
     live = [upgrade.name for upgrade in upgrades if upgrade.is_admitted]
     waits = f"; {len(live)} of {len(upgrades)} upgrades are not fenced yet: {format_list(live)}" if live else ""
@@ -266,7 +266,7 @@ def _explain_pause(inputs: ExplainInputs, rollout: FrozenRollout) -> Iterator[Un
 
 
 def _explain_progress(targets: tuple[TargetExplanation, ...]) -> Iterator[UnmetCondition]:
-    """Report blocked and soaking targets first, as they stop all others, then running and waiting ones."""
+    """Yield what each target waits for: first blocked and soaking ones, which stop all others, then the rest."""
     pending = [target for target in targets if target.unmet is not None]
     ranked = sorted(pending, key=lambda item: _RANK.get(item.phase, len(_RANK)))
     for item in ranked:

@@ -135,7 +135,10 @@ class _Fleet:
                 yield GraphFinding(GraphSeverity.WARNING, "AsymmetricLink", *where, message)
 
     def _check_session(self, link: DeclaredLink, where: tuple[str, str, str]) -> Iterator[GraphFinding]:
-        """A session that is up at one end is up at the other, whose VRF may have another name."""
+        """Yield a finding if a declared routing session is not up, or its device does not sample routing.
+
+        Only the local end is checked. A session that is up there is up at the peer, whose VRF may have another name.
+        """
         if link.local not in self._sessions:
             message = f'annotate the CiscoDevice with {ANNOTATION_SAMPLE_ROUTING}: "true"'
             yield GraphFinding(GraphSeverity.UNKNOWN, "RoutingNotSampled", *where, message)
@@ -198,7 +201,7 @@ class _Fleet:
         return [item.interface for item in adjacencies if item.leads_to(to) and not self._is_declared(identity, item)]
 
     def _is_declared(self, identity: str, adjacency: _Adjacency) -> bool:
-        """A cable that is declared from one end is expected at both."""
+        """Return True if a declared cable explains this neighbor. A cable may be declared from either end."""
         return any(
             end.local == identity
             and adjacency.leads_to(end.peer)

@@ -304,7 +304,7 @@ def _list_exhausted(
 
 
 def _to_occupant(record: Reservation, fleet: Fleet) -> Occupant:
-    """A record counts in the groups that it names and in its device's current groups."""
+    """Convert a reservation for counting. It counts in its recorded risk groups and its device's current ones."""
     member = fleet.members.get(record.physical_id)
     groups = record.risk_groups if member is None else (*record.risk_groups, *member.groups)
     return Occupant(record.physical_id, format_holder(record), dict(record.domains), groups)

@@ -65,7 +65,7 @@ class LedgerStore:
     """Reads and updates one ledger."""
 
     def __init__(self, client: KubeClient, ref: LedgerRef, *, size: LedgerSize | None = None) -> None:
-        """`size` is updated on every read and write."""
+        """Create a store for the ledger at `ref`. `size` is updated on every read and write."""
         self._client = client
         self._ref = ref
         self._size = size or LedgerSize()

@@ -187,7 +187,10 @@ def draft_plan(inputs: FreezeInput, *, observed: bool = True, secrets: bool = Tr
 
 
 def _prioritize_driver_problems(problems: tuple[PlanProblem, ...]) -> tuple[PlanProblem, ...]:
-    """No label or certificate would help a device whose driver has no upgrades, so that is its only problem."""
+    """Put the problems of unsupported drivers first, and drop the other problems of those devices.
+
+    No label or certificate would help a device whose driver has no upgrades.
+    """
     unsupported = {item.device: item for item in problems if item.reason is PlanReason.DRIVER_UNSUPPORTED}
     return (*unsupported.values(), *(item for item in problems if item.device not in unsupported))
 

@@ -47,7 +47,7 @@ def select_devices(devices: Iterable[Device], *, plan: PlanSpec, namespace: str,
 
 
 def _select_named(selected: list[Device], name: str, namespace: str) -> Selection:
-    """The only target of a plan is the canary of its cohort."""
+    """Return the selection of a plan that names one device. That device is the canary of its cohort."""
     if not selected:
         message = f"this namespace has no device {name}, or it is retired"
         return Selection((), {}, (PlanProblem(PlanReason.NO_TARGETS, message),))
@@ -105,6 +105,6 @@ def _check_canaries(selected: list[Device], plan: PlanSpec, namespace: str) -> I
 
 
 def _find_duplicates(names: Iterable[str]) -> list[str]:
-    """In the order of their second appearance."""
+    """Return the names that occur more than once, in the order of their second appearance."""
     listed = list(names)
     return list(dict.fromkeys(name for index, name in enumerate(listed) if name in listed[:index]))

@@ -69,7 +69,10 @@ class _AdmissionContext:
         return inputs, closed or validate_admission(inputs, initial=self.rollout, target=self.target)
 
     async def check_drainable(self) -> Blocker | None:
-        """Keep a device that cannot be drained from taking a reservation that another one could use."""
+        """Return a blocker if the plan drains, and a Pod on the Node cannot be evicted.
+
+        Such a device must not take a reservation that another one could use.
+        """
         limits = self.rollout.plan.drain
         pods = [] if limits is None else await NodeWorkloads(self.deps.client, self.target).select_all(limits)
         return Blocker(RolloutBlockReason.DRAIN, pods) if isinstance(pods, str) else None
@@ -184,7 +187,10 @@ async def _admit_locked(
 
 
 async def _reserve(context: _AdmissionContext, acquisition: Acquisition) -> Blocker | None:
-    """Reserve using inputs read after the ledger, because a fence writes the lock first and the ledger second."""
+    """Add the target's reservation to the ledger, or return what blocks it.
+
+    The inputs are read after the ledger, because a fence writes the lock first and the ledger second.
+    """
     claim = build_lock_claim(context.rollout, context.target)
 
     async def on(ledger: Ledger) -> Ledger | Blocker:

@@ -149,7 +149,10 @@ class DrainSession:
         return waiting or await self._write({"state": _NEXT_STATES[drain.state]})
 
     def _check_window(self) -> DrainWait | None:
-        """The worker enforces the window only at its claims, which come after the evictions."""
+        """Return a wait if the plan's maintenance window is not open.
+
+        The worker enforces the window only at its claims, which come after the evictions.
+        """
         window, now = get_object(self._rollout.plan.obj, "maintenanceWindow"), self._deps.clock.wall()
         opens, closes = get_time(window, "notBefore"), get_time(window, "notAfter")
         if opens is not None and now < opens:

@@ -291,7 +291,7 @@ async def renew_network_authorization(
 
 
 def _expires_later(authorization: NetworkAuthorization, other: NetworkAuthorization) -> bool:
-    """Compare whole seconds, the precision of the stored expiry."""
+    """Return True if `authorization` expires after `other`, in whole seconds, the precision of the stored expiry."""
     if authorization.not_after is None or other.not_after is None:
         return False
     return authorization.not_after.replace(microsecond=0) > other.not_after

@@ -109,7 +109,10 @@ def _has_lost_journal(steps: TargetSteps, target: FrozenTarget) -> bool:
 
 
 def _recheck_budget(steps: TargetSteps, target: FrozenTarget, budgets: BudgetPrecheck) -> Blocker | None:
-    """Never skip a locked device: an interrupted reconcile may have left the lock, and `admit` releases it."""
+    """Return the target's previous budget blocker if it still applies, so that the target can be skipped.
+
+    A locked device is never skipped: an interrupted reconcile may have left the lock, and `admit` releases it.
+    """
     device = _get_device(steps, target)
     is_free = device is not None and device.lock is None
     return budgets.recheck(target, steps.before.get(target.device_uid)) if is_free else None

@@ -70,7 +70,10 @@ async def hold_reload(deps: StepDependencies, rollout: FrozenRollout, upgrade: U
 
 
 async def _describe_over_budget(deps: StepDependencies, rollout: FrozenRollout, upgrade: Upgrade) -> str:
-    """If the budgets cannot be counted, keep the upgrade's current annotation."""
+    """Return which budget the upgrade's reload would exceed, or "".
+
+    If the budgets cannot be counted, return the upgrade's current annotation.
+    """
     live = (await deps.read_policy(rollout)).record
     fleet = None if live is None else deps.fleet(live.policy, rollout.evidence_limits(live.policy))
     if live is None or fleet is None:

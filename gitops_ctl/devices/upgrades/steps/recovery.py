@@ -256,7 +256,10 @@ async def execute_recovery(
 
 
 async def _finish(deps: StepDependencies, rollout: FrozenRollout, target: FrozenTarget, upgrade: Upgrade) -> bool:
-    """Release a retired device, and return True if it is released. Others are released when they settle."""
+    """Release the device if the recovery retired it, and return True if the upgrade is released.
+
+    After any other recovery, the device is released when the upgrade settles.
+    """
     if upgrade.recovery is not None and upgrade.recovery.outcome == RETIRED:
         return isinstance(await retire(deps, rollout, target, upgrade_name=upgrade.name), Upgrade)
     return upgrade.is_released

@@ -148,7 +148,7 @@ class TargetSteps:
         if lost is not None:
             return self._block(target, upgrade, TargetPhase.BLOCKED, lost.check, lost)
         if full:
-            # Not Blocked: that would stop admissions, including an unfinished one that this target waits for.
+            # The phase Blocked would stop admissions, including an unfinished one that this target waits for.
             return TargetStepResult(
                 _build_progress(target, upgrade, TargetPhase.RUNNING, RolloutBlockReason.UNAVAILABLE_BUDGET, full)
             )
@@ -233,7 +233,10 @@ class TargetSteps:
         return _build_progress(target, upgrade, TargetPhase.SUCCEEDED, "HealthGatePassed", message)
 
     def _running_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
-        """An interrupted install is observed until its deadline, so show its message on what is unproven."""
+        """Build the progress of a target whose upgrade is running.
+
+        After an interrupted transfer it includes the upgrade's message, which says what is still unproven.
+        """
         message = get_str(upgrade.status, "message") if upgrade.phase == TRANSFER_INTERRUPTED else ""
         return _build_progress(target, upgrade, TargetPhase.RUNNING, upgrade.phase or "Granted", message)
 

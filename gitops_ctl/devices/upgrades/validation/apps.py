@@ -47,7 +47,10 @@ def validate_workload(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def _is_for_device(spec: JsonObject) -> bool:
-    """Other virtual kubelets use the taint's key and the label `type` too, so only Cisco's values count."""
+    """Return True if a Pod spec targets a device by its image, node selector, affinity or toleration.
+
+    Other virtual kubelets use the taint's key and the label `type` too, so only Cisco's values count.
+    """
     containers, selector = get_objects(spec, "containers"), get_object(spec, "nodeSelector")
     terms = get_objects(spec, "affinity", "nodeAffinity", REQUIRED, "nodeSelectorTerms")
     tolerated = ((item.get("key"), item.get("value")) for item in get_objects(spec, "tolerations"))

@@ -46,7 +46,10 @@ def validate_workload(document: Document) -> Iterator[ObjectDiagnostic]:
 
 
 def _check_drains_allowed(documents: Sequence[Document], _namespace: str) -> Iterator[Diagnostic]:
-    """Only a warning: holding a rollout that is already running would keep a cancel from reaching it."""
+    """Warn about each rollout whose drain exceeds what the fleet policy allows.
+
+    It is only a warning, because holding a rollout that is already running would keep a cancel from reaching it.
+    """
     draining = [
         item
         for item in documents

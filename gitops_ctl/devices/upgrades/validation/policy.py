@@ -28,7 +28,7 @@ def validate_policy(document: Document) -> Iterator[ObjectDiagnostic]:
     if not is_fleet_policy(document):
         return
     yield from _check_graph(data)
-    # Imports the Kubernetes client, so wait until there is a policy to check.
+    # This import loads the Kubernetes client, so it waits until there is a policy to check.
     from gitops_ctl.devices.upgrades.ledger.bootstrap import parse_policy_record  # noqa: PLC0415
 
     try:

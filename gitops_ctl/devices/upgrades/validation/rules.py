@@ -113,7 +113,7 @@ def _check_endpoints(plan: JsonObject) -> Iterator[ObjectDiagnostic]:
 
 
 def _check_source_priorities(plan: JsonObject) -> Iterator[ObjectDiagnostic]:
-    """The planner rejects a device that matches two sources of the same priority."""
+    """Warn about two image sources with the same selector and priority. The planner rejects a device matching both."""
     seen: dict[bytes, str] = {}
     for index, source in enumerate(get_objects(plan, "image", "sources")):
         selector, name = get_object(source, "deviceSelector"), get_str(source, "name")
@@ -240,7 +240,10 @@ def _try_canonical(text: str) -> str | None:
 
 
 def _check_duplicate_chassis(documents: Sequence[Document], namespace: str) -> Iterator[Diagnostic]:
-    """Only a warning: sharing a chassis is valid if one device is retired, which Git does not show."""
+    """Warn about CiscoDevices that declare the same physical identity.
+
+    It is only a warning, because that is valid if one of them is retired, which Git does not show.
+    """
     first: dict[str, Document] = {}
     for document in documents:
         if document.id.group_kind != DEVICE:

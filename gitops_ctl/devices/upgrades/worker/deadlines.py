@@ -30,7 +30,7 @@ def get_readiness_left_s(upgrade: Upgrade, now: datetime) -> float:
 
 
 def get_blocked_deadline(upgrade: Upgrade) -> datetime | None:
-    """Return how long the next claim may stay blocked. A pause restarts this time too."""
+    """Return the time until which the next claim may stay blocked, or None if it is not. A pause restarts it."""
     blocked = get_condition(upgrade.status, CLAIM_BLOCKED) or {}
     is_blocked = get_str(blocked, "status") == "True"
     return _compute_gated_deadline(upgrade, get_time(blocked, "lastTransitionTime") if is_blocked else None)

@@ -120,7 +120,7 @@ def _plan_claim(upgrade: Upgrade, gate: ClaimGate, stage: str) -> UpgradeAction:
 
 
 def _plan_closed_gate(upgrade: Upgrade, gate: ClaimGate) -> UpgradeAction:
-    """The gate allows progress but no new claim: give up if that is permanent, and otherwise wait."""
+    """Plan for a gate that allows progress but no new claim: give up if that is permanent, and otherwise wait."""
     if upgrade.claims and upgrade.admission is not None and upgrade.admission.state == "Revoked":
         return _give_up(upgrade.admission.revocation_reason)
     # A pause or halt lasts until a user ends it. A binding that fails between two claims may never recover, so that

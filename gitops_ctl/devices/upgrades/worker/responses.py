@@ -74,7 +74,10 @@ def record_commit(upgrade: Upgrade, outcome: CallOutcome, *, now: datetime) -> S
 
 
 def _describe_transfer(upgrade: Upgrade, stage: str, version: str, sent: int) -> list[Condition]:
-    """Say whether the added package is known to be the plan's image. A standby's copy is as good as the primary's."""
+    """Return the condition Transferred, which says whether the added package is known to be the plan's image.
+
+    The list is empty if the install on a standby supervisor leaves the primary's condition as it is.
+    """
     has_condition = get_condition(upgrade.status, "Transferred") is not None
     if stage == "StandbyInstall" and has_condition and not (sent and is_true(upgrade.status, "Transferred")):
         return []

@@ -116,7 +116,7 @@ class CertificateProvisioner:
         return intervals.worker_poll_s if phase == CertificatePhase.INSTALLING else intervals.secrets_s
 
     async def _advance(self, credentials: DeviceCredentials, visit: _ObservedSession) -> str:
-        """Write the next status, install if it is a claim, and return its phase."""
+        """Write the next status, install the certificate if that status claims it, and return its phase."""
         device = decode_device(await self._deps.client.get(self._deps.get_device_path(self._context.key)))
         if (device.uid, device.generation) != credentials.device_version or device.deleting or device.retired:
             raise Unavailable("the CiscoDevice changed while it was observed", subject=device.name)
@@ -170,7 +170,10 @@ class CertificateProvisioner:
         return _ObservedSession(observed, session, signer)
 
     async def _connect(self, credentials: DeviceCredentials, stack: AsyncExitStack) -> tuple[CertificateSession, bool]:
-        """Connect with the CA, or else with the pin. No other code uses the pin, so no upgrade relies on it."""
+        """Open a gNOI session, and return it with whether it relies on the pinned bootstrap certificate.
+
+        The Secret's CA is tried first. No other code uses the pin, so no upgrade relies on it.
+        """
         material, target = credentials.provisioning, credentials.target
         assert material is not None
         assert target is not None
@@ -190,7 +193,10 @@ class CertificateProvisioner:
         raise GnoiTlsRefused(message, tls_reason=TlsReason.WRONG_AUTHORITY, subject=str(target))
 
     async def _require_writable(self, device: Device, credentials: DeviceCredentials) -> None:
-        """NETCONF must work, because it is the way in if the new certificate does not."""
+        """Raise unless writes to the device are allowed, and NETCONF reaches the declared chassis.
+
+        NETCONF must work, because it is the way in if the new certificate does not.
+        """
         if self._deps.read_only:
             raise Unavailable("the network worker is read-only")
         if hold := await fetch_hold(self._deps.client, self._context.key, device.owning_sync):

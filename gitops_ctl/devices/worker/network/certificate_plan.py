@@ -52,7 +52,7 @@ class CertificateObservation:
 
 @dataclass(frozen=True, slots=True)
 class CertificatePlan:
-    """The status to write. With `installs`, it is the claim, and the install follows it."""
+    """The next `status.certificate`. If `installs` is set, writing it claims the install, which then follows."""
 
     status: JsonObject
     installs: bool = False

@@ -234,7 +234,10 @@ def build_checks(
 def _check_file(
     driver: UpgradeDriver, observed: PreflightObservation, request: PreflightRequest
 ) -> list[PreflightCheck]:
-    """The digest is compared after the approval, because reading the file is a transfer and needs the budget."""
+    """Check that an image file exists on the device, and that the flash has space to install it.
+
+    The digest is compared only after the approval, because reading the file is a transfer and needs the budget.
+    """
     source, file = check_flash_file(observed.file, request.local_path), observed.file.value
     if source.is_blocking:
         return [source]

@@ -163,5 +163,8 @@ class WorkerReporter:
 
 
 def _is_open(upgrade: Upgrade) -> bool:
-    """Return True if an upgrade may still act. For one stopped before its first claim, the lock decides."""
+    """Return True unless the upgrade is resolved or was stopped before its first claim.
+
+    For a stopped one, the device's lock shows whether it is still reserved.
+    """
     return not (upgrade.is_outcome_resolved or upgrade.is_abandoned)

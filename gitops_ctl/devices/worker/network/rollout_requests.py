@@ -62,7 +62,7 @@ class PreflightRequest:
 
 
 class CachedRollouts(NamedTuple):
-    """Return the rollouts and the upgrades of the namespace, as the worker's informers have them at the moment."""
+    """Two callbacks that return the namespace's rollouts and upgrades from the worker's informers."""
 
     rollouts: Callable[[], Sequence[JsonObject]]
     upgrades: Callable[[], Sequence[JsonObject]]

@@ -105,13 +105,16 @@ class NetworkSampler:
         async with self._context.lock, self._deps.netconf.session(endpoint) as session:
             serial = await state.read_chassis_serial(session, declared)
             reading = await state.read_connectivity(session)
-            # Only on request: the peers of a large router would not fit into a sample.
+            # Routing neighbors are read only on request: the peers of a large router would not fit into a sample.
             if requirements.has_routing:
                 reading = add_routing_neighbors(reading, await state.read_health(session))
             return reading, serial
 
     def _get_next_sequence(self, device: Device) -> int:
-        """Sequence numbers increase across Pods too, so readers need not know which Pod is current."""
+        """Return the sequence number of the next sample.
+
+        It increases across Pods too, so readers need not know which Pod is current.
+        """
         stored = device.health.network if device.health is not None else None
         return max(get_int(stored or {}, "sampleSequence"), get_int(self._latest, "sampleSequence")) + 1
 

@@ -36,12 +36,12 @@ class UpgradeRunner(Protocol):
 
 
 class NetworkWorker:
-    """Runs until `stop` is called."""
+    """The network worker of one namespace. It serves its share of the devices until `stop` is called."""
 
     def __init__(
         self, deps: NetworkWorkerDependencies, *, executor: UpgradeRunner | None, timing: InformerTiming | None = None
     ) -> None:
-        """Without an executor, the worker runs no upgrades."""
+        """Build the informers without starting them. Without an executor, the worker runs no upgrades."""
         self.on_new_login: Callable[[NamespacedName], None] = lambda _device: None
         """Called when a changed Secret has replaced the NETCONF login of a device."""
         self._deps = deps
@@ -107,7 +107,10 @@ class NetworkWorker:
         self._changed.set()
 
     def _trim(self, resource: Resource, obj: JsonObject) -> JsonObject:
-        """Keep nothing of another worker's devices and upgrades. No selector can express a share."""
+        """Return what the informer keeps of an object: nothing, for another worker's device or upgrade.
+
+        No selector can express a worker's share, so the watch delivers them all.
+        """
         path = ("spec", "deviceRef", "name") if resource is UPGRADE else ("metadata", "name")
         return strip_managed_fields(obj) if resource is ROLLOUT or self._deps.share.has(get_str(obj, *path)) else EMPTY
 

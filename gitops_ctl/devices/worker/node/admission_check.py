@@ -19,7 +19,7 @@ _LABEL_PATCH: Final[JsonObject] = {**_STATUS_PATCH, "metadata": {"labels": {"git
 
 
 class NodeAdmissionCheck:
-    """Runs the check once per process, on the first Node that is bound to it."""
+    """Proves once per process that this worker cannot write Node labels, using the first Node bound to it."""
 
     def __init__(self, client: KubeClient) -> None:
         self._client = client

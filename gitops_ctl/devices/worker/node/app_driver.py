@@ -1,4 +1,4 @@
-"""Takes the applications of one device as far as one NETCONF session can."""
+"""Sends the steps of a device's applications in one NETCONF session, and reports the results on their Pods."""
 
 from dataclasses import replace
 from typing import Final
@@ -71,7 +71,7 @@ async def fetch_inventory(driver: str, session: NetconfSession) -> AppInventory:
 
 
 class AppRunner:
-    """Sends steps in a session with the verified chassis. `inventory` is read again after each step."""
+    """Sends the steps of a device's applications in one session. `inventory` is read again after each step."""
 
     def __init__(
         self,

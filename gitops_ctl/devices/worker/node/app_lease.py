@@ -11,7 +11,10 @@ _MARGIN_S = 60
 
 
 class AppLease(MutationLease):
-    """The holder names the application and the step, so it is the record of an application without a Pod."""
+    """A device's mutation Lease, as the node worker holds it for the steps of applications.
+
+    The holder names the application and the step, so it also records the step of an application whose Pod is gone.
+    """
 
     @property
     def app(self) -> str:

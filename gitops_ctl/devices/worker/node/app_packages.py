@@ -41,7 +41,7 @@ class PackageDownloads:
         self._states: dict[PackageSource, _PackageState] = {}
 
     def request(self, source: PackageSource) -> int | AppProblem:
-        """Return the size of a verified package. Otherwise start its download if that is due, and say why it lacks."""
+        """Return the size of a verified package. Otherwise start its download if due, and return why it is missing."""
         state = self._states.setdefault(source, _PackageState())
         if state.size is not None and self._get_spool().has_image(source.sha256):
             return state.size

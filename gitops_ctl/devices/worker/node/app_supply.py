@@ -1,4 +1,4 @@
-"""Supplies the steps that need more than the Pod: its variables, its files and its package."""
+"""Gathers what an application step needs besides the Pod (variables, files and the package), and sends the step."""
 
 import asyncio
 import base64
@@ -41,14 +41,14 @@ _CHUNK_BYTES: Final = 2**18
 
 @dataclass(frozen=True, slots=True)
 class AppTransport:
-    """How packages reach the worker, and packages and files a device."""
+    """The package downloads, and the shell factory with which packages and files are copied to a device."""
 
     packages: PackageDownloads
     open_shell: ShellFactory
 
 
 class AppSupply:
-    """For one NETCONF session with a verified chassis, whose endpoint is `endpoint`."""
+    """Prepares and sends application steps in one NETCONF session, whose chassis is verified."""
 
     def __init__(
         self,
@@ -66,7 +66,10 @@ class AppSupply:
         self._shell = transport.open_shell(replace(endpoint, port=self._port or 0))
 
     async def complete(self, workload: AppWorkload, step: AppStep) -> AppWorkload | AppProblem:
-        """Return the workload with what the step needs. The first step waits for everything, so it leaves no half."""
+        """Return the workload with the inputs that the step needs, or the problem that makes it wait.
+
+        The first step waits for all inputs and the package, so that no half-configured application is left.
+        """
         spec = workload.spec
         if not isinstance(spec, AppSpec):
             return workload

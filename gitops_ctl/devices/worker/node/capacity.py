@@ -32,7 +32,10 @@ class NodeOffer:
 
 
 def plan_offer(device: Device, node: JsonObject, inventory: AppInventory | None, *, is_watching: bool) -> NodeOffer:
-    """Return the offer. `inventory` is None if it could not be read, which keeps the previous amounts."""
+    """Return the Node's capacity, allocatable resources and app hosting condition.
+
+    `inventory` is None if it could not be read, which keeps the previous amounts.
+    """
     if not get_list(device.spec, "appHosting", "namespaces"):
         return NodeOffer(
             NO_PODS, NO_PODS, NodeConditionVerdict(False, "NoNamespaces", "spec.appHosting.namespaces is empty")

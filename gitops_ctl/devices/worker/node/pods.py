@@ -33,7 +33,7 @@ _STEP_POLL_S: Final = 3.0
 
 
 class PodRunner:
-    """The Pods of one Node. It is run only while the Node is bound to this worker."""
+    """Runs the Pods of one Node as applications on its device, while the Node is bound to this worker."""
 
     def __init__(
         self,
@@ -45,7 +45,7 @@ class PodRunner:
         node_name: str,
         on_change: Callable[[], None],
     ) -> None:
-        """`on_change` is called when the Node's status is outdated."""
+        """Prepare the runner for one Node. `on_change` is called when the Node's status is outdated."""
         self._deps = deps
         self._context = context
         self._netconf = netconf
@@ -101,7 +101,10 @@ class PodRunner:
         return action is not None
 
     async def _drive_all(self, device: Device, workloads: dict[str, AppWorkload]) -> float | None:
-        """The session does not take the device's lock: a step can last minutes, and heartbeats must go on."""
+        """Advance all applications in one session. Return the seconds until one is due again, or None.
+
+        The session does not take the device's lock: a step can last minutes, and heartbeats must go on.
+        """
         client, subject = self._deps.client, str(self._context.key)
         lease = await AppLease.fetch(client, self._context.key, namespace=self._deps.lease_namespace)
         waits: list[float] = []
@@ -117,7 +120,7 @@ class PodRunner:
                 supply = AppSupply(self._deps, self._transport, device=device, endpoint=endpoint, session=session)
                 runner = AppRunner(client, self._context, supply=supply, lease=lease, inventory=before)
                 everything = [*workloads.values(), *self._list_orphans(before, lease, workloads)]
-                # The Lease's holder first, and removals before the installs that may need their resources.
+                # The Lease's holder goes first, and removals go before the installs that may need their resources.
                 for workload in sorted(everything, key=lambda item: (item.name != lease.app, not item.is_ending)):
                     waits += self._get_wait(workload, await self._drive(runner, workload))
         except GitopsError as error:
@@ -155,14 +158,20 @@ class PodRunner:
         return []
 
     async def _report_unavailable(self, workloads: dict[str, AppWorkload], error: GitopsError) -> None:
-        """A running Pod keeps its status: if the device stays away, Kubernetes marks the Node's Pods as not ready."""
+        """Report the unreachable device on each Pod that is not running.
+
+        A running Pod keeps its status: if the device stays away, Kubernetes marks the Node's Pods as not ready.
+        """
         for workload in workloads.values():
             if get_str(workload.pod, "status", "phase") != "Running":
                 await report_state(self._deps.client, workload, AppProblem("DeviceUnavailable", error.message))
 
 
 def _read_workload(pod: JsonObject, device: Device) -> AppWorkload:
-    """If the driver runs no Pods, the workload has no spec, and the attempt to connect reports why."""
+    """Return the workload of a Pod, as the device's driver translates it.
+
+    If the driver runs no Pods, the workload has no spec, and the attempt to connect reports why.
+    """
     hosting = get_object(device.spec, "appHosting")
     refusal = find_refusal(pod, hosting)
     if refusal or not supports(device.driver, PODS.name):
@@ -171,6 +180,6 @@ def _read_workload(pod: JsonObject, device: Device) -> AppWorkload:
 
 
 def _compute_trigger_key(pod: JsonObject) -> int:
-    """Return a value that this worker's own status writes do not change."""
+    """Return a hash of the Pod's fields whose change needs a new iteration. Status writes do not change it."""
     metadata = get_object(pod, "metadata")
     return hash(repr((metadata.get("uid"), metadata.get("deletionTimestamp"), metadata.get("generation"))))

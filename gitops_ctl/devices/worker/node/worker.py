@@ -229,7 +229,7 @@ def _compute_input_key(device: Device) -> str:
 
 
 class NodeWorker:
-    """Runs until `stop` is called."""
+    """The node worker of one namespace. It maintains the Nodes of its devices until `stop` is called."""
 
     def __init__(
         self,

@@ -41,7 +41,7 @@ class ImportCoverage:
 
     @property
     def percent(self) -> int:
-        """Rounded down, so that 100 means all."""
+        """The share of imported leaves in percent, rounded down so that 100 means all."""
         return 100 * self.imported // self.leaves if self.leaves else 100
 
     def __str__(self) -> str:

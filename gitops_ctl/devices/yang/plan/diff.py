@@ -298,7 +298,7 @@ def _combine_plans(plans: dict[str, NodePlan], desired: ConfigNode | None, obser
 
 
 def _claim_interior(desired: ConfigNode, after: Ownership, *, is_changed: bool) -> Ownership:
-    """Return the record of a newly declared node for the time in which the outcome of the write is not known."""
+    """Return the pending ownership record of a newly declared node, which holds until the write's outcome is known."""
     if after.atomic:
         return replace(after, expected=hash_content(desired) if is_changed else UNKNOWN)
     if after.preexisting or desired.permanent:

@@ -182,7 +182,10 @@ class WriteResult:
         return frozenset(path for form in self.owned.forms if form.is_verified for path in form.shown)
 
     def is_gone(self, place: DifferingNode) -> bool:
-        """Return True if a removed node is back with nothing of its old content: that is the device's default."""
+        """Return True if a removal worked although the node is still shown.
+
+        That is so if the node has nothing of its old content, and thus shows the device's default.
+        """
         old = find_node(self.before, place.ids, self.desired.mask)
         if place.edit is None or place.edit.desired is not None or old is None:
             return False

@@ -208,7 +208,7 @@ class _OriginalsCollector:
         is_entry: bool = False,
         causes: tuple[NodePath, ...] = (),
     ) -> None:
-        """Keep the last node of an observed trail, unless there is an earlier original."""
+        """Save the last node of an observed trail as an original, unless its path already has one."""
         path = build_path(trail, self.mask)
         if path in self.originals or (saved := _save_node(trail[-1], desired, is_whole=not is_entry)) is None:
             return

@@ -95,7 +95,10 @@ class TreeOverlay(Generic[Root]):
         self._copies: set[ConfigNode] = set()
 
     def open(self, trail: Trail, *, pointer: str = "", restored: bool = False) -> ConfigNode:
-        """Return the last node of a trail from any tree, ready to be changed. What the view lacks is added empty."""
+        """Return this view's changeable copy of the last node of a trail. Missing nodes are added empty.
+
+        The trail may come from any tree.
+        """
         self.root = self._copy(self.root)
         parent: ConfigNode = self.root
         for node in trail:

@@ -155,7 +155,7 @@ def _list_settings(node: ConfigNode, path: tuple[str, ...] = ()) -> Iterator[tup
 
 
 def is_written(observed: ConfigNode, record: Ownership) -> bool:
-    """Return False if the record is for other content than the device has."""
+    """Return True if the record is confirmed, or the device has the content that the record expects."""
     return not record.expected or (record.expected != UNKNOWN and record.expected == hash_content(observed))
 
 

@@ -52,7 +52,10 @@ def _move_original(original: Original, old: DeviceProfile, desired: DesiredConfi
 def _move_saved(
     path: NodePath, top: SavedNode, key: str, old: DeviceProfile, desired: DesiredConfig
 ) -> Iterator[tuple[NodePath, SavedNode]]:
-    """Move a saved tree as if it were owned. The fingerprint of each record is the number of its saved node."""
+    """Yield the paths and content that a saved original has in the new release.
+
+    It is moved like an ownership record, with the number of each saved node as the record's fingerprint.
+    """
     nodes: _SavedNodes = {}
     root = _build_record(path[-1], top, nodes)
     for node_id in reversed(path):
@@ -90,7 +93,7 @@ def _build_saved(node_id: NodeId, record: Ownership, nodes: _SavedNodes) -> Save
 
 
 def _split(owned_id: str) -> NodeId:
-    """Undo the join of a step of a path. A secret key is a tab and its fingerprint."""
+    """Split an id of an ownership record into a node id. A secret key is a tab and its fingerprint."""
     name, is_hidden, fingerprint = owned_id.partition("\t\t\t")
     return (name, "\t", fingerprint) if is_hidden else tuple(owned_id.split("\t"))
 
@@ -170,7 +173,7 @@ def _find_node(parent: ConfigNode, name: str) -> ConfigNode | None:
 
 
 def _match(steps: tuple[StepTemplate, ...], trail: _Trail, texts: _Texts) -> Iterator[tuple[_Trail, _Texts]]:
-    """Yield the records that a path can name."""
+    """Yield the trail to each ownership record that matches a table path, with the values of its placeholders."""
     if not steps:
         yield trail, texts
         return
@@ -213,7 +216,10 @@ def _fill(template: TableTemplate, texts: _Texts) -> str | None:
 
 
 def _move(trail: _Trail, ids: list[str]) -> None:
-    """Copy the last record of a trail to `ids`, and make it implicit. Without ids, the next check adopts the node."""
+    """Copy the last record of a trail to the path `ids`, and mark the old record as implicit.
+
+    Without ids nothing is copied, and the next check adopts the node.
+    """
     pairs = list(zip(trail[1:], ids, strict=False))
     shared = next((index for index, (step, owned_id) in enumerate(pairs) if step.owned_id != owned_id), len(pairs))
     old = trail[shared + 1 :] if ids else trail[-1:]

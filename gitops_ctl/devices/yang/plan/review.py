@@ -61,7 +61,10 @@ class WriteReview:
         return not self._plan_remainder(observed)[1].children
 
     def review(self, before: ConfigNode, after: ConfigNode, *, is_locked: bool, may_resend: bool) -> EditNode | None:
-        """Learn from a read. Return what must be sent once more; a value that is still missing then is unverified.
+        """Compare a read-back with the plan, and return the edit that must be sent again, or None.
+
+        Values that the device keeps in another form are recorded. A value that is still missing after a resend is
+        unverified.
 
         Args:
             is_locked: nobody else could change the device since the write.

@@ -84,7 +84,7 @@ class DataReader:
     def __init__(
         self, dialect: Dialect, secrets: Mapping[str, str | None], diagnostics: list[MappingDiagnostic]
     ) -> None:
-        """Take in `secrets` the value for each pointer that comes from a Secret, or None if it was not read."""
+        """Create a reader. `secrets` has the value of each pointer that comes from a Secret, or None if unread."""
         self._dialect = dialect
         self._secrets = secrets
         self._diagnostics = diagnostics

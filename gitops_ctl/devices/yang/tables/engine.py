@@ -157,7 +157,10 @@ class _KeyRenderer:
             self.diagnostics.extend(find_unused(data))
 
     def render_or_restore(self, key: str, value: JsonValue, branches: BranchCache, inputs: str) -> None:
-        """Add a key that shares no branch with another. Its branches are kept if they were its only effect."""
+        """Add a top-level key to the tree from the cache, or render it. It must share no branch with another.
+
+        The rendered branches are cached if they were the only effect of the rendering.
+        """
         if (restored := branches.restore(inputs)) is not None:
             self.root.children |= restored
             return

@@ -173,7 +173,7 @@ class TableReader:
         return list(items.values())
 
     def _read_group(self, group: TableGroup, shape: Shape, scopes: Scopes, cursor: Cursor, bindings: Bindings) -> bool:
-        """Fill the last scope and return True if the group matches something that no other group has."""
+        """Read a group's keys into the last scope. Return True if it matched a node that no other group has."""
         checked = self._check(group.when, scopes, bindings)
         if checked is None:
             return False

@@ -104,7 +104,10 @@ async def _call(
 
 
 async def _delete_leftovers(session: NetconfSession, app: str) -> None:
-    """Usually one of the files does not exist. A refusal is only logged, so that it cannot keep a Pod for ever."""
+    """Delete an application's staging file and package from flash. Usually one of them does not exist.
+
+    A refusal is only logged, so that it cannot block the deletion of a Pod forever.
+    """
     for path in (get_staging_path(app), get_package_path(app)):
         try:
             outcome = await _call(session, build_delete_request(path))

@@ -56,7 +56,11 @@ def check_probes(container: JsonObject) -> Iterator[tuple[str, str]]:
 
 
 def read_probe(container: JsonObject) -> AppProbe | None:
-    """Return when the health status counts. Until then it may be that of an earlier run."""
+    """Return the timing of a container's probes, or None if it has none.
+
+    The timing says how long after a start the device's health status counts. Until then it may be that of an earlier
+    run.
+    """
     probes = _collect_probes(container)
     if not probes:
         return None
@@ -98,7 +102,10 @@ def _read_timing(probe: JsonObject) -> list[int]:
 
 
 def _format_probe(probe: JsonObject) -> list[str]:
-    """Docker runs the command in a shell. Its output is dropped, because the device would show it to every reader."""
+    """Return the Docker `--health-*` options for an exec probe.
+
+    Docker runs the command in a shell. Its output is dropped, because the device would show it to every reader.
+    """
     command = " ".join(_quote(str(word), '"') for word in get_list(probe, "exec", "command"))
     period_s, timeout_s, failures = _read_timing(probe)
     return [

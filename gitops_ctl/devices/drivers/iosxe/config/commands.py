@@ -34,7 +34,10 @@ Commands: TypeAlias = dict[tuple[str, int], "Command"]
 
 @dataclass(frozen=True, slots=True)
 class _Placeholder:
-    """`word` is set for a flag. `spellings` has the words for values; `*` stands for any other value."""
+    """A variable in a command template.
+
+    `word` is set for a flag. `spellings` has the words for values; `*` stands for any other value.
+    """
 
     variable: TableVariable
     word: str = ""
@@ -46,7 +49,7 @@ _Parts: TypeAlias = tuple["str | _Placeholder | _Parts", ...]
 
 @dataclass(frozen=True, slots=True)
 class DataScope:
-    """The mappings from the top of the configuration to a row, and the row's own value."""
+    """The values that a command template can refer to: a row's own value, and the mappings above it."""
 
     mappings: tuple[DataNode, ...]
     own: DataNode | None = None

@@ -31,7 +31,7 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 
 class IosXeDriver(NetconfDriver):
-    """Adds to NETCONF what the other modules of this package know about IOS-XE."""
+    """The configuration driver for IOS-XE: the general NETCONF driver with the rules of this package."""
 
     profile_type = Profile
     session_type = IosXeSession

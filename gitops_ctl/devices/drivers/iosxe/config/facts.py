@@ -79,7 +79,7 @@ class _TrunkRules(_NativeRules, ReadingRules):
     is_command = True
 
     def is_partial(self, desired: ConfigNode) -> bool:
-        # To own a list of VLANs to which the data only adds would be to open the trunk when it leaves Git.
+        # A VLAN list to which the data only adds is not owned: removing it later would open the trunk to all VLANs.
         return not is_complete_list(desired)
 
     def plan_declared(

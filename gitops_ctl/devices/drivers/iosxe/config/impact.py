@@ -1,4 +1,4 @@
-"""Tells from the YANG paths of a change what it can reach. No I/O."""
+"""Estimates from the YANG paths of a change which interfaces and neighbors it can affect. No I/O."""
 
 import re
 from collections.abc import Iterable
@@ -29,7 +29,7 @@ _HELLOS_PER_DEAD_INTERVAL: Final = 4
 
 
 def assess_impact(changes: Iterable[Change]) -> ChangeImpact:
-    """Return what the changes can reach."""
+    """Return which interfaces and protocols the changes can affect, for the network check."""
     steps = [step for step in dict.fromkeys(list_steps(changes)) if not _HARMLESS.fullmatch(step)]
     timers = (found for step in steps if (found := _OSPF_TIMER.fullmatch(step)))
     interfaces = (found for step in steps if (found := re.match(f"[-+]{_INTERFACE}", step)))

@@ -133,7 +133,7 @@ def _move_pair(pair: NodePair, native: etree._Element, root: YangNode) -> None:
 
 @lru_cache(maxsize=1024)
 def _find_steps(root: YangNode, tags: tuple[str, ...], names: tuple[str, ...]) -> tuple[YangNode, ...]:
-    """Return the nodes with these names below those with these tags; nothing if the tables lack one."""
+    """Follow `tags` and then `names` from the root, and return the nodes of `names`; empty if one is missing."""
     nodes = [root]
     for index, step in enumerate((*tags, *names)):
         name = nodes[-1].names_by_tag.get(step, "") if index < len(tags) else step
@@ -192,7 +192,10 @@ def _wrap_native_vlan(switchport: etree._Element) -> None:
 
 
 def require_flags(desired: ConfigNode, path: str = "") -> None:
-    """Mark the declared defaults that an older release has only if it shows their `flag` node."""
+    """Set `explicit` on each declared default for which an older release needs a `flag` node.
+
+    Such a release has the setting only while it shows that node, so an absent node is a difference.
+    """
     for child in desired.children.values():
         below = f"{path}/{child.schema.name}"
         child.explicit = below.endswith(_FLAGS) and child.is_default
@@ -231,7 +234,7 @@ def add_deprecated_settings(configuration: dict[str, Any], observed: ConfigNode)
 
 
 def is_declared(name: str, parent: ConfigNode | None) -> bool:
-    """Return True if a desired node declares the setting of its deprecated leaf."""
+    """Return True if the desired `parent` declares the leaf that replaces the deprecated leaf `name`."""
     leaf = parent.children.get((REPLACED_LEAVES[name],)) if parent and name in REPLACED_LEAVES else None
     return leaf is not None and (leaf.exists or leaf.absent)
 

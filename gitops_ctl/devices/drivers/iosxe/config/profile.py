@@ -95,7 +95,7 @@ class _IosXeDialect(Dialect):
     def narrow_data(self, configuration: JsonObject, trails: Sequence[Trail]) -> JsonObject:
         if not (ports := get_objects(configuration, "interfaces", "ethernets")):
             return configuration
-        # Most of a switch is ports. None keeps the positions, which the pointers have.
+        # Ports are most of a switch's data. A dropped one becomes None, so that JSON pointers stay valid.
         wanted = {node.keys[0].partition(".")[0] for trail in trails for node in trail if node.keys}
         kept = [port if str(port.get("id")).partition(".")[0] in wanted else None for port in ports]
         return {**configuration, "interfaces": {**get_object(configuration, "interfaces"), "ethernets": kept}}

@@ -44,7 +44,10 @@ def select_roots() -> etree._Element:
 
 
 def split_roots(native: etree._Element) -> etree._Element:
-    """Return a filter, an edit or a tree as a device has it: `config` with both roots, or else the argument itself."""
+    """Move the telemetry subscriptions out of `native`, and return a `config` element with both roots.
+
+    Without subscriptions, return the argument itself. It can be a filter, an edit or a tree, and is not changed.
+    """
     if native.tag != NATIVE_TAG or native.find(TELEMETRY_TAG) is None:
         return native
     config, native = etree.Element(f"{BASE}config", nsmap={None: BASE[1:-1]}), deepcopy(native)  # type: ignore[dict-item]

@@ -11,7 +11,7 @@ _PATH: Final = ("snmp-server", "user")
 
 
 def assume_users(observed: ConfigNode, owned: Ownership, desired: DesiredConfig) -> ConfigNode:
-    """Return the observed tree with the users of the record that it lacks. The argument is not changed."""
+    """Return a copy of the observed tree with the owned SNMPv3 users added, which the device does not show."""
     declared: ConfigNode | None = desired
     trail = [observed]
     for name in _PATH:
@@ -46,7 +46,7 @@ def _assume(parent: ConfigNode, node_id: tuple[str, ...], record: Ownership) -> 
 
 
 def expand_user_edits(edit: EditNode) -> EditNode:
-    """Send a changed user whole, as it is one command."""
+    """Return the edit with each changed SNMPv3 user replaced as a whole, because a user is one command."""
     children = []
     for child in edit.children:
         if not isinstance(child.observed, AssumedNode):

@@ -40,7 +40,7 @@ def split_vlan_entries(root: ConfigNode) -> None:
     for entry in sorted(entries, key=lambda entry: -len(entries[entry])):
         if (priority := entry.children.get(PRIORITY)) is None:
             continue
-        # The model has no default, but a device omits this one. To declare it is to remove any other priority.
+        # The model has no default, but a device omits this priority. Declaring it removes any other one.
         is_set = priority.value.strip() != _DEFAULT_PRIORITY
         for vlan in map(str, sorted(entries[entry])) if is_set or isinstance(root, DesiredConfig) else ():
             children: dict[NodeId, ConfigNode] = {PRIORITY: replace(priority, exists=is_set, absent=not is_set)}

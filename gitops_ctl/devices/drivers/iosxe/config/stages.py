@@ -75,7 +75,7 @@ def _list_parts(edit: EditNode, trail: Trail = (), path: str = "") -> Iterator[_
 
 
 def _list_parts_with_rules(edit: EditNode) -> list[_Part]:
-    """Return the parts in the sections that the rules above name, which saves listing thousands of VLANs."""
+    """Return the parts of an edit in the sections that have ordering rules. That skips thousands of VLANs."""
     sections = [child for child in edit.children if child.node.node_id[0] in _RULED_SECTIONS]
     return list(_list_parts(replace(edit, children=sections)))
 
@@ -230,7 +230,10 @@ def _find_parts(parts: Sequence[_Part], command: str) -> list[_Part]:
 
 
 def _may_need(refused: _Part, other: _Part) -> bool:
-    """Return True for another setting of the same entry, a global one, or one that names the same object."""
+    """Return True if the refused part may depend on `other`.
+
+    That holds for another setting of the same entry, a global setting, and one that names the same object.
+    """
     if _is_within(refused, other):
         return False
     mentioned = _split_words(_list_texts(replace(other.edit.node, atomic=True)))

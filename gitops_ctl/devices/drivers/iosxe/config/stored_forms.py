@@ -1,4 +1,4 @@
-"""Addresses an edit to the nodes that a device really holds, where the observed tree shows them in another form."""
+"""Rewrites an edit for the nodes that a device really holds, where the observed tree shows them in another form."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -16,7 +16,10 @@ from gitops_ctl.devices.yang.tree import ConfigNode
 
 
 def convert_to_stored_forms(edit: EditNode) -> EditNode:
-    """Return the edit of `native` as it must be sent. Every edit that is made from a parsed tree needs this."""
+    """Return the edit of `native`, rewritten for the nodes that the device really holds.
+
+    Every edit that is made from a parsed tree needs this before it is sent.
+    """
     return replace(edit, children=[_convert_section(child) for child in edit.children])
 
 

@@ -144,7 +144,12 @@ class TrunkPlanner:
 def _plan_toggled_vlans(
     desired: ConfigNode | None, observed: ConfigNode | None, owned: Ownership | None
 ) -> tuple[tuple[str, str], tuple[str, str], frozenset[int] | None]:
-    """Return the added and removed VLANs after and during the write, and the list to send if a merge will not do."""
+    """Plan the VLANs that the data adds to a trunk or removes from it.
+
+    Returns:
+        The added and removed VLANs to record after the write; the same to record during it; and the whole list to send,
+        or None if merging is enough.
+    """
     added, removed = (parse_vlans(text) if text else set() for text in (owned.toggled if owned else NOT_TOGGLED))
     try:
         allowed = compute_allowed(observed)

@@ -51,7 +51,7 @@ _FILTERS: Final = {
     "<capability/></cdp-neighbor-detail></cdp-neighbor-details>",
     "lldp-oper": "<lldp-entries{ns}><lldp-intf-details><if-name/><lldp-neighbor-details/></lldp-intf-details>"
     "</lldp-entries>",
-    # Whole members, because only 17.15 and later have their `state`.
+    # Members are selected whole, because only 17.15 and later have their `state`.
     "lacp-oper": "<lag-oper-data{ns}><lacp-port-channel/></lag-oper-data>",
 }
 _OSPFV3: Final = (

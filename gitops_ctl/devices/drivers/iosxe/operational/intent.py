@@ -51,7 +51,7 @@ def parse_intent(trees: XmlTrees) -> NetworkIntent:
 
 
 class NativeIntent(XmlIntent):
-    """The native model of IOS-XE."""
+    """The neighbors and interfaces that a configuration in the native model of IOS-XE asks for."""
 
     def _list_ports(self) -> Iterator[tuple[str, etree._Element]]:
         for section in find_nodes(self.config, "interface"):
@@ -106,7 +106,7 @@ class NativeIntent(XmlIntent):
 
     @cached_property
     def _bgp_families(self) -> dict[str, list[etree._Element]]:
-        """By VRF: the containers, such as `ipv4-unicast`, that activate neighbors."""
+        """The BGP address family containers, such as `ipv4-unicast`, by VRF."""
         families: dict[str, list[etree._Element]] = {}
         for process in find_nodes(self.config, "router bgp"):
             families[""] = find_nodes(process, "address-family no-vrf * *")
@@ -116,7 +116,10 @@ class NativeIntent(XmlIntent):
 
     @cached_property
     def _sessions(self) -> dict[tuple[str, str], _Chain]:
-        """By VRF and address: a neighbor with its peer group and its templates. That of a VRF is in an address family."""
+        """Each BGP neighbor followed by the peer group and templates that it inherits from, by VRF and address.
+
+        The neighbors of a VRF are configured in its address families.
+        """
         templates = index_nodes(self.config, "router bgp template peer-session", "name")
         sessions: dict[tuple[str, str], _Chain] = {}
         for vrf, families in self._bgp_families.items():
@@ -132,7 +135,10 @@ class NativeIntent(XmlIntent):
 
     @cached_property
     def _activated(self) -> set[tuple[str, str, str]]:
-        """The VRF, the neighbor or peer group, and the address family in the words of the state."""
+        """The VRF, neighbor or peer group, and address family of each activated BGP session.
+
+        Address families have the names that the operational model uses.
+        """
         activated = set()
         for vrf, families in self._bgp_families.items():
             for family in families:
@@ -274,7 +280,7 @@ def _read_allowed(allowed: etree._Element) -> frozenset[int]:
 
 
 def _read_vlans(leaves: Sequence[etree._Element]) -> frozenset[int]:
-    """Leave out words, such as `dynamic` or `dot1p`."""
+    """Return the VLAN numbers in these leaves, skipping words such as `dynamic` or `dot1p`."""
     vlans: set[int] = set()
     for text in filter(None, ((leaf.text or "").strip() for leaf in leaves)):
         with suppress(ValueError):

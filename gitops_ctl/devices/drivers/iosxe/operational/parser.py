@@ -52,7 +52,7 @@ _IMAGE: Final = "install-pkg-img"
 
 
 class LeafReader(GapReader):
-    """Also finds the containers of the Cisco-IOS-XE models."""
+    """A `GapReader` that also finds the top-level containers of the Cisco-IOS-XE models."""
 
     def find_container(self, trees: XmlTrees, model: str, name: str) -> etree._Element | None:
         """Return the top-level container of a model, or None if it is absent."""
@@ -317,7 +317,10 @@ def parse_apps(operational: XmlTrees, configuration: XmlTrees) -> DeviceReading[
 
 
 def _is_supervisor(reader: LeafReader, entry: etree._Element, *, subject: str) -> bool:
-    """Line cards and forwarding processors have entries too, but get no separate install."""
+    """Return True if an install entry is that of a supervisor (route processor).
+
+    Line cards and forwarding processors have entries too, but get no separate install.
+    """
     return reader.read_enum(entry, "fru", subject=subject, known=("rp", "fp", "cc", "fc", "bp")) == "rp"
 
 

@@ -27,7 +27,7 @@ _POLL_S: Final = 1.0
 async def ping_targets(
     session: "NetconfSession", targets: Sequence[PingTarget], clock: Clock
 ) -> DeviceReading[list[HealthEntry]]:
-    """Return an entry for each target. Raises only if the session is lost."""
+    """Ping each target from the device, and return an entry for each. Raises only if the session is lost."""
     entries: list[HealthEntry] = []
     try:
         jobs = {await _start_job(session, target): target for target in targets}
@@ -64,7 +64,7 @@ def _build_filter(jobs: Sequence[str]) -> etree._Element:
 
 
 def _parse_state(result: etree._Element) -> str:
-    """Return "" while the job runs without an answer."""
+    """Return the state of a ping job: `answered`, `unanswered`, `not sent (…)`, or "" while it is undecided."""
     echoes = (echo for response in iter_entries(result, "resp-info") for echo in iter_entries(response, "echo-info"))
     if any(get_leaf(echo, "status") == "echo-success" for echo in echoes):
         return "answered"

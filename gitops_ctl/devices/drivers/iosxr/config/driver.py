@@ -32,7 +32,7 @@ _BUSY_MESSAGES: Final = ("datastore locked", "commits have occurred from other c
 
 
 class IosXrDriver(NetconfDriver):
-    """Adds to NETCONF what this package knows about IOS-XR.
+    """The configuration driver for IOS-XR: the general NETCONF driver with the rules of this package.
 
     A router shows each setting in its native, its unified and often an OpenConfig model, so every read has a filter.
     """

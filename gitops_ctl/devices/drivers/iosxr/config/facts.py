@@ -32,7 +32,10 @@ RELEASES: Final = ("24.4",)
 
 class _RootRules(PlanningRules):
     def assume_written(self, observed: ConfigNode, owned: Ownership, desired: DesiredConfig) -> ConfigNode:
-        """Add the ports that a write has left without settings, so that what they had before can be restored."""
+        """Return the observed tree with an empty entry for each missing physical port that has a saved original.
+
+        A router omits a port that a write has left without settings, and its original could not be restored otherwise.
+        """
         overlay, interfaces = TreeOverlay(observed), observed.schema.children[INTERFACES]
         for path in (original.path for original in owned.originals if original.content):
             if path[0] == (INTERFACES,) and path[1:] and _is_physical_port(path[1]):

@@ -52,7 +52,7 @@ def select_offered(
 async def read_state(
     session: "NetconfSession", filters: list[etree._Element], parse: Callable[[XmlTrees], DeviceReading[T]]
 ) -> DeviceReading[T]:
-    """Return what the router refuses to show as a gap. Raises only if the session is lost."""
+    """Read operational state with these filters, and parse it. A refusal becomes a gap; a lost session raises."""
     try:
         try:
             reply = await session.get(*map(deepcopy, filters))

@@ -58,7 +58,7 @@ def parse_intent(trees: XmlTrees) -> NetworkIntent:
 
 
 class RouterIntent(XmlIntent):
-    """The unified models of IOS XR."""
+    """The neighbors and interfaces that a configuration in the unified models of IOS-XR asks for."""
 
     def _list_ports(self) -> Iterator[tuple[str, etree._Element]]:
         yield from index_nodes(self.config, "interfaces interface", "interface-name").items()
@@ -79,7 +79,7 @@ class RouterIntent(XmlIntent):
 
     @cached_property
     def _bridged(self) -> dict[str, frozenset[int]]:
-        """The numbers of the BVIs of each port's bridge domain."""
+        """The numbers of the BVIs in each port's bridge domain, by port name."""
         bridged: dict[str, frozenset[int]] = {}
         for domain in find_nodes(self.config, "l2vpn bridge groups group bridge-domains bridge-domain"):
             numbers = (name.removeprefix("BVI") for name in index_nodes(domain, "routed interface", "interface-name"))
@@ -131,7 +131,7 @@ class RouterIntent(XmlIntent):
 
     @cached_property
     def _neighbors(self) -> dict[tuple[str, str], _Chain]:
-        """By VRF and address."""
+        """Each BGP neighbor followed by the groups that it inherits from, by VRF and address."""
         neighbors: dict[tuple[str, str], _Chain] = {}
         groups = {
             (kind, name): group
@@ -180,7 +180,7 @@ class RouterIntent(XmlIntent):
         }
 
     def _find_isis_links(self, interface: str) -> list[tuple[etree._Element, etree._Element]]:
-        """Return the interface with its process."""
+        """Return the interface's IS-IS entry and its process, for each process that has the interface."""
         return [
             (link, process)
             for process in find_nodes(self.config, "router isis processes process")
@@ -225,7 +225,7 @@ class RouterIntent(XmlIntent):
 
 
 def _index_tables(process: etree._Element) -> dict[str, etree._Element]:
-    """Return a process for the global table, whose name is empty, and its VRFs."""
+    """Return a routing process's VRF entries by name, and the process itself under "" for the global table."""
     return {"": process} | index_nodes(process, "vrfs vrf", "vrf-name")
 
 

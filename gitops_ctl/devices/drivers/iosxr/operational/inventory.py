@@ -16,7 +16,7 @@ _CHASSIS: Final = "Rack 0"
 
 
 async def read_inventory(session: "NetconfSession") -> DeviceReading[Platform]:
-    """Read the entry of the chassis."""
+    """Read the serial number of the chassis, and the release."""
     return await read_state(session, [_build_chassis_filter("serial-number", "software-revision")], parse_platform)
 
 
@@ -41,7 +41,10 @@ def _parse_model(trees: XmlTrees) -> DeviceReading[str]:
 
 
 def parse_platform(trees: XmlTrees) -> DeviceReading[Platform]:
-    """Parse the inventory. Line cards and route processors have serial numbers too, and are replaced."""
+    """Parse the chassis entry of the inventory.
+
+    Line cards and route processors have serial numbers too, but can be replaced, so they do not identify a router.
+    """
     for entry in health.find_entries(trees, ("invmgr-oper", "inventory"), "entities/entity"):
         if get_leaf(entry, "name") == _CHASSIS:
             reader = GapReader()

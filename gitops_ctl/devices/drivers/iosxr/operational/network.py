@@ -1,7 +1,8 @@
-"""The read of a check of the network: the state with the configuration, and then the prefixes that are advertised now.
+"""Reads an IOS-XR router for the network check: its state and configuration, then its advertised BGP prefixes.
 
 A neighbor's own record has only counters of sent prefixes. The current number is that of `show bgp neighbor
-advertised-count`. It is part of the BGP table, so it is asked for by neighbor, and for fewer of them the larger that is.
+advertised-count`. It is part of the BGP table, so it is requested for each neighbor, and for fewer neighbors if the
+table is large.
 """
 
 from collections.abc import Sequence
@@ -40,7 +41,10 @@ _FAMILY_NAMES: Final = {
 
 
 async def read_network(session: "NetconfSession", routes: Sequence[RouteQuery]) -> HealthReading:
-    """Return what the router refuses to show as a gap. Raises only if the session is lost."""
+    """Read the neighbors, interfaces and these routes, with the configuration's intent and BGP prefix counts.
+
+    What the router refuses to show is a gap. Raises only if the session is lost.
+    """
 
     def parse(trees: XmlTrees) -> HealthReading:
         state = parse_health(trees)
@@ -62,7 +66,11 @@ async def read_network(session: "NetconfSession", routes: Sequence[RouteQuery]) 
 
 
 def select_sessions_to_count(entries: Sequence[HealthEntry]) -> list[HealthEntry]:
-    """Prefer the sessions that are sent the least, such as those with providers. The order changes little between reads."""
+    """Choose the BGP sessions whose advertised prefixes are counted; fewer if the BGP table is large.
+
+    Sessions that are sent the fewest prefixes come first, such as those with providers. The order changes little
+    between reads.
+    """
     sessions = [entry for entry in entries if entry.type == "BGP" and entry.is_up and entry.sent is not None]
     sessions.sort(key=lambda entry: (len(str(entry.sent)), entry.key))
     paths = sum(entry.received or 0 for entry in sessions)

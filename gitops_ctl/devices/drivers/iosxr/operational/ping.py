@@ -16,7 +16,7 @@ _ECHOES: Final = 3
 
 
 async def ping_targets(session: "NetconfSession", targets: Sequence[PingTarget]) -> DeviceReading[list[HealthEntry]]:
-    """Return an entry for each target. Raises only if the session is lost."""
+    """Ping each target from the router, and return an entry for each. Raises only if the session is lost."""
     entries, gaps = [], []
     for target in targets:
         try:
@@ -37,7 +37,7 @@ async def _ping(session: "NetconfSession", target: PingTarget) -> str:
     try:
         output = (await session.call(request, secrets=())).output
     except NetconfRefused as refusal:
-        # As for a VRF or an address family that the change has yet to add.
+        # A router refuses this way for a VRF or an address family that the change has yet to add.
         if all(error.tag == "operation-failed" for error in refusal.errors):
             return "not sent"
         raise

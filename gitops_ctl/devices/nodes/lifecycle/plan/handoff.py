@@ -134,9 +134,9 @@ def plan_record(device: JsonObject, phase: HandoffPhase, *, now: datetime) -> Js
 
 
 def plan_not_enrolled(device: JsonObject, *, now: datetime) -> JsonObject | None:
-    """Return the status patch for a device that had the request from the start, or None if it has conditions.
+    """Return the status patch that marks a device as not managed, because it always had the handoff request.
 
-    They are this one, or those of the device's next owner.
+    Return None if it has any conditions: either it is marked already, or they belong to its next owner.
     """
     if get_objects(device, "status", "conditions"):
         return None
@@ -146,7 +146,10 @@ def plan_not_enrolled(device: JsonObject, *, now: datetime) -> JsonObject | None
 
 
 def _build_conditions(device: JsonObject, condition: Condition, *, now: datetime) -> list[JsonValue]:
-    """The condition names no generation. It is never renewed, so a Sync would wait for it after a change of the spec."""
+    """Return a conditions list with only this condition, without `observedGeneration`.
+
+    The condition is never renewed, so with a generation a Sync would wait for it after a change of the spec.
+    """
     (entry,) = merge_conditions(get_object(device, "status"), desired=(condition,), generation=0, now=now)
     return [{name: value for name, value in entry.items() if name != "observedGeneration"}]
 

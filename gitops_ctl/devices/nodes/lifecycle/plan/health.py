@@ -70,7 +70,10 @@ def parse_evidence_needs(rollout: JsonObject) -> EvidenceNeeds | None:
 
 
 def get_freshness_limit(device: IdentityClaim, *, policy_s: int, rollouts: Iterable[EvidenceNeeds]) -> int:
-    """Return a device's strictest limit in seconds. An epoch's covers the fleet, a plan's its targets."""
+    """Return the maximum age of a device's health evidence in seconds: the strictest limit that applies.
+
+    The limits of the policy and of each rollout's epoch apply to the whole fleet, and a plan's limit to its targets.
+    """
     known = tuple(rollouts)
     strictest_s = min([policy_s, *(item.policy_s for item in known if item.policy_s)])
     return min((freshness_limit(strictest_s, item.age_s) for item in known if item.covers(device)), default=strictest_s)

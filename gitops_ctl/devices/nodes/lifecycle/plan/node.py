@@ -105,7 +105,10 @@ def plan_projection(device: JsonObject, policy: FleetPolicy) -> tuple[LabelProje
 
 
 def check_reclassification(device: JsonObject, projection: LabelProjection) -> DeviceProblem | None:
-    """Other programs rely on the current projection, so replacing it needs an approval of its exact hash."""
+    """Return a problem if the Node's projected labels would change without approval, or while the device is locked.
+
+    Other programs rely on the current labels, so the approval must name their exact hash.
+    """
     recorded = get_str(device, "status", "topologyProjection", "effectiveLabelHash")
     if not recorded or recorded == projection.hash:
         return None

@@ -40,7 +40,10 @@ def has_taint(node: JsonObject, taint: Taint) -> bool:
 
 
 def static_taints(device: JsonObject) -> tuple[Taint, ...]:
-    """Return the sorted taints from the device's spec. A Node that offers Pods repels those not meant for a device."""
+    """Return the sorted taints from the device's spec, plus the app hosting taint if it hosts applications.
+
+    That taint keeps away the Pods that are not meant for a device.
+    """
     taints = {Taint.from_json(obj) for obj in get_objects(device, "spec", "taints")}
     if hosts_apps(get_object(device, "spec")) and all(taint.slot != APP_HOSTING.slot for taint in taints):
         taints.add(APP_HOSTING)

@@ -104,7 +104,13 @@ class RevisionProof:
 
 
 class _Evidence(NamedTuple):
-    """The revision that a Pod reported, the status field and value of the report's time, and what is missing."""
+    """What a worker Pod reported about its revision.
+
+    Attributes:
+        observed: the revision.
+        time_field, since: the status field that records the time of the report, and that time.
+        problem: what is missing for a proof.
+    """
 
     observed: str
     time_field: str

@@ -52,7 +52,10 @@ async def claim_commit(ctx: StepContext, upgrade: Upgrade) -> Upgrade:
 
 
 async def record_stack_members(ctx: StepContext, upgrade: Upgrade, members: tuple[str, ...]) -> Upgrade:
-    """Record a member that joined since the start. It reloads with the others, so it must come back too."""
+    """Store the stack's members in the status if they have changed, and return the upgrade.
+
+    A member that joined since the start reloads with the others, so it must come back too.
+    """
     if len(members) > 1 and members != get_strings(upgrade.status, "stackMembers"):
         return await ctx.store.patch_status(upgrade, {"stackMembers": list(members)})
     return upgrade

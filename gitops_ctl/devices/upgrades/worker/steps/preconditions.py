@@ -116,7 +116,7 @@ def _is_first_claim(upgrade: Upgrade, stage: str) -> bool:
 
 
 def _check_deadline(upgrade: Upgrade, stage: str, now: datetime) -> ClaimDenial | None:
-    """A claim shares its deadline with the earlier claims of its kind."""
+    """Deny a claim for good if the deadline of its kind (install, activation or rollback) has passed."""
     if stage in INSTALL_STAGES:
         deadline, reason, kind = get_install_deadline(upgrade), "InstallTimeout", "install"
     elif stage == "RollbackActivation":
@@ -156,7 +156,10 @@ def _check_window(upgrade: Upgrade, stage: str, now: datetime) -> ClaimDenial | 
 
 
 def _check_budget(upgrade: Upgrade, stage: str) -> ClaimDenial | None:
-    """Only the first activation waits: an install disrupts nothing, and a half-activated device must proceed."""
+    """Deny the first activation while the manager reports an exhausted unavailability budget.
+
+    No other stage waits: an install disrupts nothing, and a half-activated device must proceed.
+    """
     must_wait = upgrade.over_budget and stage in ACTIVATIONS and not upgrade.has_activation_claim
     return ClaimDenial("UnavailableBudgetExhausted", upgrade.over_budget) if must_wait else None
 
@@ -231,7 +234,10 @@ async def _check_device(
 
 
 def _check_rollback(upgrade: Upgrade, device: DeviceObservation) -> ClaimDenial | None:
-    """A rollback is only for a device that provably runs neither the target nor the previous version."""
+    """Deny a rollback unless the device provably runs neither the target nor the previous version.
+
+    A missing stack member denies it too.
+    """
     problem, previous = find_third_version_problem(device), get_str(upgrade.status, "previousVersion")
     if not problem and (device.running == previous or matches_target(device.full_running, upgrade.target_version)):
         problem = f"the device has since changed to {device.running}"
@@ -278,7 +284,10 @@ def _check_supervisors(upgrade: Upgrade, stage: str, device: DeviceObservation) 
 
 
 def _find_standby_problem(upgrade: Upgrade, stage: str, standby: StandbySupervisor) -> str:
-    """A standby that is upgraded separately must be ready, because it takes over when the active one reloads."""
+    """Return why a separately upgraded standby supervisor is not ready, or "".
+
+    It must be ready, because it takes over when the active one reloads.
+    """
     if not get_bool(upgrade.status, "individualSupervisorInstall"):
         return ""
     has_reverted = stage == "PrimaryActivation" and not matches_target(standby.version, upgrade.target_version)

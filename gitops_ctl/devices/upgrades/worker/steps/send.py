@@ -227,7 +227,7 @@ async def _check_commit_needed(ctx: StepContext, upgrade: Upgrade, session: Netc
 
 
 def _postpone_commit(ctx: StepContext, upgrade: Upgrade, denial: ClaimDenial) -> StepResult:
-    """A denied commit needs no deadline of its own, because the activation's applies."""
+    """Report why the install commit is denied, and try again after a poll. The activation's deadline applies."""
     return StepResult(status.report_waiting(upgrade, denial.reason, denial.message, now=ctx.now), Requeue.AFTER_POLL)
 
 

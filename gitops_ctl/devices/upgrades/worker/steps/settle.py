@@ -192,7 +192,7 @@ def _drop_unchanged(upgrade: Upgrade, patch: StatusPatch) -> StatusPatch:
 
 
 def _set_reachable(upgrade: Upgrade, *, is_unreachable: bool, now: datetime) -> StatusPatch:
-    """Maintain the condition from which later observations learn that the device has rebooted."""
+    """Return the patch for the reachability condition, from which later observations learn of a reboot."""
     was_unreachable = get_str(get_condition(upgrade.status, REACHABLE) or {}, "status") == "False"
     if is_unreachable == was_unreachable:
         return {}

@@ -147,7 +147,7 @@ def _list_neighbors(bgp: JsonObject) -> Iterator[BgpNeighbor]:
 
 
 def _format_as(value: JsonValue) -> str:
-    """Return the plain number also for the dotted form of RFC 5396."""
+    """Return an AS number as a plain decimal, converting the dotted form of RFC 5396."""
     high, _, low = str(value or "").rpartition(".")
     return str(int(high) * 2**16 + int(low)) if high.isdecimal() and low.isdecimal() else str(value or "")
 
