@@ -31,7 +31,7 @@ class ControllerWorkerSettings:
     metrics_address: str
 
     def locate(self, mount_path: str) -> Path:
-        """Return the directory of a volume."""
+        """Return the local directory of the volume that a Pod mounts at `mount_path`."""
         return self.root / mount_path.lstrip("/")
 
 

@@ -73,7 +73,7 @@ async def build_worker_context(
 
 
 def build_intervals(settings: DeviceWorkerSettings) -> DeviceWorkerIntervals:
-    """Return the intervals from the settings."""
+    """Return the worker's polling, heartbeat and Lease intervals, as its settings give them."""
     return DeviceWorkerIntervals(
         worker_poll_s=settings.worker_poll,
         preflight_s=settings.preflight_interval,
@@ -100,7 +100,10 @@ def open_journal(settings: DeviceWorkerSettings) -> AbstractContextManager[Claim
 async def wait_for_journal(
     settings: DeviceWorkerSettings, *, clock: Clock
 ) -> AbstractContextManager[ClaimJournal | None]:
-    """Like `open_journal`, but let the previous worker finish first: a deleted Pod is replaced while it still runs."""
+    """Open the claim journal, waiting up to two grace periods while another worker has locked it.
+
+    A deleted Pod is replaced while it still runs.
+    """
     deadline_s = clock.boot_s() + 2 * GRACE_PERIOD_S
     while clock.boot_s() < deadline_s:
         with suppress(JournalLocked):
@@ -226,7 +229,10 @@ class NetworkPlane:
             await cancel_tasks(*tasks, sharing)
 
     async def _share_key(self) -> None:
-        """The other workers wait for the key of the first, which may have no device that needs it."""
+        """In the first of several network workers, keep the key that masks secrets stored in the namespace's Secret.
+
+        The others wait for it, and the first may have no device of its own that needs it.
+        """
         deps = self.worker.deps
 
         async def update() -> float:
@@ -245,7 +251,7 @@ class NetworkPlane:
 def add_config_controller(
     worker: NetworkWorker | NodeWorker, settings: DeviceWorkerSettings, metrics: DeviceMetrics
 ) -> NetworkPlane | NodeWorker:
-    """Return what the process runs: on the network plane, the worker plus its controllers."""
+    """Return a network worker together with its configuration and diagnostics controllers; a node worker unchanged."""
     if isinstance(worker, NodeWorker):
         return worker
     history = (

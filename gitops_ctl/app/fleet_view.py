@@ -19,7 +19,7 @@ from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
 
 
 class _Entry(NamedTuple):
-    """A device's last result and the versions it was built from. The objects themselves are not kept."""
+    """The cached `DeviceVersions` of one device, and the versions of the device and the Node that they came from."""
 
     versions: tuple[str, str]
     node_key: NamespacedName
@@ -42,7 +42,10 @@ def _get_version(node: CacheEntry[CachedDeviceNode] | None) -> str:
 
 
 def _version_key(device: CacheEntry[CachedDevice], node: CacheEntry[CachedDeviceNode] | None) -> VersionKey:
-    """A heartbeat that proves nothing new does not change the key."""
+    """Return a key that changes when a device or its Node changes in a way that matters to a rollout.
+
+    A Node heartbeat changes it only while the device still waits for a newer heartbeat.
+    """
     if node is None:
         return device.uid, device.version, "", ""
     is_informative = not device.value.heartbeat_floor or node.value.heartbeat < device.value.heartbeat_floor
@@ -59,13 +62,19 @@ class ManagedFleet:
 
     @property
     def usable(self) -> bool:
-        """True once synced. Without devices no other informer runs, so an empty fleet counts as synced."""
+        """True once the caches are synced.
+
+        Without devices no other informer runs, so an empty fleet counts as synced.
+        """
         caches = self._caches
         is_empty = caches.policies.usable and caches.devices.usable and not caches.devices.cache
         return caches.usable or is_empty
 
     def policy(self) -> FleetPolicy | None:
-        """Return the policy, or None. The managed topology controller reports an invalid one."""
+        """Return the fleet policy, or None if it is missing or invalid.
+
+        The managed topology controller reports an invalid one.
+        """
         obj = self._caches.policies.cache.get(self._policy)
         try:
             return None if obj is None else parse_policy_record(obj).policy
@@ -88,7 +97,7 @@ class ManagedFleet:
             yield known.device
 
     def read(self, key: NamespacedName) -> tuple[Device, DeviceNode | None] | None:
-        """Return a device and its Node from the caches."""
+        """Return a cached device and its Node, which may be None. Return None for an unknown device."""
         obj = self._caches.device(key)
         if obj is None:
             return None
@@ -97,7 +106,10 @@ class ManagedFleet:
         return device, None if node is None else decode_node(node)
 
     def subscribe(self, *, device: Enqueue, evidence: Enqueue, secret: Enqueue, policy: Callable[[], None]) -> None:
-        """Register change handlers. A Node heartbeat alone triggers none."""
+        """Register the callbacks for changes of devices, of only their health evidence, of Secrets and of the policy.
+
+        A change of a Node counts as one of its device, unless it is only a heartbeat.
+        """
 
         def device_changed(change: CacheChange[CachedDevice]) -> None:
             old, new = change.values

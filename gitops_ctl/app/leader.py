@@ -20,7 +20,7 @@ log = get_logger(__name__)
 
 
 class Leadership(Protocol):
-    """The right to write: one Lease, or the Leases of a replica of a sharded manager."""
+    """An election that gives the right to write: by one Lease, or by the Leases of one replica of a sharded manager."""
 
     identity: str
     leading: asyncio.Event
@@ -34,7 +34,10 @@ class Leadership(Protocol):
 
 
 class LeaderWork(Protocol):
-    """Runs until one of the `until` tasks ends, then finishes the work in progress."""
+    """The work of an elected manager.
+
+    It runs until one of the `until` tasks ends, then finishes what is in progress.
+    """
 
     def __call__(self, *, until: list["asyncio.Task[Any]"]) -> Awaitable[None]: ...
 

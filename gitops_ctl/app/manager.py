@@ -113,7 +113,10 @@ async def run_manager(settings: ManagerSettings) -> int:
 
 
 async def _lead(work: LeaderWork, deps: SyncDependencies, *, until: list["asyncio.Task[Any]"]) -> None:
-    """A restore changes the cluster's ID while it holds the Lease, so a standby may have read the old one."""
+    """Run `work`, or raise LeadershipLost if the cluster's ID has changed since this process started.
+
+    A restore changes the ID while it holds the Lease, so a standby may have read the old one.
+    """
     if await fetch_cluster_id(deps.client) != deps.cluster_uid:
         raise LeadershipLost("a backup was restored while this process waited; it ends, to be started again")
     await work(until=until)

@@ -40,19 +40,19 @@ class MeasuredGit:
     clock: Clock
 
     async def resolve(self, request: FetchRequest) -> RemoteTip:
-        """Time `resolve`."""
+        """Call the transport's `resolve`, and record its duration and result."""
         return await self._measure("resolve", self.inner.resolve(request))
 
     async def fetch(self, request: FetchRequest) -> FetchResult:
-        """Time `fetch`."""
+        """Call the transport's `fetch`, and record its duration and result."""
         return await self._measure("fetch", self.inner.fetch(request))
 
     async def collect(self, request: FetchRequest, *, keep: tuple[str, ...], into: Path) -> None:
-        """Time `collect`."""
+        """Call the transport's `collect`, and record its duration and result."""
         await self._measure("collect", self.inner.collect(request, keep=keep, into=into))
 
     async def push(self, request: PushRequest) -> PushResult:
-        """Time `push`."""
+        """Call the transport's `push`, and record its duration and result."""
         return await self._measure("push", self.inner.push(request))
 
     async def _measure(self, step: str, call: Awaitable[ResultT]) -> ResultT:
@@ -88,7 +88,10 @@ def build_refresher(
 
 
 def _count_syncs(metrics: Metrics, syncs: SyncLister, holds: HoldsSource) -> None:
-    """Count only this replica's Syncs, so that the sum over the replicas is right."""
+    """Set the gauges of Syncs by readiness and of their objects by state.
+
+    Only this replica's Syncs count, so that the sum over the replicas is right.
+    """
     ready: Counter[str] = Counter({"True": 0, "False": 0, "Unknown": 0})
     objects: Counter[str] = Counter()
     for sync in syncs.list_all():

@@ -49,7 +49,7 @@ class NotifyOptions:
 
 @dataclass(slots=True)
 class _WatchedKind(Generic[T]):
-    """One informer. `is_own` selects the objects that this replica reconciles."""
+    """One kind whose objects feed the metrics and the notifier. `is_own` selects those that this replica reconciles."""
 
     informer: Informer[T]
     get_summary: Callable[[T], ObjectSummary]
@@ -108,12 +108,12 @@ class ResourceMonitor:
             domains.network.when_loaded(lambda network: self._watch_trimmed(network.configs))
 
     def list_states(self) -> Iterator[ResourceState]:
-        """Yield the objects for the metrics."""
+        """Yield the state of each object that this replica reconciles, for the per-object metrics."""
         for kind in self._kinds:
             yield from kind.list_states()
 
     async def notify(self, notifier: "Notifier", store: "RecordStore", is_elected: asyncio.Event, clock: Clock) -> None:
-        """Feed the notifier from the election of this replica on, until cancelled."""
+        """Once this replica is elected, pass the changes of all watched kinds to the notifier until cancelled."""
         await is_elected.wait()
         await notifier.resume(store)
         async with asyncio.TaskGroup() as group:

@@ -42,7 +42,7 @@ class OnDemandDomain(Generic[ControllersT_co]):
     """Runs a domain's controllers from the moment one of its triggers fires."""
 
     def __init__(self, name: str, build: Callable[[], ControllersT_co], triggers: Sequence[Trigger]) -> None:
-        """`name` is the module in `app.wiring` that `build` imports."""
+        """Prepare a domain without importing it. `name` is the module in `app.wiring` that `build` imports."""
         self.name = name
         self._build, self._triggers = build, triggers
         self._loaded: ControllersT_co | None = None
@@ -62,7 +62,7 @@ class OnDemandDomain(Generic[ControllersT_co]):
             callback(self._loaded)
 
     def load(self) -> ControllersT_co:
-        """Return the controllers, building them if necessary. Before `run`, this makes it skip the triggers."""
+        """Return the controllers, building them if necessary. After that, `run` does not wait for a trigger."""
         if self._loaded is None:
             self._loaded = self._build()
             for callback in self._callbacks:

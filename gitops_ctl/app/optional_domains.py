@@ -137,7 +137,11 @@ def _prepare_devices(
 def _prepare_sharded_fleet(
     shared: SharedDependencies, devices: "OnDemandDomain[ShardedDevices]", intervals: RolloutIntervals
 ) -> "OnDemandDomain[FleetControllers]":
-    """This domain is run from the moment at which the replica has the fleet Lease."""
+    """Return the domain of the fleet-wide controllers of a sharded manager.
+
+    The caller runs it once this replica has the fleet Lease. It starts after the device controller has listed
+    everything again.
+    """
     is_loaded = asyncio.Event()
     devices.when_loaded(lambda _devices: is_loaded.set())
 

@@ -45,7 +45,10 @@ _SECRET_TIMEOUT_S: Final = 120.0
 
 @dataclass
 class _Job:
-    """One attempt to render. `earlier_error` is that of the attempt before it, and stands until this one ends."""
+    """One attempt to render.
+
+    `earlier_error` is the error of the previous attempt, which is reported until this one ends.
+    """
 
     started_s: float
     earlier_error: BaseException | None = None
@@ -123,7 +126,10 @@ class RenderJobs:
             return job
 
     def _find_parent(self, sync: Sync) -> AcceptedRevision | None:
-        """Return the revision of another source in the same namespace, if its Sync applied this one."""
+        """Return the accepted revision of the source that applied this Sync object, or None.
+
+        That source must be trusted, be in the Sync's namespace, and differ from the Sync's own source.
+        """
         owner = parse_owner(sync.to_dict())
         if owner is None or owner.namespace != sync.metadata.namespace or owner.source == sync.spec.source_ref.name:
             return None
@@ -145,7 +151,11 @@ class RenderJobs:
             return RenderedSet(self._validator.validate(result.documents), build_guard(sync, result))
 
     def _load_with_secrets(self, sync: Sync, revision: AcceptedRevision) -> AuditedRender:
-        """An earlier commit has no tree here. It is read only to learn what was applied from it."""
+        """Load the documents of a Sync that decrypts but does not render, and audit its encrypted Secrets.
+
+        A revision without a tree is an earlier commit. It is not audited, because it is read only to learn what was
+        applied from it.
+        """
         documents = self._deps.reader(revision, sync.spec.path, decrypts=True)
         return self._accepted.audit_secrets(sync, revision, documents) if revision.tree else AuditedRender(documents)
 
@@ -167,7 +177,10 @@ class RenderJobs:
 
     @contextmanager
     def _admit(self) -> Iterator[None]:
-        """Run few renders at a time, but let a slow one give up its turn."""
+        """Wait for a turn to render, and hold it during the block.
+
+        A render that takes longer than `PATIENCE_S` lets the next one start, up to a limit for all renders together.
+        """
         self._fast.acquire()
         with self._all:
             finished = threading.Event()

@@ -18,7 +18,7 @@ from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revoked
 
 _SHARED_TREE_ENTRIES: Final = 10_000
-"""Each Sync of a source reads the directories above its path, which can have one entry per Sync."""
+"""Size of the cache of Git trees. Each Sync reads the directories above its path, which can have an entry per Sync."""
 
 
 class RevisionReader:
@@ -31,7 +31,9 @@ class RevisionReader:
         self._trees = TreeCache(_SHARED_TREE_ENTRIES)
 
     def __call__(self, revision: AcceptedRevision, path: str, *, decrypts: bool = False) -> DocumentSet:
-        """Return the documents under `path`. One that would change the revision's own GitSource is an error.
+        """Return the documents under `path`.
+
+        A document that would change the revision's own GitSource gets an error.
 
         Raises:
             NotFound: the tree or the path does not exist.
@@ -57,7 +59,7 @@ class RevisionReader:
             return [change.path for change in diff_trees(store, earlier_tree, revision.tree)]
 
     def is_withdrawn(self, revision: AcceptedRevision, taken: RecordedApproval) -> bool:
-        """Return True if the newest policy revokes a signer of an older commit. Thread-safe."""
+        """Return True if the revision's policy revokes a signer of the earlier approval `taken`. Thread-safe."""
         with self.open_store(revision) as store:
             return is_signer_revoked(store, taken, tip=revision.commit, policy_path=revision.policy_path)
 

@@ -1,4 +1,4 @@
-"""The installation that an administrator's command means: a named cluster, else the system on this machine."""
+"""Choose the installation that an administrator's command acts on: a named cluster, or else the local system."""
 
 import os
 from collections.abc import Callable
@@ -45,7 +45,7 @@ def choose_system(system: Path | None, target: ClusterTarget) -> SystemDirectory
 
 
 async def load_installation(system: Path | None, kubeconfig: Path | None, context: str | None) -> ClusterConfig:
-    """Return the connection to what `installation_options` name.
+    """Return the connection settings of the installation that --directory, --kubeconfig and --context select.
 
     Raises:
         Refused: USAGE, the options contradict each other, or the system is stopped or another user's.
@@ -66,7 +66,10 @@ async def load_installation(system: Path | None, kubeconfig: Path | None, contex
 
 
 def guess_system(checkout: Path, kubeconfig: Path | None) -> SystemDirectory:
-    """Return the directory of the kubeconfig that a command uses. That of a local system is in its state directory."""
+    """Return the directory of the kubeconfig in use as a state directory, or the default one if none is named.
+
+    It is a guess: only a local system keeps its kubeconfig in its state directory.
+    """
     recorded = read_checkout_cluster(checkout)
     named = Path(variable) if (variable := os.environ.get("KUBECONFIG")) else None
     file = kubeconfig or (recorded.kubeconfig if recorded and (recorded.is_rehearsal or not named) else named)

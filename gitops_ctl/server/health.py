@@ -21,14 +21,14 @@ _DISK_WARNING_BYTES: Final = 1024 * _MIB
 _DISK_ERROR_BYTES: Final = 128 * _MIB
 """etcd allocates its write-ahead log in files of 64 MB."""
 _EXPIRY_WARNING: Final = timedelta(days=90)
-"""Later than the renewal, so that a warning means that it has failed."""
+"""Warn of a certificate that expires within this time. Renewal is due earlier, so a warning means that it failed."""
 _MANY_RESTARTS: Final = 3
 _STORE_TIMEOUT_S: Final = 10.0
 
 
 @dataclass(frozen=True, slots=True)
 class Problem:
-    """`check` is one of `CHECKS`. A problem that is no error is a warning."""
+    """A problem of a local system and its fix. `check` is one of `CHECKS`; without `is_error` it is a warning."""
 
     check: str
     is_error: bool

@@ -48,7 +48,11 @@ def load_rendered_objects(path: Path, namespace: str) -> list[JsonObject]:
 
 
 async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:
-    """Apply a volume in place of a storage class, the chart's objects, and the local form of its fleet policy."""
+    """Install managed topology for a namespace of a local system.
+
+    That is the chart's objects, a volume in place of a storage class and, with `create_fleet_policy`, the local default
+    policy.
+    """
     objects = [
         build_local_policy(obj) if _is_policy(obj) else obj
         for obj in load_topology_objects(namespace)
@@ -82,7 +86,10 @@ def _is_policy(obj: JsonObject) -> bool:
 
 
 async def _create_fleet_policy(client: KubeClient, policy: JsonObject) -> None:
-    """Let a policy from Git win: the Sync's own field manager causes no conflict, and a later start keeps the result."""
+    """Create the fleet policy ConfigMap unless it exists, so that a policy from Git wins.
+
+    It uses the field manager of Syncs, so that a later apply from Git causes no conflict.
+    """
     name = ObjectId.from_object(policy)
     path = f"/api/v1/namespaces/{name.namespace}/configmaps/{name.name}"
     if await client.find(path) is None:
@@ -95,7 +102,10 @@ def enable_topology(manager: ProcessSpec, *options: str) -> ProcessSpec:
 
 
 def _build_journal_volume(namespace: str) -> JsonObject:
-    """Nothing mounts this volume; it lets the worker's claim bind, so that its Pod is scheduled."""
+    """Build the PersistentVolume that the network worker's claim binds to, so that its Pod is scheduled.
+
+    Nothing mounts it.
+    """
     return {
         "apiVersion": "v1",
         "kind": "PersistentVolume",

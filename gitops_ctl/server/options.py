@@ -59,7 +59,7 @@ class SystemOptions:
         return options
 
     def with_default_history(self, earlier: "SystemOptions") -> "SystemOptions":
-        """Turn the history on for a system that serves devices for the first time. Any other keeps its setting."""
+        """Return the options with the local history on, if they serve devices for the first time and do not set it."""
         return replace(self, history=HISTORY_LOCAL) if self.devices and not (earlier.devices or self.history) else self
 
     def to_json(self) -> str:
@@ -72,13 +72,13 @@ class SystemOptions:
             write_private(directory.options, self.to_json().encode(), durable=True)
 
     def format_public_url(self, own_url: str) -> str:
-        """Return the URL for colleagues, given the one that the system itself uses."""
+        """Return the API server's URL for other machines, or `own_url` if it has no name or is on loopback."""
         return (
             format_url(self.names[0], self.port) if self.names and not ip_address(self.address).is_loopback else own_url
         )
 
     def build_request(self, directory: Path, *, manager: bool = True) -> UpRequest:
-        """Return the request to start these parts. Workers need the manager."""
+        """Return the request to start a system with these options. Without `manager`, it has no workers either."""
         plane = ControlPlaneOptions(
             audit=self.audit, nodes=self.nodes, address=self.address, port=self.port, names=self.names
         )

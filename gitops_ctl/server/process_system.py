@@ -67,7 +67,10 @@ class ProcessSystem:
         self._record_state()
 
     async def keep_running(self) -> None:
-        """Run until cancelled. Clients read their certificates once, so renewing them is a stop and a start."""
+        """Restart each process that exits and do the periodic upkeep, until cancelled.
+
+        When the certificates are due, everything is stopped and started again, because clients read them only once.
+        """
         while True:
             await self._run_until_renewal()
             self._log("restarting all processes with new certificates")
@@ -75,7 +78,7 @@ class ProcessSystem:
                 await self._clock.sleep(_RETRY_S)
 
     async def stop(self) -> None:
-        """Stop the workers and the manager first, so that they can release their Leases.
+        """Stop all processes: the workers and the manager first, so that they can release their Leases.
 
         If the API server is down, nothing gets a grace period.
         """

@@ -68,7 +68,7 @@ class ProcessExit:
 
 
 class ProcessStatus(TypedDict):
-    """`pid` is 0 while the process waits for its restart."""
+    """The id of a supervised process and the number of its restarts. `pid` is 0 while it waits for a restart."""
 
     pid: int
     restarts: int
@@ -191,7 +191,11 @@ class ProcessGroup:
     async def _try_restart(
         self, index: int, ended: "asyncio.Task[ProcessExit]", on_restart: Callable[[ProcessExit], None]
     ) -> bool:
-        """A new log and the caller's record need the disk, which may be full for a while."""
+        """Start a process that has exited again, unless that is done already, and call `on_restart`.
+
+        Return False after an OSError, so that the caller retries: both steps need the disk, which may be full for a
+        while.
+        """
         spec, _, task = self._running[index]
         try:
             if task is ended:
@@ -224,7 +228,10 @@ class RestartingProcess:
     def __init__(
         self, spec: ProcessSpec, *, clock: Clock, on_change: Callable[[int, ProcessExit | None], None]
     ) -> None:
-        """`on_change` receives each new process id and the previous exit. It is retried after an OSError."""
+        """Prepare the process without starting it.
+
+        `on_change` receives each new process id and the previous exit, and is retried after an OSError.
+        """
         self._spec = spec
         self._clock = clock
         self._on_change = on_change

@@ -142,7 +142,7 @@ class SystemDirectory:
         return sorted(self.devices.glob(f"*/{_HISTORY}"))
 
     def format_command(self, arguments: str) -> str:
-        """Return a command line for this system. Without --directory it would act on the default system."""
+        """Return the command line `gitops-ctl ARGUMENTS`, with --directory unless this is the default system."""
         option = "" if self.path == default_directory() else f" --directory {shlex.quote(str(self.path))}"
         return f"gitops-ctl {arguments}{option}"
 
@@ -171,7 +171,10 @@ class SystemDirectory:
         write_private(self._ports, json.dumps(ports).encode(), durable=True)
 
     def state(self) -> SystemState | None:
-        """Return the running system, or None. Processes never outlive their supervisor, whatever the file says."""
+        """Return the running system, or None.
+
+        The state file is stale once no supervisor holds the lock, except for an external or a kind cluster.
+        """
         with suppress(OSError, ValueError, TypeError):
             state = SystemState(**json.loads(self.state_file.read_bytes()))
             if state.kind == "external" or self.is_locked():

@@ -40,7 +40,7 @@ async def supervise(job: SupervisorJob, *, clock: Clock) -> None:
         GitopsError: it failed to start, or another process is running it.
     """
     directory = SystemDirectory(job.directory)
-    # Taken from the children, because etcd and the API server would each report the whole service as ready.
+    # Hide this socket from the children: etcd and the API server would each report the whole service as ready.
     service_manager = os.environ.pop("NOTIFY_SOCKET", "")
     with directory.lock():
         system = _build_system(job, directory, clock)
@@ -145,7 +145,7 @@ async def stop_process(pid: int, *, subject: str, timeout_s: float = 60.0) -> No
 
 
 def is_running(pid: int) -> bool:
-    """Return False, once, after a child process has exited."""
+    """Return True while a child process runs. After its exit, return False and reap it, so do not call this again."""
     return os.waitpid(pid, os.WNOHANG) == (0, 0)
 
 

@@ -39,7 +39,7 @@ _WAITING = "waiting for another process that is starting or stopping this system
 
 
 class Provider(enum.Enum):
-    """What runs the cluster."""
+    """How the cluster is run: by kind, as local processes, or by whichever is available."""
 
     AUTO = "auto"
     KIND = "kind"
@@ -74,7 +74,7 @@ class UpRequest(SupervisorOptions):
 
 
 def require_no_server(directory: SystemDirectory) -> None:
-    """Refuse to start or stop the server's system, unless this is its service.
+    """Raise if the directory is that of the systemd service and the caller is not the service's user.
 
     Raises:
         Refused: USAGE. Files of another user would break the service, and systemd would undo a stop.
@@ -100,7 +100,7 @@ async def bring_up(request: UpRequest, *, progress: ProgressDisplay, clock: Cloc
         return state
     if running := _find_running(request, directory, state):
         return running
-    # Before taking the start lock, so that a user who waits for another process's build sees its progress.
+    # Build before taking the start lock, so that a user who waits for another process's build sees its progress.
     kind_or_job = await _select_kind(request) or await build_job(request, progress=progress)
     async with _hold_start_lock(directory, progress=progress, clock=clock):
         if running := _find_running(

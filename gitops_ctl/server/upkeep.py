@@ -22,7 +22,10 @@ class Upkeep:
         self._store_status: StoreStatus | None = None
 
     async def rotate_logs(self) -> None:
-        """Run until cancelled. The API server rotates its audit log itself."""
+        """Periodically rotate each log that is too large, until cancelled.
+
+        The API server rotates its audit log itself.
+        """
 
         async def rotate() -> bool:
             logs = (*self._directory.logs.glob("*.log"), *self._directory.forge.glob("*.log"))
@@ -34,7 +37,7 @@ class Upkeep:
         await self._repeat("rotate the logs", rotate)
 
     async def maintain_store(self) -> None:
-        """Run until cancelled."""
+        """Periodically finish encrypting the stored Secrets and shrink etcd where that is needed, until cancelled."""
         await self._repeat("maintain etcd", self._maintain_store)
 
     async def wait_until_renewal(self) -> None:
@@ -60,7 +63,7 @@ class Upkeep:
         return False
 
     async def _repeat(self, what: str, duty: Callable[[], Awaitable[bool]]) -> None:
-        """Repeat a duty until it returns True."""
+        """Call `duty` once per period until it returns True. A failure is logged, unless it repeats the last one."""
         last_error = ""
         while True:
             try:

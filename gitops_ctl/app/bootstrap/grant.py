@@ -22,7 +22,7 @@ class Grant:
 async def plan_grant(
     client: KubeClient, rbac: Sequence[JsonObject], *, declared: Collection[ObjectId], created: str
 ) -> Grant:
-    """Return the RBAC objects, after the missing namespaces that are declared.
+    """Return the objects that grant `rbac`: first the missing namespaces that Git declares, then roles and bindings.
 
     Existing rules are kept, because other Syncs may share the account. The caller creates the namespace `created`.
     """

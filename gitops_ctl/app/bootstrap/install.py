@@ -110,7 +110,7 @@ def _build_admission_config(accounts: Iterable[str]) -> JsonObject:
 
 
 def _build_tenant_role(tenant: Tenant) -> JsonObject:
-    """Let the manager impersonate this ServiceAccount and read this Secret and these ConfigMaps, and no others."""
+    """Build the Role that lets the manager impersonate the tenant's account and read its Git Secret and ConfigMaps."""
     rules: list[JsonValue] = [_build_rule("serviceaccounts", [tenant.service_account], "impersonate")]
     if tenant.credentials:
         rules.append(_build_rule("secrets", [f"{tenant.source}-git"], "get"))

@@ -44,12 +44,15 @@ class ServiceAccountRef:
 
     @property
     def cluster_role(self) -> str:
-        """Earlier releases printed cluster-wide rights under this name; reusing it replaces them."""
+        """The name of the account's ClusterRole.
+
+        Earlier releases printed cluster-wide rights under this name, so reusing it replaces them.
+        """
         return f"{self.namespace}-{self.name}"
 
     @property
     def role(self) -> str:
-        """Colons keep `a-b/c` and `a/b-c` apart in a namespace that both use."""
+        """The name of the account's Roles. Its colons keep `a-b/c` and `a/b-c` apart in a namespace that both use."""
         return f"gitops-ctl:{self.namespace}:{self.name}"
 
     @property
@@ -160,7 +163,10 @@ def _build_rules(resources: Resources, options: RbacOptions) -> Iterator[JsonObj
 
 
 def _build_recreate_rules(resources: Resources) -> Iterator[JsonObject]:
-    """Allow `create` without names: a recreate starts with a dry-run POST, in which RBAC sees no name."""
+    """Yield rules that allow `create` for the cluster-scoped kinds, without a limit to names.
+
+    A recreate starts with a dry-run POST, in which RBAC sees no name.
+    """
     groups: dict[str, set[str]] = defaultdict(set)
     for item, resource in resources.items():
         if not resource.namespaced and not _is_policy(item):

@@ -41,12 +41,15 @@ async def fetch_existing(client: KubeClient, tenant: Tenant) -> ExistingObjects:
 
 
 def has_sync(existing: ExistingObjects, *, given: Set[str]) -> bool:
-    """Return True if the Sync will exist. An existing source without one gets it only with `--path`."""
+    """Return True if the tenant has a Sync after this run.
+
+    An existing GitSource that has none gets one only if `--path` is given.
+    """
     return bool(existing.sync) or not existing.source or "path" in given
 
 
 def merge_existing_settings(tenant: Tenant, existing: ExistingObjects, *, given: Set[str]) -> Tenant:
-    """Return the tenant with the settings that its existing Sync keeps."""
+    """Return the tenant with the path, account and pruning of its existing Sync, except for the options in `given`."""
     spec = get_object(existing.sync, "spec")
     if not spec:
         return tenant

@@ -36,7 +36,7 @@ ROLLOUT: Final = GroupKind(OPERATIONS_GROUP, ROLLOUT_KIND)
 
 
 def prepare(settings: str) -> None:
-    """Register all rules and previews. Empty `settings` select the default options."""
+    """Register all rules and previews. `settings` is the JSON of the scheduling options, or empty for the defaults."""
     register_domains(msgspec.json.decode(settings, type=SchedulingOptions) if settings else None)
     register_previews()
     register_device_checks()

@@ -29,7 +29,10 @@ def check_commit(request: StaleRequest) -> StaleReport:
 
 
 def serve(seconds: int, memory_bytes: int) -> None:
-    """Answer one request. A failure leaves the output empty."""
+    """Read one request from stdin, check its commit within the given limits, and write the report to stdout.
+
+    After a failure, stdout is empty.
+    """
     die_with_parent()
     request = msgspec.json.decode(sys.stdin.buffer.read(), type=StaleRequest)
     os.nice(NICENESS)

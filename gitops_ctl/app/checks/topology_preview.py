@@ -37,7 +37,10 @@ def _get_object(documents: DocumentSet, name: ObjectId) -> JsonObject:
 
 
 def _get_snapshot_text(documents: DocumentSet, source: JsonObject) -> str:
-    """Return the snapshot of a source. A ConfigMap without a namespace matches too, since its Sync sets one."""
+    """Return the snapshot text in a TopologySource's ConfigMap, or "" if the documents lack it.
+
+    A ConfigMap without a namespace matches too, since its Sync sets one.
+    """
     config_map = get_object(source, "spec", "configMap")
     for namespace in (get_str(config_map, "configMapRef", "namespace"), ""):
         name = ObjectId(CONFIG_MAP.group, CONFIG_MAP.kind, namespace, get_str(config_map, "configMapRef", "name"))

@@ -44,7 +44,10 @@ def register() -> None:
 
 
 def assess_health(obj: JsonObject) -> ObjectHealth:
-    """Return the health of either kind for a Sync. A pause, or any result of a report, is no reason to wait."""
+    """Return the health of a NetworkController or its config, as a Sync that waits for it sees it.
+
+    A paused object counts as healthy, and so does drift outside the mode `apply`.
+    """
     status = get_object(obj, "status")
     ready = get_condition(status, "Ready") or EMPTY
     phase, message = get_str(status, "phase"), get_str(ready, "message")
@@ -65,7 +68,10 @@ def _check_document(document: Document) -> Iterable[ObjectDiagnostic]:
 
 
 def end_restore_hold(obj: JsonObject, live: JsonObject) -> JsonObject:
-    """Empty the mark of a restore with the first apply that the hold lets through."""
+    """Return `obj` with an empty restored-at annotation if the live object has one.
+
+    The first apply that is allowed after a restore thus ends the hold on the object.
+    """
     if ANNOTATION_RESTORED_AT not in get_object(live, "metadata", "annotations"):
         return obj
     annotations = {**get_object(obj, "metadata", "annotations"), ANNOTATION_RESTORED_AT: ""}

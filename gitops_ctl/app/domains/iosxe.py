@@ -33,7 +33,10 @@ def register() -> None:
 
 
 def assess_config_health(obj: JsonObject) -> ObjectHealth:
-    """Return an IOSXEConfig's health for a Sync. Drift under `report` or `pause` is no reason to wait."""
+    """Return the health of a device configuration, as a Sync that waits for it sees it.
+
+    A configuration that is not enforced is always healthy. A denied or halted grant is a failure.
+    """
     if get_str(obj, "spec", "driftPolicy") != "revert":
         return CURRENT
     status = get_object(obj, "status")

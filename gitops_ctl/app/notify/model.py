@@ -37,12 +37,15 @@ class Problem:
 
     @property
     def is_failure(self) -> bool:
-        """True if it must be delivered, however long an endpoint is away."""
+        """True for a failed rollout or a refused commit.
+
+        Such a notification never expires, however long an endpoint is down.
+        """
         return self.topic in (Topic.ROLLOUT_FAILED, Topic.COMMIT_REFUSED)
 
     @property
     def identity(self) -> tuple[str, str, str]:
-        """What stays the same while only the wording changes."""
+        """The topic, reason and instance, which identify the problem even if its message changes."""
         return self.topic.value, self.reason, self.instance
 
 
@@ -66,13 +69,13 @@ class Notification:
 
     @property
     def fingerprint(self) -> str:
-        """The same for the same problem, also across managers."""
+        """A digest of the problem and its object, or its namespace if it is shared. It is the same in every manager."""
         owner = self.subject.key.namespace if self.problem.is_shared else self.subject.uid
         return shorten_digest([owner, *self.problem.identity])
 
     @property
     def id(self) -> str:
-        """The same for each attempt to deliver this notification."""
+        """A digest of the fingerprint and the time, which is the same for each attempt to deliver this notification."""
         return shorten_digest([self.fingerprint, self.time.isoformat()])
 
 

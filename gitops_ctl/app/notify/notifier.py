@@ -48,7 +48,7 @@ class Notifier:
         self._reload()
 
     async def resume(self, store: RecordStore) -> None:
-        """Continue where the previous manager stopped, and keep the record from now on."""
+        """Load the previous manager's delivery record, retrying until that works, and keep saving it to `store`."""
         await self._has_settings.wait()  # without endpoints, what is queued for them would be lost
 
         async def load() -> None:
@@ -150,7 +150,10 @@ class Notifier:
         self._deps.metrics.settings_invalid.set(bool(self._last_error))
 
     def _apply(self, settings: NotificationSettings) -> None:
-        """An endpoint keeps its queue while it keeps its name, so that a corrected URL gets what is waiting."""
+        """Create, update and remove outboxes to match the endpoints of `settings`.
+
+        An endpoint keeps its queue while it keeps its name, so that a corrected URL gets what is waiting.
+        """
         for name in self._outboxes.keys() - {endpoint.name for endpoint in settings.endpoints}:
             del self._outboxes[name]
             self._deps.metrics.remove_endpoint(name)

@@ -18,15 +18,15 @@ from gitops_ctl.documents.loader import remove_empty_documents
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 
 MAX_ENDPOINTS: Final = 8
-"""Each may have a child process at the same time."""
+"""The limit exists because all endpoints may have a child process at the same time."""
 MIN_KEY_BYTES: Final = 24
 
 _Secret = Annotated[str, Field(repr=False), AfterValidator(str.strip)]
-"""A YAML block scalar ends with a line break."""
+"""A secret text. It is stripped, because a YAML block scalar ends with a line break."""
 
 
 class Endpoint(StrictModel):
-    """A webhook or a chat service, and what it is told. An empty filter lets everything pass."""
+    """A webhook or a chat service, and the filters that select its notifications. An empty filter lets all pass."""
 
     name: DnsLabel
     webhook: _Secret = ""
@@ -38,7 +38,7 @@ class Endpoint(StrictModel):
 
     @property
     def key(self) -> bytes:
-        """The signing key, or nothing if it is not base64."""
+        """The decoded signing key; empty if it is not valid base64."""
         try:
             # openssl wraps a long key.
             return base64.b64decode("".join(self.signing_key.split()).removeprefix("whsec_").encode(), validate=True)

@@ -19,12 +19,12 @@ from gitops_ctl.kube.telemetry.notification_metrics import NotificationMetrics
 
 MAX_QUEUED: Final = 1000
 MAX_QUEUED_FAILURES: Final = 20_000
-"""A failure is still queued when other notifications find the queue full."""
+"""The longer queue limit for failures, which are still queued when other notifications are dropped."""
 MAX_BATCH: Final = 200
 MAX_AGE_S: Final = 3600.0
-"""A failure never expires."""
+"""How long a notification stays queued before it is dropped. A failure never expires."""
 GATHER_S: Final = 1.0
-"""One commit often affects many objects; they should share a message."""
+"""How long to wait before sending, so that the many objects of one commit share a message."""
 BURST: Final = 5
 INTERVAL_S: Final = 10.0
 FIRST_RETRY_S: Final = 5.0
@@ -50,7 +50,7 @@ class Outbox:
     """Delivers notifications in order. `endpoint` and `cluster` may be replaced while it runs."""
 
     def __init__(self, endpoint: Endpoint, cluster: str, deps: NotifyDependencies, on_done: Callable[[], None]) -> None:
-        """`on_done` is called when notifications have left the queue."""
+        """Create an empty outbox. `on_done` is called whenever notifications have left the queue."""
         self.endpoint, self.cluster, self._deps, self._on_done = endpoint, cluster, deps, on_done
         self._queue: deque[tuple[float, Notification]] = deque()
         self._is_filled = asyncio.Event()
@@ -117,7 +117,11 @@ class Outbox:
             self._metrics.up.set(1)
 
     def _make_way(self, count: int) -> None:
-        """After an hour the message itself may be the cause, and failures never expire. Halve it, or send others first."""
+        """After a failed send of `count` notifications, keep an old one from blocking the queue.
+
+        Once the first has waited an hour, the message itself may be the cause, and failures never expire. The next
+        message is then half as large. A single notification moves to the end of the queue.
+        """
         if self._queue[0][0] < self._deps.clock.boot_s() - MAX_AGE_S:
             self._batch_size = max(1, count // 2)
             self._queue.rotate(-1 if count == 1 else 0)
@@ -128,7 +132,7 @@ class Outbox:
         self._metrics.up.set(0)
 
     def _report(self, error: TransientError, subject: Subject) -> None:
-        """Report each cause once per outage, on the object whose notification has waited longest."""
+        """Log a failed send and record an Event on `subject`, unless the previous failure had the same message."""
         if error.message == self._last_failure:
             return
         self._last_failure = error.message

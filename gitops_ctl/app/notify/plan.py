@@ -37,7 +37,10 @@ def plan_notifications(kind: str, old: ObjectSummary | None, new: ObjectSummary,
 
 
 def plan_for_event(kind: str, *, reason: str, note: str) -> Problem | None:
-    """Return the problem in an Event. Drift that a Sync repairs at once never shows in its status."""
+    """Return the problem that a Sync's Event `Drifted` reports, or None for any other Event.
+
+    Drift that a Sync repairs at once never shows in its status.
+    """
     return Problem(Topic.DRIFT, "DriftRepaired", note, note) if (kind, reason) == ("Sync", "Drifted") else None
 
 

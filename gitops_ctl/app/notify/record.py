@@ -17,7 +17,7 @@ from gitops_ctl.kube.telemetry.logs import get_logger
 RECORD_NAME: Final = "gitops-ctl-notifications"
 MAX_QUEUED_BYTES: Final = 280_000
 MAX_KNOWN: Final = 20_000
-"""At 35 bytes each, they and the queued notifications fit into the 1 MiB of a ConfigMap."""
+"""The most fingerprints in the record. At 35 bytes each, they and the queue fit into the 1 MiB of a ConfigMap."""
 _KEY: Final = "record.json"
 
 log = get_logger(__name__)
@@ -38,7 +38,11 @@ class DeliveryRecord:
 
 
 def encode_record(record: DeliveryRecord) -> str:
-    """Return the record as JSON. A problem that does not fit is unknown to the next manager, which announces it."""
+    """Return the record as JSON, cut to the size of a ConfigMap.
+
+    Queued failures are kept first. The next manager does not know a problem that was left out, and so announces it
+    again.
+    """
     queued, left_out, free = [], set(), MAX_QUEUED_BYTES
     for item in sorted(record.queued, key=lambda item: not item[0].problem.is_failure):
         if free >= 0 and (free := free - len(msgspec.json.encode(item)) - 1) >= 0:

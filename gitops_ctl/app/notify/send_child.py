@@ -35,7 +35,7 @@ def main() -> None:
     forbid_core_dumps()
     request: JsonObject = json.load(sys.stdin.buffer)
     for name in ("SSL_CERT_FILE", "SSL_CERT_DIR"):
-        os.environ.pop(name, None)  # they hide the system CAs from every child
+        os.environ.pop(name, None)  # these variables hide the system CAs from every child
     os.environ.update({name: str(value) for name, value in get_object(request, "environment").items()})
     try:
         with redirect_stdout(sys.stderr):
@@ -48,7 +48,10 @@ def main() -> None:
 
 
 async def _post_webhook(request: JsonObject) -> JsonObject:
-    """Redirects are not followed, and the body of the response is not read. The parent has the deadline."""
+    """Post one message to a webhook, and return `{}` or the problem.
+
+    Redirects are not followed, and the body of the response is not read. The parent process enforces the deadline.
+    """
     url = parse_http_url(get_str(request, "webhook"))
     proxy = find_proxy(*get_origin(url), environment=os.environ)
     tls = build_client_context(get_str(request, "ca").encode("ascii", "ignore") or None, flags=PYTHON_FLAGS)
@@ -99,7 +102,7 @@ def _send_chat(request: JsonObject) -> JsonObject:
 
 
 def _configure_requests(ca: str) -> None:
-    """Give the HTTP library of Apprise the CAs and the direct hosts that a webhook has."""
+    """Set the environment so that Apprise uses the same CAs and proxy exceptions as a webhook."""
     os.environ["no_proxy"] = ",".join([*ALWAYS_DIRECT, *get_variable(os.environ, "NO_PROXY").replace(",", " ").split()])
     if "*" in os.environ["no_proxy"].split(","):
         os.environ["no_proxy"] = "*"

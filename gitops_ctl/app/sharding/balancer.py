@@ -35,16 +35,16 @@ class ShardListener(Protocol):
     """The controllers that work on shards."""
 
     def start_shard(self, shard: int) -> None:
-        """Called just before a shard becomes active."""
+        """Prepare for a shard that is about to become active."""
 
     def drain_shard(self, shard: int) -> None:
-        """Called when no more reconciles start in a shard."""
+        """Wind down the work on a shard in which no more reconciles start."""
 
     async def forget_shard(self, shard: int) -> None:
-        """Called when a drained shard is no longer held, before another replica can acquire it."""
+        """Drop what is remembered about a drained shard, before another replica can acquire it."""
 
     def request_poll(self, source: NamespacedName) -> None:
-        """Called for a source of an active shard."""
+        """Poll a source of an active shard now."""
 
 
 class ShardBalancer:
@@ -95,7 +95,7 @@ class ShardBalancer:
         return [shard for shard in held if get_holder(self._shards.get(shard, EMPTY)) != self._identity]
 
     async def balance(self, listener: ShardListener) -> None:
-        """Take one step towards this replica's share.
+        """Drain and release the shards above this replica's quota, and acquire available ones up to it.
 
         Raises:
             GitopsError: a Lease cannot be written.
@@ -177,7 +177,7 @@ class ShardBalancer:
         return await self._write(shard, build_shard_lease(shard, stored, holder=holder, now=now))
 
     async def _write(self, shard: int, lease: JsonObject) -> bool:
-        """Return False if another replica wrote the Lease first."""
+        """Create or replace a shard's Lease. Return False if another replica wrote it first."""
         with suppress(Conflict):
             self._shards[shard] = await (
                 self._client.replace(LEASE.path(self._namespace, format_shard_lease(shard)), lease)

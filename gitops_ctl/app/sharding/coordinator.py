@@ -149,7 +149,10 @@ class ShardCoordinator:
             running.cancel()
 
     async def _join(self) -> None:
-        """Acquire a replica Lease, then stand for the fleet Lease. With more replicas than shards, the rest wait."""
+        """Acquire a replica Lease, then compete for the fleet Lease.
+
+        With more replicas than shards, the rest wait here.
+        """
         await self.leading.wait()
         while True:
             numbers = self._balancer.list_replica_leases()

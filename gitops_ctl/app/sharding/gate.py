@@ -59,7 +59,10 @@ class ShardGate:
             await self._forget(key)
 
     async def reconcile(self, inner: Reconcile[NamespacedName], key: NamespacedName) -> float | None:
-        """Call `inner` if the key is this replica's, or if its object is gone and there is only memory to free."""
+        """Reconcile a key of an active shard with `inner`, and return the delay until a retry, if any.
+
+        Keys of other shards are skipped. A deleted object always goes to `inner`, which then only frees memory.
+        """
         if key in self._moved_s:
             await self._forget(key)
             if (left_s := self._moved_s[key] + self._handover_s - self._client.clock.boot_s()) > 0:

@@ -9,7 +9,9 @@ from gitops_ctl.core.ids import NamespacedName
 
 
 class HeldShards:
-    """A shard is acquired, is active, is drained and is released, in that order.
+    """Tracks this replica's shards and their running reconciles.
+
+    A shard is acquired, is active, is drained and is released, in that order.
 
     Attributes:
         active: the shards in which reconciles may start.
@@ -29,7 +31,7 @@ class HeldShards:
         return shard in self.active or shard in self.draining
 
     def holds(self, source: NamespacedName) -> bool:
-        """Return True if no other replica writes for this source."""
+        """Return True if this replica holds the source's shard, whether it is active or draining."""
         return self.get_shard(source) in self
 
     def is_active(self, source: NamespacedName) -> bool:

@@ -59,7 +59,7 @@ class LeaseListing:
     shards: Mapping[int, JsonObject]
 
     def collect_versions(self) -> dict[str, tuple[str, ...]]:
-        """Return the versions of the replica Leases of everyone who holds a Lease."""
+        """Return, for each holder of a shard or replica Lease, the resource versions of its replica Leases."""
         versions: dict[str, tuple[str, ...]] = {get_holder(lease): () for lease in self.shards.values()}
         for lease in self.replicas.values():
             versions[get_holder(lease)] = (*versions.get(get_holder(lease), ()), get_resource_version(lease))
@@ -68,7 +68,7 @@ class LeaseListing:
 
 
 def parse_listing(leases: Iterable[JsonObject], *, count: int) -> LeaseListing:
-    """Sort the Leases of a namespace. Those left by a larger shard count are ignored."""
+    """Return the replica and shard Leases among `leases` by number. Those left by a larger shard count are ignored."""
     by_name = {get_str(lease, "metadata", "name"): lease for lease in leases}
     replicas, shards = (
         {number: by_name[name] for number in range(count) if (name := format_name(number)) in by_name}
@@ -95,7 +95,10 @@ def parse_polls(lease: JsonObject) -> set[NamespacedName]:
 
 
 def set_polls(lease: JsonObject, sources: Collection[NamespacedName]) -> JsonObject:
-    """Return the Lease with exactly these requests. Sources beyond the limit wait for their regular poll."""
+    """Return the Lease with requests to poll exactly these sources.
+
+    Those beyond the limit wait for their regular poll.
+    """
     annotations: dict[str, JsonValue] = dict(get_object(lease, "metadata", "annotations"))
     annotations.pop(ANNOTATION_POLL, None)
     if sources:

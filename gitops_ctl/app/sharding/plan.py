@@ -52,7 +52,7 @@ def compute_quota(identity: str, *, members: Collection[str], holders: Mapping[i
 
 
 def list_available(identity: str, *, holders: Mapping[int, str], alive: Collection[str], count: int) -> list[int]:
-    """Return the Leases that a replica may acquire: first those that name it, then free ones, then expired ones."""
+    """Return the numbers of the Leases that a replica may acquire: first its own, then free ones, then expired ones."""
     own = [number for number in range(count) if holders.get(number) == identity]
     free = [number for number in range(count) if not holders.get(number)]
     expired = [number for number, holder in sorted(holders.items()) if holder not in ("", identity, *alive)]

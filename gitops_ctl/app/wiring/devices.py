@@ -23,7 +23,10 @@ from gitops_ctl.kube.runtime.controller import Reconcile
 
 
 class ShardedDevices:
-    """Keeps `topology` to the devices of the held shards, and from everything else until `lead` is called."""
+    """Runs the managed topology controller for the devices of this replica's shards only.
+
+    Its fleet-wide reconciles, such as that of the workers, wait until `lead` is called.
+    """
 
     def __init__(self, topology: ManagedTopologyController, held: HeldShards) -> None:
         self.topology, self._held = topology, held
@@ -50,13 +53,16 @@ class ShardedDevices:
         self.topology.stop()
 
     def start_shard(self, shard: int) -> None:
-        """Called when a shard was acquired."""
+        """Note a newly acquired shard. Its devices are reconciled after the caches have been listed again."""
         self._listed.discard(shard)
         self._acquired.add(shard)
         self._wake.set()
 
     def lead(self, shared: SharedDependencies, intervals: RolloutIntervals) -> FleetControllers:
-        """Maintain the workers too, and return the fleet-wide controllers. Needs the fleet Lease and a list since."""
+        """Start the fleet-wide reconciles of `topology`, and build the rollout and configuration controllers.
+
+        The caller must hold the fleet Lease, and must have listed the caches again since it acquired it.
+        """
         self._is_leading = True
         self.topology.restart()
         return build_fleet(shared, self.topology, intervals, is_sharded=True)
@@ -75,7 +81,7 @@ class ShardedDevices:
 
     async def _reconcile_device(self, inner: Reconcile[NamespacedName], key: NamespacedName) -> float | None:
         if self.topology.caches.devices.cache.get(key) is None:
-            return await inner(key)  # only frees memory
+            return await inner(key)  # the device is gone, so this only frees memory
         shard = self._held.get_shard(key)
         if shard not in self._held.active or shard not in self._listed:
             return None
@@ -90,5 +96,5 @@ class ShardedDevices:
 
 
 def build_devices(shared: SharedDependencies, options: ManagedTopologyOptions, held: HeldShards) -> ShardedDevices:
-    """Build the controller."""
+    """Build the device controller of one replica of a sharded manager."""
     return ShardedDevices(build_topology(shared, options), held)

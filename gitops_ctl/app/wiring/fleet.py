@@ -24,7 +24,10 @@ from gitops_ctl.kube.runtime.builder import ManagedController
 
 @dataclass(frozen=True, slots=True)
 class FleetControllers:
-    """The controllers that start and stop together. With shards, `devices` runs already and is no member."""
+    """Runs the controllers of devices, rollouts and configurations together.
+
+    With shards, `devices` is already running, so it is neither started nor stopped here.
+    """
 
     devices: ManagedTopologyController
     rollouts: RolloutController

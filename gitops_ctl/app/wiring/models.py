@@ -1,4 +1,4 @@
-"""Build the controller that answers ModelDeployments while no namespace is enabled for them."""
+"""Build the controller that reports, on each ModelDeployment, that no namespace is enabled for them."""
 
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.clusters.scheduling.deployments.not_enabled import NotEnabledController

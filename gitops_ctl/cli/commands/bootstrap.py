@@ -185,7 +185,7 @@ def _parse_options(options: Mapping[str, Any], *, given: frozenset[str] = frozen
 
 
 def parse_image(image: str, *, install: bool = True) -> str:
-    """Return the value of --image after validating it."""
+    """Return the value of --image. Raise Refused if it is malformed, or is combined with --no-install."""
     if image and not install:
         raise Refused(
             "--image and --no-install are mutually exclusive", code=ErrorCode.USAGE, hint="pass only one of them"
@@ -216,7 +216,7 @@ def _build_remote(tenant: Tenant, *, allow_file: bool) -> RemoteBranch:
 
 
 def parse_tenant(options: Mapping[str, object]) -> Tenant:
-    """Build the Tenant from options with the names of this command. Its root is filled in after the fetch."""
+    """Build the Tenant from the options of `bootstrap`. Its root and policy digest stay empty until the fetch."""
     secret = _build_secret_data(options)
     require_namespace(_get_option(options, "namespace"))
     path = patterns.normalize_directory(_get_option(options, "path"))
@@ -278,7 +278,7 @@ async def _bootstrap(settings: BootstrapOptions) -> None:
         # These two are written last, so validate them before anything is changed.
         parse_git_source(build_git_source(tenant))
         parse_sync(build_sync(tenant))
-        # Not the cluster that `onboard` recorded: this command is how a repository gets another one.
+        # Ignore the cluster that `onboard` recorded: this command is how a repository gets another one.
         cluster = await load_cluster(settings.target.kubeconfig, settings.target.context, allow_exec=True)
         echo(*root.format_lines(), f"cluster        {cluster.host}", f"  namespace    {tenant.namespace}")
         _warn_if_path_missing(root, path=tenant.path)
@@ -338,7 +338,10 @@ async def _add_grant(
     objects: Sequence[JsonObject],
     resources: Resources,
 ) -> tuple[JsonObject, ...]:
-    """Ask for the permissions, and put them before the GitSource and the Sync, so that no attempt is denied."""
+    """Show the RBAC objects that the Sync needs, ask for confirmation, and return `objects` with them.
+
+    They come before the GitSource and the Sync, so that the first apply is not denied.
+    """
     rbac = build_permissions(tenant, resources)
     grant = await plan_grant(client, rbac, declared=resources.keys(), created=tenant.namespace)
     for name in grant.missing_namespaces:
@@ -389,7 +392,7 @@ async def _fetch_existing(client: KubeClient, settings: BootstrapOptions) -> Exi
 
 
 def _warn_if_path_missing(root: RootSummary, *, path: str) -> None:
-    """Warn only, because a later commit may add the directory."""
+    """Warn if the root commit has no directory `path`. That is no error, because a later commit may add it."""
     with ObjectStore.open(root.store) as store:
         if path and ((entry := find_entry(store, root.commit.tree, path)) is None or entry.is_file):
             echo(f"warning: this commit has no directory {path}, so the Sync would find no documents", err=True)

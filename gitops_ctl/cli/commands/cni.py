@@ -145,7 +145,7 @@ def kube_proxy(mode: Mode, *, cluster: str) -> int:
 
 
 def _plan(files: dict[str, bytes], locator: ValuesLocator, desired: DesiredValues) -> ValuesPlan:
-    """Plan the edits, adding `rollOutCiliumPods` only together with another change.
+    """Plan the edits of the Cilium values, adding `rollOutCiliumPods` only together with another change.
 
     Whether the agents restart automatically cannot be determined offline.
     """

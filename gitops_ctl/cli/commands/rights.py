@@ -103,7 +103,10 @@ async def _build_rbac_objects(target: ClusterTarget, *, ref: ObjectRef, options:
 
 
 async def _find_manager_namespace(client: KubeClient) -> str:
-    """The chart can be installed into any namespace; its ClusterRoleBinding has a fixed name."""
+    """Return the manager's namespace from its ClusterRoleBinding, or the default one if that cannot be read.
+
+    The chart can be installed into any namespace, but the binding has a fixed name.
+    """
     try:
         binding = await client.find(f"{_RBAC}/clusterrolebindings/{MANAGER_ACCOUNT}") or EMPTY
     except Forbidden:
@@ -156,7 +159,10 @@ async def _revoke_unused_roles(
 
 
 async def _is_granted_to(client: KubeClient, name: str, account: ServiceAccountRef) -> bool:
-    """Check the binding, because an unrelated ClusterRole can also be named NAMESPACE-ACCOUNT."""
+    """Return True if the ClusterRole `name` is the account's watch role, or is bound to the account alone.
+
+    The name is not enough, because an unrelated ClusterRole can also be named NAMESPACE-ACCOUNT.
+    """
     binding = await client.find(f"{_RBAC}/clusterrolebindings/{name}") or EMPTY
     subjects = [
         ServiceAccountRef(get_str(item, "namespace"), get_str(item, "name"))

@@ -57,7 +57,7 @@ TIMERS: Final = SelftestTimers()
 
 @dataclass(frozen=True, slots=True)
 class _Request:
-    """The options that say what is tried."""
+    """The options of `selftest` that select its checks."""
 
     driver: str
     write: bool
@@ -134,7 +134,10 @@ def _check_request(request: _Request) -> None:
 
 
 def _run_checks(runner: asyncio.Runner, device: DeviceUnderTest, request: _Request) -> None:
-    """Read, ask, write and restore. After a first Ctrl-C the device is still restored."""
+    """Run the read checks and, with --write and a confirmation, the write checks.
+
+    The device is restored afterwards, also after a first Ctrl-C.
+    """
 
     def run(step: Coroutine[Any, Any, None]) -> None:
         with open_progress(sys.stderr) as device.progress:
@@ -167,7 +170,9 @@ def _run_checks(runner: asyncio.Runner, device: DeviceUnderTest, request: _Reque
 
 
 def _prepare_endpoint(address: str, port: int | None, access: AccessOptions) -> tuple[SshEndpoint, str]:
-    """Get the host key and the login as `onboard` does. Also return why the device was not reached, if it was not.
+    """Get the host key and the login as `onboard` does, and return the endpoint and why the device was not reached.
+
+    The reason is "" if it was reached.
 
     Raises:
         GitopsError: an option is wrong, or a host key is not trusted. That is no result of the test.
@@ -176,7 +181,7 @@ def _prepare_endpoint(address: str, port: int | None, access: AccessOptions) -> 
     device = OnboardedDevice(replace(listed, name=listed.host, port=listed.port or NETCONF_PORT))
     try:
         prepare_access([device], replace(access, keeps_host_keys=False), {})
-    except GitopsError as error:  # of the jump host; the device has its own in `device.error`
+    except GitopsError as error:  # the jump host failed; a device's failure is in `device.error`
         if error.code is ErrorCode.DEVICE_CREDENTIAL_REFUSED:
             return _build_unreached_endpoint(device, access), f"{error.message}; {error.hint}"
         if error.code in (ErrorCode.NETCONF_UNAVAILABLE, ErrorCode.SSH_SHA1_REQUIRED):
@@ -191,7 +196,7 @@ def _prepare_endpoint(address: str, port: int | None, access: AccessOptions) -> 
 
 
 def _build_unreached_endpoint(device: OnboardedDevice, access: AccessOptions) -> SshEndpoint:
-    """Return an endpoint without keys or passwords. It tells a recording which names to replace."""
+    """Return an endpoint without keys or passwords, from which a recording learns the host and user names to hide."""
     jump_host = None
     if access.jump_host:
         user, address, port = split_jump_host(access.jump_host)
@@ -201,7 +206,10 @@ def _build_unreached_endpoint(device: OnboardedDevice, access: AccessOptions) ->
 
 
 def _fold_untried(results: Sequence[SelftestResult]) -> Iterator[tuple[str, SelftestResult]]:
-    """Yield the title and the result of each row. A long run of untried rows is one, so that a failure stays in view."""
+    """Yield the title and the result of each table row.
+
+    A long run of checks that were not tried becomes one row, so that a failure stays in view.
+    """
     for (verdict, _), group in groupby(results, key=lambda result: (result.verdict, result.seen)):
         alike = list(group)
         if verdict is SelftestVerdict.NOT_TRIED and len(alike) > _MAX_UNTRIED_ROWS:

@@ -101,9 +101,10 @@ def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
 
 
 async def wait_for_manager(system: SystemDirectory) -> str:
-    """Wait until the manager leads. If a move or a restore has stopped it, return that as the reason why it does not.
+    """Wait until the manager leads, and return "".
 
-    The service itself is ready earlier, because `restore` needs it while no manager may lead.
+    If a move or a restore has stopped it, return that reason instead. The service itself is ready earlier, because
+    `restore` needs it while no manager may lead.
 
     Raises:
         TerminalError: LOCAL_SYSTEM, it did not take the lead in time.
@@ -246,7 +247,10 @@ def _require_running(system: SystemDirectory) -> SystemState:
 
 @asynccontextmanager
 async def _connect(system: SystemDirectory) -> AsyncIterator[KubeClient]:
-    """Root does not load the service's kubeconfig, which could name a program to run."""
+    """Yield an administrator's client for a running system, built from its certificate files.
+
+    Root must not load the service's kubeconfig, which could name a program to run.
+    """
     url = _require_running(system).url
     async with connect(ClusterConfig(url, tls=build_client_context(system, system.admin_kubeconfig))) as client:
         yield client

@@ -130,7 +130,11 @@ def _require_compatible(parts: Mapping[str, object], *, is_elsewhere: bool, mana
 
 
 def _choose_options(system: SystemDirectory, parts: Mapping[str, Any], *, reset: bool) -> SystemOptions:
-    """Without their worker, onboarded devices would keep the status of their last comparison."""
+    """Return the remembered options, or with `reset` the defaults, overridden by those on the command line.
+
+    The devices that were onboarded from this checkout get their worker by default. Without it, they would keep the
+    status of their last comparison.
+    """
     options = SystemOptions() if reset else SystemOptions.load(system)
     onboarded = "" if system.is_server else _find_onboarded_namespace(system)
     return override_options(replace(options, devices=onboarded or options.devices), parts).with_default_history(options)
@@ -206,7 +210,7 @@ def down(purge: bool, yes: bool, directory: Path) -> None:
 
 
 def _describe_purge(system: SystemDirectory) -> list[str]:
-    """Say what `down --purge` deletes, and what it leaves."""
+    """Return the lines that say what `down --purge` deletes, and what it leaves."""
     lines = [f"--purge deletes the controller's data in {system.path}:"]
     if system.devices.exists():
         lines += [

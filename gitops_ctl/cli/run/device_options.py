@@ -145,7 +145,7 @@ _FLAGS: Final = (
 
 
 def device_options(function: Callable[..., R]) -> Callable[..., R]:
-    """Add the flags and pass their values to the function as `devices`, or None if the feature is off.
+    """Add the flags of managed topology to a command, which receives them as `devices`; None if it is off.
 
     The command's `namespace` locates the fleet policy, and its `preflight_interval` also applies to the workers.
     """

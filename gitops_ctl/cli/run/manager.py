@@ -29,7 +29,7 @@ _GC_THRESHOLDS = (50_000, 20, 20)
 
 
 def network_options(function: Callable[..., R]) -> Callable[..., R]:
-    """Add the flag and pass `network` to the function, or None if no namespace is named.
+    """Add `--controller-namespace` to a command, which receives NetworkOptions as `network`, or None without it.
 
     It must wrap `device_options`, which consumes the `--worker-*` flags that both kinds of worker share.
     """

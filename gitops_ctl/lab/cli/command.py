@@ -120,7 +120,10 @@ def _start_recording(path: Path, output: OutputFormat, *, has_other_option: bool
 
 
 def _serve_switches(directory: LabDirectory, switches: tuple[LabSwitch, ...], cables: tuple[Cable, ...] = ()) -> None:
-    """With the host key and the ports of the last start, a repository that has onboarded the switches goes on."""
+    """Start the simulated switches in the background.
+
+    They keep the host key and the ports of the last start, so that a repository that has onboarded them still works.
+    """
     earlier = directory.read_plan()
     seed = earlier.host_key_seed if earlier else secrets.token_hex(32)
     plan = LabPlan(switches, EXAMPLE_PASSWORD, seed, cables=cables)

@@ -25,7 +25,10 @@ class ObservedDevice:
 
 
 async def fetch_observed(namespace: str) -> dict[str, ObservedDevice]:
-    """Return the devices by name; none, with a note, if the checkout has no system that answers."""
+    """Return what the checkout's real system last saw of each device, by name.
+
+    If no system answers, print a note and return an empty dict.
+    """
     target = ClusterTarget(None, None, namespace)
     if is_cluster_named(target):
         with suppress(GitopsError, TimeoutError):

@@ -1,8 +1,10 @@
 """Starts a rehearsal: a clone of the repository, a simulated switch for each device, and a system that joins them.
 
 The clone keeps the real addresses, so a commit made in it is valid for the real network. The system's worker ignores
-them (see device/lab_clients.py), and has neither the real logins nor the real host keys. The clone has no remote, and
-nothing is written to the user's checkout or system, so the real system sees a commit only once the user pulls it.
+them (see `devices.access.lab_clients`), and has neither the real logins nor the real host keys.
+
+The clone has no remote, and nothing is written to the user's checkout or system, so the real system sees a commit only
+once the user pulls it.
 """
 
 import os

@@ -51,7 +51,10 @@ def print_configuration(name: str, *, form: str) -> None:
 
 
 def _read_running(directory: LabDirectory, plan: LabPlan, name: str) -> etree._Element | None:
-    """Read at the console. A recorded device has none, and neither has a lab that an earlier release started."""
+    """Return the running configuration of a switch, from its simulated console or else over NETCONF.
+
+    A recorded device has no console, and neither has a lab that an earlier release started.
+    """
     if directory.requests.exists():
         return etree.fromstring(send_request(directory, "read", name=name))
     port = directory.read_ports()[name]
@@ -60,7 +63,10 @@ def _read_running(directory: LabDirectory, plan: LabPlan, name: str) -> etree._E
 
 
 def find_switch(name: str) -> tuple[LabDirectory, LabPlan, LabSwitch]:
-    """Return the running lab that has a switch. Inside the checkout of a rehearsal, only that rehearsal counts."""
+    """Return the running lab that has the switch `name`, with its plan and the switch, or raise Refused.
+
+    Inside the checkout of a rehearsal, only that rehearsal is searched.
+    """
     name = build_object_name(name)
     is_rehearsing = Path.cwd().is_relative_to(LabDirectory("rehearsal").checkout.resolve())
     names = []

@@ -39,7 +39,10 @@ class ForgeRepository(DemoRepository):
         return await self._api.call("GET", f"/repos/{self._project}/pulls/{get_int(proposal, 'status', 'number')}")
 
     async def publish(self, message: str, cluster: DemoCluster) -> None:
-        """Create the repository, then publish. The bot may push, and a pushed merge closes its pull request."""
+        """Create the repository on Gitea, publish the checkout, and wait until Gitea has registered the push.
+
+        The bot may push to it, and a pushed merge closes its pull request.
+        """
         api, path = self._api, f"/repos/{self._project}"
         await api.call("POST", "/user/repos", {"name": self.team.name, "default_branch": "main"})
         await api.call("PATCH", path, {"allow_manual_merge": True, "autodetect_manual_merge": True})
@@ -53,7 +56,7 @@ class ForgeRepository(DemoRepository):
         require(is_noticed, "Gitea did not register the first push")
 
     def _build_objects(self) -> Iterator[JsonObject]:
-        """Add the API token, the proposer's signing key, and the manager's permission to read both."""
+        """Yield the tenant's objects, with a forge and a proposer in the GitSource, and the Secrets that these need."""
         namespace, token, key = self.team.namespace, f"{self.team.name}-forge", f"{self.team.name}-proposer"
         for obj in super()._build_objects():
             if get_str(obj, "kind") == "Role":
@@ -134,5 +137,5 @@ class ForgeDriver(DemoDriver):
         return get_str(await self.repository.get_pull_request(proposal), "state") != "open"
 
     async def list_relevant_objects(self) -> list[JsonObject]:
-        """Include the Proposals."""
+        """Return the objects whose status helps to explain a timeout, including the Proposals."""
         return [*await super().list_relevant_objects(), *await self.list_proposals()]

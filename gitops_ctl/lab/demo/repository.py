@@ -64,7 +64,10 @@ class DemoRepository:
     """A checkout whose root commit is the example's trust policy, with a new key for each person."""
 
     def __init__(self, team: Team, git: DemoCheckout, *, url: str, reader: GitLogin, proposer_key: str = "") -> None:
-        """`reader` is the controller's login, and `proposer_key` the public key that signs its pull requests."""
+        """Start the checkout, and commit the trust policy as its root.
+
+        `reader` is the controller's login, and `proposer_key` the public key that signs its pull requests.
+        """
         self.team, self.git, self.url = team, git, url
         git.start(url)
         policy = _render_policy(git, proposer_key)
@@ -111,7 +114,10 @@ class DemoRepository:
         await cluster.apply(self._build_objects(), manager=TENANT_MANAGER)
 
     def _build_objects(self) -> Iterator[JsonObject]:
-        """Yield the RBAC objects first, because a Sync that is denied backs off before it retries."""
+        """Yield the Sync's RBAC objects and then the tenant's objects.
+
+        RBAC comes first, because a Sync that is denied backs off before it retries.
+        """
         team = self.team
         account = ServiceAccountRef(team.namespace, _ACCOUNT)
         for namespace, rules in team.rbac_rules.items():

@@ -25,7 +25,7 @@ _TIMEOUT_S: Final = 60.0
 
 
 class LabFailures:
-    """Carries out the requests. Each public method is one, and returns what its command reports."""
+    """Carries out the requests of the `lab` subcommands on running switches. Each public method is one request."""
 
     def __init__(self, lab: LabDirectory, server: SwitchServer, switches: Mapping[str, SimulatedSwitch]) -> None:
         self._lab = lab
@@ -43,7 +43,7 @@ class LabFailures:
         enter_commands(self._require_power(name), lines, user=user)
 
     def set_power(self, name: str, is_on: bool) -> bool:
-        """Return False if the switch was in that state already."""
+        """Turn a switch on or off. Return False if it was in that state already."""
         switch = self._switches[name]
         if switch.is_powered == is_on:
             return False

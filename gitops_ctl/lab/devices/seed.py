@@ -17,7 +17,10 @@ _TO_LETTERS: Final = str.maketrans("0123456789", "GHIJKLMNOP")
 
 
 def invent_secrets(configuration: JsonObject, keys: Mapping[str, str], profile: Profile) -> dict[str, str]:
-    """Return a value for each pointer in `keys`, in the form of its encryption type. Equal keys get equal values."""
+    """Return a made-up secret for each JSON pointer in `keys`, in the form that its encryption type requires.
+
+    Pointers with the same Secret key get the same secret.
+    """
     values = {pointer: hashlib.sha256(key.encode()).hexdigest()[:16] for pointer, key in keys.items()}
     if not values:
         return {}

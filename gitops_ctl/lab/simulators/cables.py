@@ -29,7 +29,7 @@ class _Neighbor(NamedTuple):
 
 @dataclass(slots=True)
 class _Routing:
-    """What a configuration says, as far as the other end of a cable notices."""
+    """The part of a device's configuration that its neighbors notice: discovery, shut ports, addresses and BGP."""
 
     has_lldp: bool
     cdp_name: str = ""
@@ -41,7 +41,7 @@ class _Routing:
     neighbors: dict[str, _Neighbor] = field(default_factory=dict)
 
     def list_addresses(self, port: str) -> list[IPv4Interface]:
-        """Return those of a port and its subinterfaces. Behind a switch port are all VLAN interfaces."""
+        """Return the active addresses of a port and its subinterfaces, or else those of all VLAN interfaces."""
         names = [name for name in self.addresses if name.partition(".")[0] == port]
         names = names or [name for name in self.addresses if name.startswith("Vlan")]
         return [self.addresses[name] for name in names if self.shut.isdisjoint((name, port))]
@@ -68,7 +68,10 @@ class PrefixCounters:
     _counts: dict[str, tuple[int, int]] = field(default_factory=dict)
 
     def count(self, session: dict[str, Any]) -> dict[str, Any]:
-        """Return a record of the state `bgp`, whose `sent` is the current number, with the counters."""
+        """Return a BGP session with its current number of `sent` prefixes turned into two growing counters.
+
+        The counters are `sent` and `withdrawn`.
+        """
         sent, withdrawn = self._counts.get(session["id"], (0, 0)) if session["state"] == "established" else (0, 0)
         growth = session["sent"] - (sent - withdrawn)
         sent, withdrawn = self._counts[session["id"]] = sent + max(growth, 0), withdrawn + max(-growth, 0)
@@ -77,7 +80,10 @@ class PrefixCounters:
 
 @dataclass(slots=True)
 class _Cables:
-    """The `Network` of one device."""
+    """The cables of one device.
+
+    It derives the device's neighbors and BGP sessions from the configurations at both ends.
+    """
 
     device: Device
     has_cdp: bool
@@ -85,7 +91,7 @@ class _Cables:
     _counters: PrefixCounters = field(default_factory=PrefixCounters)
 
     def configure(self, running: Tree, /) -> None:
-        """Both ends are read when one of them is asked."""
+        """Do nothing: `observe` reads the configurations of both ends each time."""
 
     def observe(self) -> dict[str, Any]:
         own = _read_routing(self.device)
@@ -173,9 +179,10 @@ def _read_router(config: etree._Element) -> _Routing:
 
 
 def _read_neighbor(chain: list[etree._Element], as_number: str, dropping: set[str]) -> _Neighbor:
-    """IOS-XR opens no session without an address family, and passes no eBGP route without a policy (RFC 8212).
+    """Return the effective settings of an IOS-XR BGP neighbor.
 
-    `dropping` names the policies that pass nothing.
+    `chain` is the neighbor and the groups that it inherits from, and `dropping` names the policies that pass nothing.
+    IOS-XR opens no session without an address family, and passes no eBGP route without a policy (RFC 8212).
     """
 
     def inherit(entries: list[etree._Element], path: str) -> str:

@@ -105,7 +105,10 @@ class _Links:
         return members
 
     def build_state(self) -> State:
-        """A port without a link shows no neighbor."""
+        """Return the state with the status of each interface derived from the configuration.
+
+        A port without a link shows no CDP or LLDP neighbor.
+        """
         records = [record | {"oper": self.find_oper(name)} for name, record in self.listed.items()]
         for name, own in self.settings.items():
             if name not in self.listed and is_derived(name):
@@ -121,7 +124,10 @@ class _Links:
         return self.state | neighbors | {"interfaces": records}
 
     def _list_known_down(self) -> set[str]:
-        """A state that lists a port as down also decides whether its neighbor has aged out yet."""
+        """Return the ports that the given state already lists as down.
+
+        Their neighbors are kept, because that state also decides whether they have aged out yet.
+        """
         return {name for name, record in self.listed.items() if record["oper"] != "up"}
 
 
@@ -131,7 +137,7 @@ def is_derived(name: str) -> bool:
 
 
 def follow_router_links(state: State, config: etree._Element) -> State:
-    """Return the state of a router with this configuration."""
+    """Return a router's operational state with its interfaces and neighbors adjusted to its configuration."""
     settings = {
         name: _Settings(
             is_shut=bool(find_all(entry, "shutdown")),
@@ -150,7 +156,7 @@ def follow_router_links(state: State, config: etree._Element) -> State:
 
 
 def follow_switch_links(state: State, native: Tree) -> State:
-    """Return the state of a switch with this configuration."""
+    """Return a switch's operational state with its interfaces and neighbors adjusted to its configuration."""
     sections = dict(native.get("interface", {}))
     subinterfaces = get_node(sections.pop("Port-channel-subinterface", {}), "Port-channel") or {}
     settings = {

@@ -75,7 +75,7 @@ class DeviceLogins:
         return self._device.clock.boot_s() < self._quiet_until_s
 
     def check(self, username: str, password: str) -> bool:
-        """Return True if the device admits this login now, and count a failure."""
+        """Return True if the device admits this login now. A wrong login is counted as a failure."""
         with self._mutex:
             if self.is_quiet():
                 return False

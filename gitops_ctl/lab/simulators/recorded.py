@@ -140,7 +140,7 @@ class _RecordedContent:
         self._reads = [read for item in (*recording.state, *recording.exchanges) if (read := _parse_read(item))]
 
     def show_configuration(self, tree: Tree, render: Callable[[Tree], str]) -> list[etree._Element]:
-        """Return the top-level elements for a datastore of the simulator."""
+        """Return the top-level elements of the recorded configuration, with the changes that `tree` has had since."""
         if self._shown[0] is not tree:
             shown = deepcopy(self._recorded)
             old, new = (etree.fromstring(f"<data>{render(item)}</data>") for item in (self._first, tree))
@@ -186,7 +186,7 @@ def _format(elements: Iterable[etree._Element]) -> str:
 
 
 class _RawWire:
-    """Sends the bytes that the marks of a recording stand for, as the device did."""
+    """Wraps a wire, and replaces the byte marks in a recorded reply with the bytes that the device sent."""
 
     def __init__(self, wire: Wire) -> None:
         self.wire, self.receive = wire, wire.receive
@@ -196,7 +196,7 @@ class _RawWire:
 
 
 class _RecordedSession(DeviceSession[Any, Any]):
-    """Goes before the session of a platform, and replaces what that shows."""
+    """A mixin that makes a platform's session send the recorded hello, configuration and state in place of its own."""
 
     def __init__(
         self, content: _RecordedContent, device: object, wire: Wire, disconnect: Callable[[], None], user: str = ""

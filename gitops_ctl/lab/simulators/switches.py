@@ -77,7 +77,7 @@ class SimulatedFleet:
     """
 
     def __init__(self, directory: Path, *, clock: Clock, address: str = LOOPBACK) -> None:
-        """All servers listen on `address`, and their certificate names it."""
+        """Prepare a fleet without starting it. All servers listen on `address`, and their certificate names it."""
         self._address = address
         self.ports: Mapping[str, SwitchPorts] = {}
         self.images: Mapping[str, ServedImage] = {}

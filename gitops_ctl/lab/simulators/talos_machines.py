@@ -52,7 +52,7 @@ class TalosMachines:
     """
 
     def __init__(self, directory: Path, *, clock: Clock, address: str = LOOPBACK) -> None:
-        """All machines listen on `address`, and their certificates name it."""
+        """Prepare the machines without starting them. All listen on `address`, and their certificates name it."""
         self._address = address
         self.addresses: Mapping[str, str] = {}
         self._directory = directory

@@ -210,7 +210,10 @@ class Forwarder:
     """
 
     def __init__(self, server: str, *, port: int = 0, address: str = SERVICE_ADDRESS) -> None:
-        """`server` is the API server's `host:port`. A `port` of 0 picks a free one."""
+        """Prepare a forwarder without starting it.
+
+        `server` is the API server's `host:port`; a `port` of 0 picks a free one.
+        """
         self._host, _, self._to = server.rpartition(":")
         self._address, self.port = address, port
         self._server: asyncio.Server | None = None

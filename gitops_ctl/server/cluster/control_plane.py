@@ -329,7 +329,7 @@ class ControlPlane:
             "client-ca-file": ca.certificate_path,
             "tls-cert-file": certificate,
             "tls-private-key-file": key,
-            # Not the server URL, so that tokens stay valid if the next start uses another port.
+            # The issuer is not the server URL, so that tokens stay valid if the next start uses another port.
             "service-account-issuer": "https://kubernetes.default.svc",
             "service-account-key-file": public_key,
             "service-account-signing-key-file": signing_key,

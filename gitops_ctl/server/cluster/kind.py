@@ -38,7 +38,7 @@ def format_recovery_hint(directory: SystemDirectory) -> str:
 
 
 def _describe_reset(directory: SystemDirectory) -> str:
-    """Return the hint that resolves any failure of kind."""
+    """Return the hint to delete the kind cluster and start without kind."""
     purge, start = directory.format_command("down --purge"), directory.format_command("up --provider processes")
     return f"`{purge}` deletes the cluster, and `{start}` then works without kind"
 

@@ -25,7 +25,7 @@ _MANAGER: Final = "simulated-kubelet"
 _HEARTBEAT_S: Final = 10.0
 _LEASE_S: Final = 40
 _MARKED_NOT_READY: Final = {"ContainersReady": "True", "Ready": "False"}
-"""What Kubernetes does to the Pods of a Node that missed its heartbeats, as during an outage of the API server."""
+"""The conditions that Kubernetes gives the Pods of a Node that missed its heartbeats, as in an outage."""
 
 
 class SimulatedKubelet:
@@ -149,7 +149,7 @@ def _build_container_statuses(pod: JsonObject, state: JsonObject) -> list[JsonOb
 
 @contextmanager
 def _logging_errors() -> Iterator[None]:
-    """Log a failed write, which is retried at the next change or heartbeat."""
+    """Suppress a failed write, which is retried at the next change or heartbeat. Print it unless it is a conflict."""
     try:
         yield
     except Conflict:

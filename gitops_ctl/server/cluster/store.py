@@ -27,7 +27,10 @@ _BATCH: Final = 50
 
 @dataclass(frozen=True, slots=True)
 class StoreStatus:
-    """Sizes in bytes. `alarms` are the members with the alarm NOSPACE, which rejects writes until it is cleared."""
+    """The size of etcd's file and of its used part in bytes, its revision, and its alarms.
+
+    `alarms` are the members with the alarm NOSPACE, which rejects writes until it is cleared.
+    """
 
     size: int
     in_use: int
@@ -44,7 +47,11 @@ class StoreStatus:
         return self.size - self.in_use > max(self.in_use, _MIN_WASTE_BYTES)
 
     def needs_shrinking(self, minute_ago: "StoreStatus | None") -> bool:
-        """Free pages wait for a quiet minute: on a busy machine, etcd stops for so long that the manager's Lease ends."""
+        """Return True if etcd is full, or is fragmented and had few writes since `minute_ago`.
+
+        A defragmentation waits for a quiet minute: on a busy machine, it stops etcd for so long that the manager loses
+        its Lease.
+        """
         is_quiet = minute_ago is not None and int(self.revision) - int(minute_ago.revision) < _QUIET_WRITES
         return self.is_full or (self.is_fragmented and is_quiet)
 
@@ -63,7 +70,10 @@ class Store:
         return StoreStatus(size, in_use, get_str(status, "header", "revision"), full)
 
     async def shrink(self, *, drop_history: bool) -> None:
-        """Return free pages to the file system and clear NOSPACE. Without history, clients have to list again."""
+        """Defragment etcd and clear its NOSPACE alarms.
+
+        `drop_history` first compacts all earlier revisions, after which clients have to list again.
+        """
         status = await self.fetch_status()
         if drop_history:
             await self.call("kv/compaction", {"revision": status.revision, "physical": True}, ignored="compacted")

@@ -50,7 +50,7 @@ which the controller-manager writes. By default it waits a minute, and then gets
 
 
 def get_lasting_environment(component: str) -> Mapping[str, str]:
-    """Return the environment of a component."""
+    """Return the Go runtime settings, such as `GOGC`, for a component of a long-running control plane."""
     if component == "kube-apiserver" and "GOGC" in os.environ:
         return {}
     return _ENVIRONMENTS.get(component, {"GOGC": "30"})

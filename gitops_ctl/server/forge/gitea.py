@@ -203,7 +203,10 @@ class GiteaServer:
     """
 
     def __init__(self, gitea: GiteaProgram, directory: Path, *, clock: Clock, signs_merges: bool = True) -> None:
-        """With `signs_merges`, Gitea signs its merge commits with the instance key."""
+        """Prepare a server without starting it.
+
+        With `signs_merges`, Gitea signs its merge commits with the instance key.
+        """
         self.directory = GiteaDirectory(directory)
         self.url = ""
         self._gitea = gitea

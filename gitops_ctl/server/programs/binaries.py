@@ -118,7 +118,7 @@ def list_assets_warnings(environment: Mapping[str, str] = os.environ) -> list[st
 
 
 async def _read_version(program: Path) -> tuple[int, ...]:
-    """Return the major and minor version, or nothing if the program does not tell them."""
+    """Return the major and minor version from `program --version`, or an empty tuple if they cannot be read."""
     try:
         process = await asyncio.create_subprocess_exec(program, "--version", stdout=asyncio.subprocess.PIPE)
     except OSError:

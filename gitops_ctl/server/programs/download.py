@@ -114,7 +114,10 @@ async def _fetch_remainder(file: PinnedFile, target: Path, report: Callable[[int
 
 
 def _may_get_login(url: str, *, given: str) -> bool:
-    """Return True for the origin that the user gave, and for its host on the standard port of HTTPS."""
+    """Return True if the login for the URL `given` may be sent to `url`, such as after a redirect.
+
+    It may go to the same origin, or to the same host on the standard port of HTTPS.
+    """
     from yarl import URL  # noqa: PLC0415 - keeps --help fast
 
     target, home = URL(url), URL(given)

@@ -31,7 +31,7 @@ ARM64_TOOLCHAIN: Final = GoToolchain(
 
 
 def find_pinned_toolchain() -> GoToolchain | None:
-    """Return the toolchain for this machine."""
+    """Return the pinned Go toolchain on ARM64 Linux, and None on any other platform."""
     return ARM64_TOOLCHAIN if (platform.system(), platform.machine()) == ("Linux", "aarch64") else None
 
 
@@ -48,7 +48,10 @@ async def install_toolchain(toolchain: GoToolchain, *, progress: ProgressDisplay
 
 
 def _unpack(archive: Path, staging: Path) -> None:
-    """Restore what a module cannot hold, as the go command does: executable files, and further files named go.mod."""
+    """Extract a toolchain's module archive into `staging`.
+
+    As the go command does, this restores what a module cannot hold: executable files, and further files named go.mod.
+    """
     with zipfile.ZipFile(archive) as content:
         for member in content.infolist():
             name = member.filename.split("/", 2)[2]  # below golang.org/toolchain@VERSION/

@@ -39,7 +39,7 @@ _INSTALL_HINT: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One change to the machine. `content` is that of a file that it writes."""
+    """One change to the machine: its description, its function, and the content of a file that it writes."""
 
     text: str
     run: Callable[[], object]
@@ -92,7 +92,7 @@ def plan_uninstall(*, purge: bool) -> list[Step]:
 
 
 def require_root() -> None:
-    """Raise Refused unless this process may change the machine."""
+    """Raise Refused unless this process runs as root."""
     if os.geteuid() != 0:
         raise Refused("this command needs root", code=ErrorCode.USAGE, hint="run it with sudo")
 
@@ -137,7 +137,11 @@ def _plan_command(*argv: str, why: str) -> Step:
 
 
 def _copy_programs(directory: SystemDirectory) -> None:
-    """The service gets copies that it cannot change, and needs no download to start."""
+    """Copy etcd and the Kubernetes programs to `PROGRAM_DIRECTORY`, downloading them first if necessary.
+
+    The service cannot change these copies, and needs no download to start. Raises Refused if this etcd cannot read the
+    existing data.
+    """
     binaries = asyncio.run(find_binaries(progress=stderr_progress(), directory=directory))
     if (directory.etcd / "member").exists() and binaries.has_old_etcd != directory.old_etcd_marker.exists():
         message, hint = "this etcd cannot read the server's data", f"unset {ASSETS_VARIABLE}"
@@ -157,7 +161,7 @@ def _save_options(directory: SystemDirectory, options: SystemOptions) -> None:
     # Data of `up` that was moved here belongs to another user.
     if directory.path.stat().st_uid != account.pw_uid:
         run_command("chown", "-R", f"{account.pw_uid}:{account.pw_gid}", f"{directory.path}/")
-    # As that user, who must read the file, and who could have put a link in its place.
+    # Write as the service's user, who must read the file and could have put a link in its place.
     os.setgroups([])
     os.setegid(account.pw_gid)
     os.seteuid(account.pw_uid)

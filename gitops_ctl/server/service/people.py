@@ -59,7 +59,7 @@ async def install_roles(client: KubeClient) -> None:
 
 
 async def grant_access(client: KubeClient, name: str, role: Role, *, days: int) -> str:
-    """Return a token for the person. Any earlier one stops working."""
+    """Create a person's ServiceAccount with a role, and return a token for `days`. Any earlier token stops working."""
     await revoke_access(client, name)
     lifetime, account = timedelta(days=days), f"{role.value}.{name}"
     labels: JsonObject = {_PERSON: name, _ROLE: role.value}

@@ -34,7 +34,10 @@ _FINALIZER: Final = f"{GROUP}/local-process"
 
 @dataclass(slots=True)
 class _LocalPod:
-    """`home` stands for the Pod's root directory."""
+    """The local process of one worker Pod, and when its token is renewed.
+
+    `home` stands for the Pod's root directory.
+    """
 
     home: Path
     renew_at_s: float = 0.0
@@ -80,12 +83,15 @@ class ControllerWorkerRunner(WorkerRunner):
         self._pods: dict[str, _LocalPod] = {}
 
     def start(self) -> None:
-        shutil.rmtree(self._home, ignore_errors=True)  # credentials that a killed system left behind
+        shutil.rmtree(self._home, ignore_errors=True)  # a killed system may have left credentials
         super().start()
 
     @property
     def _poll_s(self) -> float:
-        """Nothing reports a change of the Secrets in a Pod's volumes."""
+        """The time between two passes.
+
+        It is short while Pods run, because nothing reports a change of their Secrets.
+        """
         return BUSY_POLL_S if self._pods else super()._poll_s
 
     def _list_processes(self) -> Iterable[RestartingProcess | None]:

@@ -26,7 +26,7 @@ async def mount_volumes(client: KubeClient, pod: JsonObject, *, root: Path) -> N
     for mount in get_objects(get_objects(pod, "spec", "containers")[0], "volumeMounts"):
         volume, directory = volumes[get_str(mount, "name")], root / get_str(mount, "mountPath").lstrip("/")
         if ".." in Path(get_str(mount, "mountPath")).parts:
-            continue  # it would leave `root`
+            continue  # this mount path would lead out of `root`
         files: dict[str, bytes] = {}
         for source in get_objects(volume, "projected", "sources") or (volume,):
             files |= await _read_source(client, namespace, source)

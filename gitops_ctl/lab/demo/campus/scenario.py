@@ -40,7 +40,7 @@ _ALLOWED_VLANS: Final = {"17.12": "vlan/vlans = 10-99", "17.15": "vlan-v2/vlan-c
 
 
 class CampusScenario:
-    """Yields the steps in order."""
+    """The steps of the campus demo. Iterating yields the title and the coroutine of each."""
 
     def __init__(self, demo: CampusDriver) -> None:
         self._demo = demo
@@ -110,7 +110,7 @@ class CampusScenario:
         await self.commit_and_require_halt("Correct the AS of the core", "NetworkDegraded")
 
     async def commit_and_require_halt(self, message: str, reason: str) -> None:
-        """Require that one switch gets the commit, and rolls it back for this reason."""
+        """Commit the changes, and require that exactly one switch gets them and rolls them back for `reason`."""
         demo, before = self._demo, self._read_running()
         for switch in demo.switches.values():
             switch.requests.clear()

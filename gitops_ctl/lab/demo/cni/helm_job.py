@@ -61,7 +61,10 @@ async def start_helm_demo(env: DemoEnvironment, *, separate: bool) -> CniDriver:
 
 
 class HelmJobScenario(MigrationScenario):
-    """Yields the steps in order."""
+    """The steps of the CNI demo in which Helm Jobs deploy Cilium.
+
+    Iterating yields the title and the coroutine of each.
+    """
 
     def __iter__(self) -> Iterator[Step]:
         yield "kube-proxy serves the Services of cluster north, alongside Cilium", self.show_initial_state

@@ -49,7 +49,7 @@ def parse_cilium_values(text: bytes) -> CiliumValues:
 
 
 class MigrationScenario:
-    """Yields the steps in order."""
+    """The steps of the demo that migrates to Cilium and back. Iterating yields the title and the coroutine of each."""
 
     def __init__(self, demo: CniDriver) -> None:
         self._demo = demo

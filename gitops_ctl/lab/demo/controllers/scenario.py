@@ -18,7 +18,7 @@ _MANUAL_SERVER: Final = "198.51.100.67"
 
 
 class ControllersScenario:
-    """Yields the steps in order."""
+    """The steps of the Catalyst Center demo. Iterating yields the title and the coroutine of each."""
 
     def __init__(self, demo: ControllersDriver) -> None:
         self._demo = demo

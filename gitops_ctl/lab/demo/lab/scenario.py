@@ -16,7 +16,7 @@ _SITE_A = "ConfigMap/network/site-a-targets"
 
 
 class LabScenario:
-    """Yields the steps in order."""
+    """The steps of the demo that applies Kubernetes objects. Iterating yields the title and the coroutine of each."""
 
     def __init__(self, demo: DemoDriver) -> None:
         self._demo = demo

@@ -42,7 +42,7 @@ _IMAGE_BYTES: Final = 4_000_000
 
 @dataclass(frozen=True, slots=True)
 class Release:
-    """A version to roll out. `plan` overrides fields of the example's plan. `device` names its only switch."""
+    """A version to roll out. `plan` overrides fields of the example's plan, and `device` limits it to one switch."""
 
     version: str
     build: str

@@ -28,7 +28,7 @@ _IN_WORDS: Final = {12: "twelve", 5: "five"}
 
 
 class RolloutScenario:
-    """Yields the steps in order."""
+    """The steps of the software rollout demo. Iterating yields the title and the coroutine of each."""
 
     def __init__(self, demo: RolloutDriver) -> None:
         self._demo = demo
@@ -213,9 +213,9 @@ class RolloutScenario:
         return get_str(await self._get_status(), "phase") == "Succeeded"
 
     async def _has_failed(self) -> bool:
-        """Return True once the target is Failed.
+        """Return True once the rollout has failed, and `FAILING` is its only failed switch.
 
-        It is settled by then, so its budget is free and only the fence holds back the other switches.
+        That switch is settled by then, so its budget is free and only the fence holds back the others.
         """
         status = await self._demo.get_rollout_status(self._release.name)
         failed = [

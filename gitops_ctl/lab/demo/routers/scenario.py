@@ -63,7 +63,7 @@ iosxr:
 
 
 class RoutersScenario:
-    """Yields the steps in order."""
+    """The steps of the demo with a switch and a router. Iterating yields the title and the coroutine of each."""
 
     def __init__(self, demo: RoutersDriver) -> None:
         self._demo = demo

@@ -36,7 +36,7 @@ _ZONE_LEVEL: Final = "    - topology.gpustack.ai/zone\n"
 
 
 def write_hall(repository: DemoRepository) -> None:
-    """Write the hall and the NodeFeatureRule that labels its machine types."""
+    """Write the example's data hall, and the NodeFeatureRule that labels its machine types, into the checkout."""
     repository.copy(DIRECTORY)
     repository.write(f"{DIRECTORY}/inventory/machine-types.yaml", read_example(_RULE))
 

@@ -26,7 +26,7 @@ _LABELS_WITH_RACK: Final = f"-L{ZONE},{RACK},topology.gpustack.ai/profile"
 
 
 class TopologyScenario:
-    """Yields the steps in order."""
+    """The steps of the topology demo. Iterating yields the title and the coroutine of each."""
 
     def __init__(self, demo: TopologyDriver) -> None:
         self._demo = demo
@@ -190,7 +190,10 @@ class TopologyScenario:
         return ManagedQueue.from_json(await self._demo.get_queue()).managed.annotations.get(PHASE) == "draining"
 
     async def _is_admitted(self, name: str) -> bool:
-        """Return True once the queue also counts the Workload. Kueue's counters lag, and plans use them."""
+        """Return True once the Workload is admitted and the queue counts it.
+
+        Kueue's counters lag, and plans use them.
+        """
         status = get_object(await self._demo.get_workload(name), "status")
         counted = get_int(await self._demo.get_queue(), "status", "admittedWorkloads")
         return is_true(status, "Admitted") and not is_true(status, "Evicted") and counted > 0

@@ -23,7 +23,7 @@ _MAX_REQUEST_BYTES: Final = 16 << 20
 
 
 class Fault(enum.Enum):
-    """A misbehavior. Only LOST_REPLY and BROKEN_PAGE let the request take effect."""
+    """A way in which a simulated controller fails a request. Only LOST_REPLY and BROKEN_PAGE let it take effect."""
 
     UNAUTHORIZED = enum.auto()
     FORBIDDEN = enum.auto()
@@ -90,7 +90,7 @@ class RateWindow:
     _ends_s: float = field(default=-math.inf, init=False)
 
     def count_request(self) -> web.Response | None:
-        """Return the refusal of a request that is beyond the limit."""
+        """Count a request, and return a 429 reply if it is beyond the limit, or else None."""
         now_s = self.clock.boot_s()
         if now_s >= self._ends_s:
             self._used, self._ends_s = 0, now_s + self.seconds
@@ -102,7 +102,9 @@ class RateWindow:
 
 
 class ControllerSimulator(ABC):
-    """A product's simulator adds routes and state. Use it as an async context manager.
+    """The base class of the simulated network controllers.
+
+    A subclass adds routes and state. Use it with `async with`.
 
     Attributes:
         login_paths: the paths that need no session.
@@ -119,7 +121,10 @@ class ControllerSimulator(ABC):
     query_paths: ClassVar[tuple[str, ...]] = ()
 
     def __init__(self, directory: Path, *, username: str = "admin", password: str = "") -> None:
-        """`directory` keeps the CA. The password is random unless it is given."""
+        """Prepare a simulator without starting it.
+
+        `directory` keeps the CA. The password is random unless it is given.
+        """
         self._authority = CertificateAuthority(directory, "ca", clock=SystemClock())
         self._runner: web.AppRunner | None = None
         self._injections: list[_Injection] = []

@@ -169,7 +169,7 @@ class _InstallStream:
             reading = asyncio.ensure_future(self._context.read())
 
     async def _inject_content_fault(self, fault: dict[str, Any]) -> bool:
-        """Return True if the fault ended the stream."""
+        """Apply a fault while content is received. Return True if it ended the stream."""
         if fault["kind"] == "stall":
             await asyncio.sleep(fault["seconds"])
             return False
@@ -191,7 +191,7 @@ class _InstallStream:
             await self._send(validated=os_pb2.Validated(version=version, description="checked"))
 
     async def _inject_fault(self, point: str) -> bool:
-        """Return True if a fault at this point ended the stream."""
+        """Apply the fault that is pending at `point`, if any. Return True if it ended the stream."""
         fault = await self._faults.inject(point, self._context)
         return fault is not None and await self._apply_fault(fault)
 

@@ -25,7 +25,7 @@ class Package:
 
 
 class PackageError(Exception):
-    """The type and detail of an InstallError."""
+    """A package is invalid. It carries the type and the detail of the InstallError to send."""
 
     def __init__(self, kind: str, detail: str) -> None:
         super().__init__(detail)

@@ -44,7 +44,7 @@ FLASH_PER_IMAGE_BYTE = 2
 
 
 class RefusedError(Exception):
-    """The type and detail of an InstallError or ActivateError."""
+    """The switch refuses a request. It carries the type and the detail of the InstallError or ActivateError to send."""
 
     def __init__(self, kind: str, detail: str = "") -> None:
         super().__init__(detail)
@@ -58,7 +58,10 @@ def add_gnoi_state(device: dict[str, Any], **settings: Any) -> dict[str, Any]:
 
 
 def record(device: dict[str, Any], method: str, arguments: dict[str, Any], *, now: float) -> None:
-    """Record a mutating call. Repeating one is a violation of at-most-once."""
+    """Record a mutating call.
+
+    One with the same method and arguments as an earlier one is also recorded as a violation.
+    """
     device["mutations"].append({"method": method, "arguments": arguments, "at": now})
     gnoi, call = device["gnoi"], [method, arguments]
     if call in gnoi["counted"]:
@@ -79,7 +82,7 @@ def match_version(versions: list[str], desired: str) -> str:
 
 
 def require_installable(device: dict[str, Any], version: str, *, standby: bool, size: int) -> str:
-    """Return the outcome of a transfer request: `ready`, `sync`, or the version if it is already installed.
+    """Return `ready` if the package must be sent, `sync` if the other supervisor has it, or the installed version.
 
     Raises:
         RefusedError: the install is not possible.

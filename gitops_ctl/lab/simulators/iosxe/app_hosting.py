@@ -126,7 +126,7 @@ def _install(device: dict[str, Any], app: dict[str, Any], package: str, *, now: 
 
 
 def _reserve(device: dict[str, Any], app: dict[str, Any]) -> str:
-    """Reserve the application's profile, or return the resource that is lacking."""
+    """Reserve the application's CPU, memory and disk, and return "". If one of them is lacking, return its name."""
     config = etree.fromstring(app.get("config") or "<app/>")
     needed = {name: int(config.findtext(f".//{{*}}{leaf}") or 0) for name, leaf in _PROFILE.items()}
     for name, amount in needed.items():

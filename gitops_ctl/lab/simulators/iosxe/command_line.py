@@ -23,7 +23,7 @@ def answer_command(switch: SimulatedSwitch, command: str) -> str:
 
 
 def is_reachable(switch: SimulatedSwitch, native: Tree, vrf: str, address: str) -> bool:
-    """The switch's own addresses answer, and those that the state `reachable` lists by VRF."""
+    """Return True if a ping is answered: by the switch's own address in the VRF, or by one that `reachable` lists."""
     own = [found for _, found, entry in _list_interfaces(native) if "shutdown" not in entry and _get_vrf(entry) == vrf]
     return address in (*own, *switch.observe().get("reachable", {}).get(vrf, ()))
 

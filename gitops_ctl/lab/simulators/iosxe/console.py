@@ -15,7 +15,11 @@ from gitops_ctl.lab.simulators.netconf.tree import NETCONF
 
 
 class _Command(NamedTuple):
-    """`path` leads from the mode to the node that the command sets. The argument is its value, or the key of its list."""
+    """A console command that the simulator knows.
+
+    `path` leads from the mode to the node that the command sets. The argument is that node's value, or the key of its
+    list.
+    """
 
     words: str
     argument: str
@@ -85,7 +89,10 @@ def enter_commands(switch: SimulatedSwitch, lines: Sequence[str], *, user: str) 
 
 
 def _parse_command(line: str, mode: str, *, is_removal: bool) -> tuple[_Command, _Steps] | None:
-    """As on IOS, a global command is also understood within a mode."""
+    """Return the command that a line is and the path of the node that it sets, or None if it is unknown.
+
+    As on IOS, a global command is also understood within a mode.
+    """
     for command in _COMMANDS:
         if command.mode not in ("", mode) or not f"{line} ".startswith(f"{command.words} ") or not line.isprintable():
             continue

@@ -12,7 +12,7 @@ from gitops_ctl.lab.simulators.iosxe.rewrites import expand_vlans, rewrite_confi
 from gitops_ctl.lab.simulators.netconf.tree import Keys, Tree, get_node
 
 _SPANNING_TREE_ENTRY_S: Final = 69.21 / 4093
-"""Issue 626."""
+"""The time that one spanning-tree VLAN entry takes, from issue 626 of terraform-provider-iosxe."""
 _VRF: Final = ("vrf", "forwarding")
 _MULTIPOINT: Final = ("tunnel", "mode", "gre-config", "multipoint")
 _ACCESS_MODE: Final = ("switchport-config", "switchport", "mode", "access")
@@ -101,7 +101,10 @@ def check_users(old: Tree, new: Tree) -> None:
 
 
 def starts_sync(old: Tree, new: Tree) -> bool:
-    """Issue 201: after `source template`, the device reads its whole configuration again."""
+    """Return True if the change sets `source template` on an interface.
+
+    The device then reads its whole configuration again (issue 201).
+    """
     return any(
         get_node(after, "source", "template") not in (None, get_node(before, "source", "template"))
         for _, _, before, after in _list_changed_interfaces(old, new)

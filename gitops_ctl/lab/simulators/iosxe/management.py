@@ -39,7 +39,10 @@ class ManagementPath:
         return self._permits(native, get_node(line, "access-class", "acccess-list", ("in",), "access-list"))
 
     def _permits(self, native: Tree, name: str | None) -> bool:
-        """The first rule that matches decides. As in IOS, an ACL that is undefined or empty permits everything."""
+        """Return True if the ACL `name` lets the client's SSH connection in.
+
+        The first rule that matches decides. As in IOS, an ACL that is undefined or empty permits everything.
+        """
         acls = get_node(native, "ip", "access-list")
         acl = get_node(acls, "standard", (name,)) or get_node(acls, "extended", (name,))
         entries = sorted((get_node(acl, "access-list-seq-rule") or {}).values(), key=lambda rule: int(rule["sequence"]))

@@ -145,7 +145,10 @@ def _build_bgp(records: list[dict[str, Any]]) -> etree._Element:
 
 
 def _build_ospf(records: list[dict[str, Any]]) -> etree._Element:
-    """Each record is the only neighbor of its interface. The global table has no name (nautobot-testsuite)."""
+    """Build the operational data of OSPFv2 and OSPFv3 neighbors.
+
+    Each record is the only neighbor of its interface. The global table has no name (nautobot-testsuite).
+    """
     xml = _XmlBuilder("ospf-oper", "ospf-oper-data")
     area = xml.add_path(xml.add_path(xml.root, "ospfv2-instance", instance_id=1, vrf_name=""), "ospfv2-area", area_id=0)
     table = xml.add_path(
@@ -189,7 +192,10 @@ def _build_bfd(records: list[dict[str, Any]]) -> etree._Element:
 
 
 def _build_lacp(records: list[dict[str, Any]]) -> etree._Element:
-    """A member that is down has a partner of zeros (nautobot-testsuite). Before 17.15 it has no `state`."""
+    """Build the operational data of LACP port channels and their members.
+
+    A member that is down has a partner of zeros (nautobot-testsuite). Before 17.15 it has no `state`.
+    """
     xml = _XmlBuilder("lacp-oper", "lag-oper-data")
     numbers = dict.fromkeys(record.get("channel", 1) for record in records)
     channels = {number: xml.add_path(xml.root, "lacp-port-channel", channel_group=number) for number in numbers}
@@ -213,7 +219,7 @@ def _build_routes(prefixes: dict[str, list[str]]) -> etree._Element:
 
 
 def _build_pings(jobs: list[dict[str, Any]]) -> etree._Element:
-    """An echo without an answer takes two seconds, and the first is lost to ARP."""
+    """Build the results of ping jobs. An echo without an answer takes two seconds, and the first is lost to ARP."""
     xml = _XmlBuilder("livetools-oper", "livetools-oper-data")
     for job in jobs:
         lost = 1 if job["isAnswered"] else job["echoes"]
@@ -340,7 +346,7 @@ def _build_filesystems(device: dict[str, Any]) -> etree._Element:
 
 
 def _add_files(xml: _XmlBuilder, partition: etree._Element, device: dict[str, Any], files: dict[str, Any]) -> None:
-    """Paths start with the mount point (cisco-virtual-kubelet, swim/flash.json)."""
+    """Add the files of a flash partition. Paths start with the mount point (cisco-virtual-kubelet, swim/flash.json)."""
     for name, file in {"packages.conf": {"modified": 0}, **files}.items():
         entry = xml.add_child(partition, "partition-content")
         size = len(flash.read_file(device, f"flash:{name}") or b"")
@@ -386,7 +392,10 @@ def _build_apps(device: dict[str, Any]) -> etree._Element:
 
 
 def _add_iox(xml: _XmlBuilder, device: dict[str, Any]) -> None:
-    """The names are those of a capture (cisco-virtual-kubelet, tests/yang/operational/app-host-data.xml)."""
+    """Add the resources of app hosting, its last failure, and whether it is enabled.
+
+    The names are those of a capture (cisco-virtual-kubelet, tests/yang/operational/app-host-data.xml).
+    """
     iox = device["iox"]
     left = {name: iox[name] - sum_reserved(device, name) for name in ("cpu", "memory", "disk")}
     resources = xml.add_child(xml.root, "app-resources")

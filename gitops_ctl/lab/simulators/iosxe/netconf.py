@@ -230,7 +230,10 @@ class OperationalSession:
             raise SessionClosed
 
     def _edit(self, device: dict[str, Any], operation: etree._Element, *, name: str) -> None:
-        """Each session has its own candidate, so a lock is always granted."""
+        """Handle a request that locks, edits, commits or unlocks the configuration of applications.
+
+        Each session has its own candidate, so a lock is always granted.
+        """
         is_candidate = name == "commit" or operation.find("{*}target/{*}candidate") is not None
         if is_candidate != device["candidate"]:
             raise RpcFailure("operation-not-supported", "the datastore is not writable")

@@ -8,7 +8,7 @@ from gitops_ctl.lab.simulators.netconf.tree import Tree, get_node
 
 @dataclass(slots=True)
 class BgpPeer:
-    """One router, which has a session with the switch while the switch names its address and its AS."""
+    """A simulated BGP neighbor. Its session is up while the switch configures its address with the right AS number."""
 
     address: str
     as_number: int

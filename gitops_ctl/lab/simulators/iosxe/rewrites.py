@@ -20,7 +20,7 @@ _DSCP_NAMES: Final = {"34": "af41", "46": "ef"}
 
 
 def rewrite_configuration(tree: Tree) -> Tree:
-    """Return what a sync makes of a datastore."""
+    """Return a configuration in the form in which IOS stores it, which the datastore shows after a device sync."""
     encrypts = get_node(tree, "native", "service", "password-encryption") is not None
     tree = update_nodes(tree, "native", _move_ifindex)
     for path, rule in (*_RULES.items(), *(_ENCRYPTION_RULES.items() if encrypts else ())):
@@ -53,12 +53,15 @@ def _omit(tree: Tree, *names: str) -> Tree:
 
 
 def _pad_banner(text: str) -> str:
-    """Pull requests 420 and 472."""
+    """Strip each line of a multi-line banner and end it with three spaces (pull requests 420 and 472)."""
     return "\n".join(f"{line.strip()}   " for line in text.strip().split("\n")) if "\n" in text else text
 
 
 def _drop_classful_masks(network: Tree) -> Tree:
-    """From https://github.com/ansible/ansible/issues/59083."""
+    """Drop the mask of each BGP network for which it is the default mask of the address class.
+
+    See https://github.com/ansible/ansible/issues/59083.
+    """
     with_mask, no_mask = {}, dict(network.get("no-mask", {}))
     for (number, mask), entry in network.get("with-mask", {}).items():
         address_class = f"{int(IPv4Address(number)):032b}".find("0")
@@ -70,7 +73,7 @@ def _drop_classful_masks(network: Tree) -> Tree:
 
 
 def _replace_wait_start(lists: dict[Keys, Tree]) -> dict[Keys, Tree]:
-    """Pull request 435."""
+    """Replace `wait-start` with `start-stop` in accounting lists (pull request 435)."""
     return {
         keys: {"start-stop" if name == "wait-start" else name: value for name, value in entry.items()}
         for keys, entry in lists.items()
@@ -78,7 +81,7 @@ def _replace_wait_start(lists: dict[Keys, Tree]) -> dict[Keys, Tree]:
 
 
 def _move_ifindex(native: Tree) -> Tree:
-    """Issue 617."""
+    """Move `snmp-server ifindex` to `snmp ifmib ifindex` (issue 617)."""
     server = native.get("snmp-server", {})
     if "ifindex" not in server:
         return native
@@ -88,7 +91,7 @@ def _move_ifindex(native: Tree) -> Tree:
 
 
 def _move_trap_source(server: Tree) -> Tree:
-    """Issue 141."""
+    """Move `snmp-server source-interface traps` to `snmp-server trap-source` (issue 141)."""
     sources = server.get("source-interface", {})
     if "traps" not in sources:
         return server
@@ -112,7 +115,10 @@ def _list_ranges(vlans: set[int]) -> list[str]:
 
 
 def _merge_priorities(entries: dict[Keys, Tree]) -> dict[Keys, Tree]:
-    """Issue 626 and pull request 625: neighbours with one priority become a range, and entries without a setting go."""
+    """Merge consecutive spanning-tree VLANs with the same priority into ranges.
+
+    Entries without a priority, or with the default one, are dropped (issue 626 and pull request 625).
+    """
     priorities = {
         vlan: entry["priority"]
         for (key,), entry in entries.items()
@@ -127,7 +133,10 @@ def _merge_priorities(entries: dict[Keys, Tree]) -> dict[Keys, Tree]:
 
 
 def _compute_trunk_list(allowed: Tree) -> Tree:
-    """Pull request 427: `add`, `except` and `remove` come back as the resulting list. Issue 164: a long one has lines."""
+    """Replace `add`, `except` and `remove` of a trunk's allowed VLANs with the resulting list (pull request 427).
+
+    A long list is split into several lines (issue 164).
+    """
     if not allowed.keys() - {"vlan-choices"}:
         return allowed
     choice, everything = allowed.get("vlan-choices", {}), expand_vlans("1-4094")
@@ -143,12 +152,12 @@ def _compute_trunk_list(allowed: Tree) -> Tree:
 
 
 def _capitalize_prefixes(entries: dict[Keys, Tree]) -> dict[Keys, Tree]:
-    """Pull request 573."""
+    """Write IPv6 prefixes in upper case (pull request 573)."""
     return {(prefix.upper(),): entry | {"prefix": prefix.upper()} for (prefix,), entry in entries.items()}
 
 
 def _number_communities(entries: dict[Keys, str]) -> dict[Keys, str]:
-    """Pull request 539."""
+    """Write each BGP community of the form `AS:VALUE` as one 32-bit number (pull request 539)."""
     numbers = (
         re.sub(r"^([0-9]+):([0-9]+)$", lambda parts: str(int(parts[1]) << 16 | int(parts[2])), text)
         for text in entries.values()
@@ -157,14 +166,14 @@ def _number_communities(entries: dict[Keys, str]) -> dict[Keys, str]:
 
 
 def _encrypt_key(key: Tree) -> Tree:
-    """Changelog 0.5.9 and 0.7.0: a key comes back as type 7."""
+    """Encrypt a plain-text key as type 7 (changelog 0.5.9 and 0.7.0)."""
     if key.get("encryption", "0") != "0" or "key" not in key:
         return key
     return {"encryption": "7", "key": encrypt_type_7(key["key"])}
 
 
 def _hash_secret(secret: Tree) -> Tree:
-    """IOS keeps only the hash of a `secret` that is entered as text."""
+    """Replace a plain-text `secret` with its hash of type 9, which is all that IOS keeps."""
     if secret.get("encryption") != "0" or "secret" not in secret:
         return secret
     return {"encryption": "9", "secret": hash_secret(secret["secret"])}

@@ -64,7 +64,10 @@ class SwitchServer:
     def __init__(
         self, *, username: str = "automation", password: str = "", host_key_seed: bytes = b"", address: str = ADDRESS
     ) -> None:
-        """The same `host_key_seed` of 32 bytes gives the same host key after a restart."""
+        """Prepare a server without switches.
+
+        The same `host_key_seed` of 32 bytes gives the same host key after a restart.
+        """
         self.address = address
         self.username = username
         self.password = password or token_urlsafe(18)

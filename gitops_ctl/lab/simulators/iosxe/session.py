@@ -30,7 +30,7 @@ _MAX_CLI: Final = 60_000
 
 
 class SwitchSession(DeviceSession[SimulatedSwitch, SwitchDatastores]):
-    """Adds the RPCs and the operational state of IOS-XE."""
+    """A NETCONF session with a simulated switch. It adds the RPCs and the operational state of IOS-XE."""
 
     def __init__(self, switch: SimulatedSwitch, wire: Wire, disconnect: Callable[[], None], user: str = "") -> None:
         super().__init__(switch, wire, disconnect, user)

@@ -146,7 +146,10 @@ def _build_supervisor(number: int, version: str) -> dict[str, Any]:
 
 
 def _build_iox() -> dict[str, Any]:
-    """The quotas are those of a Catalyst 9300: CPU units, and megabytes. `probe` is passes, fails or silent."""
+    """Return the initial state of app hosting.
+
+    The quotas are those of a Catalyst 9300, in CPU units and megabytes. `probe` is passes, fails or silent.
+    """
     quotas = {"cpu": 7400, "memory": 2048, "disk": 120_000}
     return {"enabled": True, **quotas, "installSeconds": 0, "missingPackages": [], "failure": None, "probe": "passes"}
 

@@ -159,7 +159,7 @@ class SwitchDatastores(Datastores):
 
 
 class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
-    """One switch."""
+    """A simulated IOS-XE switch with its datastores and its operational state."""
 
     def __init__(  # noqa: PLR0913  each is a property of the device
         self,
@@ -218,7 +218,7 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
             datastores.set_running(edited, sync_s=sync_s)
 
     def set_power(self, *, is_on: bool) -> None:
-        """Switch the power. Without it, the sessions end, and all that was not saved is lost."""
+        """Turn the switch on or off. When it goes off, its sessions end and all that was not saved is lost."""
         with self.access() as datastores:
             self.is_powered = is_on
             if not is_on:
@@ -240,7 +240,10 @@ class SimulatedSwitch(SimulatedDevice[SwitchDatastores]):
 
     @property
     def profile(self) -> Profile:
-        """The release is the `version` in running, so an edit of that leaf is an upgrade."""
+        """The switch's release and platform.
+
+        The release is the `version` in running, so an edit of that leaf is an upgrade.
+        """
         return Profile(get_node(self._datastores.running, "native", "version") or "", self.platform)
 
     def observe(self) -> dict[str, Any]:

@@ -35,7 +35,7 @@ def find_all(element: etree._Element, path: str) -> list[etree._Element]:
 
 
 def get_text(element: etree._Element, path: str) -> str:
-    """Return the value of a leaf, or nothing."""
+    """Return the value of the first leaf at a path, or "" if there is none."""
     return next(((leaf.text or "").strip() for leaf in find_all(element, path)), "")
 
 
@@ -90,7 +90,10 @@ class ManagementPort:
         return all(self._permits(acl) for acl in acls if get_text(acl, "access-list-name") in names)
 
     def _permits(self, acl: etree._Element) -> bool:
-        """The first rule whose protocol and source match decides."""
+        """Return True if the ACL lets the client in.
+
+        The first rule that matches decides; an empty ACL permits everything.
+        """
         rules = [rule for action in find_all(acl, "sequences/sequence") for rule in action.iter("{*}permit", "{*}deny")]
         return next((rule.tag.endswith("}permit") for rule in rules if self._matches(rule)), not rules)
 

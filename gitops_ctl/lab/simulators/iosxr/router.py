@@ -50,7 +50,7 @@ class RouterDatastores(Datastores):
         self._view = (self.running, build_view(self.running))
 
     def view(self, tree: Tree) -> etree._Element:
-        """Return a tree as XML, which the caller leaves as it is."""
+        """Return a tree as XML. The result is cached, so the caller must not change it."""
         known, view = self._view
         if known is not tree:
             self._view = _, view = tree, build_view(tree)
@@ -113,7 +113,7 @@ class RouterDatastores(Datastores):
         self._candidates.pop(session_id, None)
 
     def run_sync(self) -> None:
-        """NETCONF and the command line share one database."""
+        """Do nothing: on a router, NETCONF and the command line share one database."""
 
     def _check_idle(self) -> None:
         if self.pending is not None or self.is_exclusive:
@@ -168,16 +168,25 @@ class SimulatedRouter(SimulatedDevice[RouterDatastores]):
             datastores.running = store_commit(edited, datastores.line_cards, renumbers=False)
 
     def peek_view(self) -> etree._Element:
-        """Return `peek_running` as XML, which the caller leaves as it is."""
+        """Return running as XML, without waiting for the device.
+
+        The result is cached, so the caller must not change it.
+        """
         return self._datastores.view(self.peek_running())
 
     def _get_idle_timeout_s(self) -> float:
-        """`netconf-yang agent session idle-timeout` is in minutes: see Cisco-IOS-XR-um-netconf-yang-cfg.yang."""
+        """Return the idle limit of sessions in seconds: the simulator's own, or the configured one if that is shorter.
+
+        `netconf-yang agent session idle-timeout` is in minutes: see Cisco-IOS-XR-um-netconf-yang-cfg.yang.
+        """
         minutes = get_text(self.peek_view(), "netconf-yang/agent/session/idle-timeout")
         return min(60.0 * int(minutes), self.idle_timeout_s) if minutes.isdecimal() else self.idle_timeout_s
 
     def observe(self) -> dict[str, Any]:
-        """Each configured port is up, unless it is shut down or its cable says otherwise."""
+        """Return the operational state.
+
+        Each configured port is up, unless it is shut down or its cable says otherwise.
+        """
         config = self.peek_view()
         ports = [
             {"name": name, "oper": "up", "address": get_text(entry, "ipv4/addresses/address/address")}

@@ -22,7 +22,10 @@ _NOTIFICATIONS: Final = "urn:ietf:params:xml:ns:netconf:notification:1.0"
 
 
 class RouterSession(DeviceSession[SimulatedRouter, RouterDatastores]):
-    """Adds the ping and the operational state of IOS-XR. A subscription succeeds, and hears of no change."""
+    """A NETCONF session with a simulated router.
+
+    It adds the ping and the operational state of IOS-XR. A subscription succeeds, but gets no notification.
+    """
 
     def __init__(self, router: SimulatedRouter, wire: Wire, disconnect: Callable[[], None], user: str = "") -> None:
         super().__init__(router, wire, disconnect, user)
@@ -34,7 +37,10 @@ class RouterSession(DeviceSession[SimulatedRouter, RouterDatastores]):
         return [f"{MODELS}{name}?module=Cisco-IOS-XR-{name}" for name in sorted(models)]
 
     def _require(self, capability: str) -> None:
-        """The hello lists only version 1.1 of the confirmed commit."""
+        """Fail the request if the router lacks a capability.
+
+        Its hello lists only version 1.1 of the confirmed commit, which also counts as 1.0.
+        """
         if capability != "confirmed-commit:1.0" or "confirmed-commit:1.1" not in self._device.capabilities:
             super()._require(capability)
 
@@ -51,7 +57,11 @@ class RouterSession(DeviceSession[SimulatedRouter, RouterDatastores]):
         return super()._get_config(datastores, request)
 
     def _render(self, tree: Tree, filters: list[etree._Element] | None) -> str:
-        """Without a filter, a router shows its settings in the native models too. The hostname stands for them all."""
+        """Return the XML of what the filters select from a datastore.
+
+        Without a filter, a router shows its settings in the native models too. The simulator adds only the hostname in
+        that form.
+        """
         text = render_tree(load_schema(), hide_unconfigured_ports(tree), filters)
         if filters is None:
             name = escape(get_text(self._device.peek_view(), "hostname/system-network-name"))

@@ -49,9 +49,10 @@ def _is_physical(name: str) -> bool:
 
 
 def _sort_ports(tree: Tree, line_cards: Collection[int]) -> Tree:
-    """The settings of a port are preconfiguration while its card is absent, and apply when the card is inserted.
+    """List each port under `interface` if its line card is present, and else under `interface-preconfigure`.
 
-    https://github.com/ansible-collections/cisco.iosxr/pull/114, and `interface-preconfigure` in Cisco-IOS-XR-um-interface-cfg.
+    https://github.com/ansible-collections/cisco.iosxr/pull/114, and `interface-preconfigure` in
+    Cisco-IOS-XR-um-interface-cfg.
     """
     lists: dict[str, dict[Keys, Tree]] = {"interface": {}, "interface-preconfigure": {}}
     for name in reversed(lists):

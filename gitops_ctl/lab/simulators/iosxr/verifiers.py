@@ -13,7 +13,7 @@ _REMOTE_AS: Final = ("remote-as", "remote-as-list")
 
 
 def verify_commit(old: etree._Element, new: etree._Element) -> None:
-    """Raise the first failure that the commit brings. What running already has is not verified again."""
+    """Raise the first RpcFailure that the configuration `new` has and `old` does not have already."""
     known = {(failure.path, str(failure)) for failure in _list_failures(old, old)}
     for failure in _list_failures(old, new):
         if (failure.path, str(failure)) not in known:

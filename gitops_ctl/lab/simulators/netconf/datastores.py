@@ -51,11 +51,11 @@ class Datastores(ABC):
 
     @abstractmethod
     def commit(self, session_id: int, *, persist_id: str | None, timeout_s: int | None, persist: str | None) -> None:
-        """Commit the candidate; with `timeout_s`, until that time has passed without another commit."""
+        """Commit the candidate. With `timeout_s`, it is rolled back unless another commit follows within that time."""
 
     @abstractmethod
     def run_sync(self) -> None:
-        """Do what the device does by itself after a change."""
+        """Do the device's own processing after a change, such as IOS-XE's reread of its configuration."""
 
     @abstractmethod
     def _roll_back(self) -> None: ...

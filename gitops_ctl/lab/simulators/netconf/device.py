@@ -155,7 +155,10 @@ class SimulatedDevice(ABC, Generic[D]):
             return True
 
     def note_request(self, session_id: int) -> bool:
-        """Close the sessions that are idle by now. Returns False if this session was one of them."""
+        """Record a request of a session, and close all sessions that have been idle for too long.
+
+        Return False if this session was one of them.
+        """
         with self._mutex:
             now_s, limit_s = self.clock.boot_s(), self._get_idle_timeout_s()
             idle = [number for number, used_s in self._used_s.items() if now_s - used_s > limit_s]

@@ -63,7 +63,10 @@ def _edit_children(schema: YangNode, old: Tree, elements: Sequence[etree._Elemen
 
 
 def _get_child(schema: YangNode, name: str) -> YangNode:
-    """The tree can hold nodes of another release, from before the version was changed."""
+    """Return the schema node of a child, also if this release lacks it.
+
+    The tree can hold nodes of another release, from before the version was changed.
+    """
     return schema.children.get(name) or schema.missing[name]
 
 
@@ -75,7 +78,10 @@ def _find_child(schema: YangNode, element: etree._Element, path: str) -> str:
 
 
 def _select_case(schema: YangNode, tree: Tree, name: str, written: dict[str, YangNode], path: str) -> None:
-    """A node in one case of a choice removes those in the other cases."""
+    """Mark the nodes in the other cases of a YANG choice as removed, when the node `name` is written.
+
+    Raises RpcFailure if one edit writes two cases.
+    """
     node = schema.children[name]
     if any(node.excludes(other) for other in written.values()):
         raise RpcFailure("unknown-element", "two cases of one choice", path=path)

@@ -14,7 +14,7 @@ KINDS = ("delay", "drop-before", "drop-after", "error", "unavailable")
 
 @dataclass
 class Fault:
-    """One fault.
+    """A fault to inject into calls of the Talos API.
 
     Attributes:
         method: the affected method; empty for all.

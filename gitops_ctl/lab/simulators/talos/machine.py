@@ -96,7 +96,7 @@ class SimulatedMachine:
         return self._rollback is not None
 
     def apply_config(self, config: SimulatedConfig, *, mode: str, try_s: float = 60.0) -> None:
-        """Save and activate a configuration, as far as `mode` requires."""
+        """Save and activate a configuration. `STAGED` only saves it, and `TRY` only activates it for `try_s`."""
         if mode == "TRY":
             self._before_try = self._before_try if self.is_trying else self.active.text
             self.cancel_rollback()

@@ -75,7 +75,10 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
         return machine_pb2.ImagePullResponse(messages=[machine_pb2.ImagePull()])
 
     async def Reboot(self, request: Any, context: CallContext) -> machine_pb2.RebootResponse:
-        """Reply before the reboot starts. A second request succeeds too, and has no effect while the first runs."""
+        """Start a reboot, and reply before it takes effect.
+
+        A second request succeeds too, but does nothing meanwhile.
+        """
         await authorize(self._tls_proxy, "Reboot", context)
         self._count("Reboot")
         await self._faults.before("Reboot", context)

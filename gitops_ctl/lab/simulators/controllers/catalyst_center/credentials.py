@@ -67,7 +67,10 @@ def _read_site(call: ApiCall) -> Record:
 
 
 def _assign(call: ApiCall) -> Callable[[], object]:
-    """A slot that the request leaves out keeps its value."""
+    """Return the change that assigns device credentials to a site.
+
+    A slot that the request leaves out keeps its value.
+    """
     site_id, design = call.find("sites")["id"], call.store.design
     if site_id == design.root_id and len(drop_members(call.body)) < len(CREDENTIAL_SLOTS):
         raise BadRequest("Global needs every type of credential", "NCND01090")

@@ -268,7 +268,11 @@ class NetworkDesign:
         require(not space.get("slaacSupport") or network.prefixlen == 64, "SLAAC needs a prefix length of 64")
 
     def read_settings(self, site_id: str, members: Iterable[str], *, inherited: bool) -> Record:
-        """Return a setting's members. A null means inherited, and an empty object means unset."""
+        """Return the named settings of a site, without secrets.
+
+        With `inherited`, a missing value comes from the sites above. Without it, None means inherited. An empty object
+        means unset.
+        """
         result: Record = {}
         for member in members:
             site = self.sites[site_id]

@@ -463,7 +463,10 @@ def _update_profiles(call: ApiCall) -> Callable[[], object]:
 
 
 def _update_transits(call: ApiCall) -> Callable[[], object]:
-    """These handoffs have no id: the device tells which one is meant."""
+    """Return the change that updates SD-Access transit handoffs.
+
+    The request has no ids, so each is found by its device.
+    """
     for item in call.body:
         for old in call.store.select("sdaTransits", networkDeviceId=item.get("networkDeviceId")):
             item["id"] = old["id"]

@@ -31,7 +31,7 @@ def _place_devices(store: ObjectStore, device_ids: list[str], site_id: str | Non
 
 
 def _remove_device(store: ObjectStore, provisioning: Record) -> None:
-    """Deleting the provisioning also deletes the device from the inventory."""
+    """Remove the device of a deleted provisioning from the inventory, with its tags and access point locations."""
     store.design.devices.remove(store.get("devices", id=provisioning["networkDeviceId"]))
     for name, member in (("tagMembers", "instanceUuid"), ("apLocations", "deviceId")):
         for record in store.select(name, **{member: provisioning["networkDeviceId"]}):

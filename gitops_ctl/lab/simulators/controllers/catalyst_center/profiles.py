@@ -70,7 +70,7 @@ def _list_templates(call: ApiCall) -> Record:
 
 
 def _list_sites(call: ApiCall) -> Record:
-    """The list also has the sites below, which inherit the profile."""
+    """Reply with the sites that use a profile, including those that inherit it from a site above."""
     profile, design = _find_profile(call), call.store.design
     kind = profile["type"]
     direct = {item["siteId"]: item[kind] for item in call.store.select("siteAssignments", type=kind)}
@@ -92,7 +92,7 @@ def _assign(call: ApiCall) -> Callable[[], object]:
 
 
 def _unassign(call: ApiCall) -> Callable[[], object]:
-    """A site that inherits the profile keeps it, and the task succeeds."""
+    """Return the change that removes a profile from sites. A site that only inherits it keeps it, without an error."""
     profile = _find_profile(call)
     site_ids = [call.ids["site"]] if "site" in call.ids else call.query.get("siteId", "").split(",")
     assigned = call.store.select("siteAssignments", **{profile["type"]: profile["id"]})

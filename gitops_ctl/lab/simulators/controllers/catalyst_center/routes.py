@@ -48,9 +48,10 @@ class ApiCall:
 
 
 class Route(NamedTuple):
-    """`handle` returns the reply, or a function that a task then calls.
+    """One route of the simulated API.
 
-    That function returns the `data` of the task, or a dict of its members.
+    `handle` returns the reply, or a function that a task calls later. That function returns the `data` of the task, or
+    a dict of its members.
     """
 
     method: str
@@ -79,7 +80,7 @@ def select_page(path: str, query: Mapping[str, str], records: list[Record]) -> l
 
 
 def build_routes(table: Table) -> list[Route]:
-    """Return the routes that follow from the style of a table."""
+    """Return a table's standard routes to list, count, create, update and delete; none if it is custom."""
     if table.style is Style.CUSTOM:
         return []
     item, is_list = f"{table.path}/{{id}}", table.style is Style.LIST
@@ -106,7 +107,10 @@ def list_objects(table: Table, call: ApiCall) -> Record:
 
 
 def save_objects(table: Table, also_required: str, call: ApiCall) -> Callable[[], object]:
-    """Check a POST or PUT, and return its change. Only a task for one object tells the id."""
+    """Validate a POST or PUT, and return the change that saves its objects.
+
+    The change returns the object's id, unless the table takes lists.
+    """
     items = call.body if isinstance(call.body, list) else [call.body]
     if not 1 <= len(items) <= table.most:
         raise BadRequest(f"A request has from 1 to {table.most} items")
@@ -129,7 +133,7 @@ def delete_object(name: str, call: ApiCall) -> Callable[[], object]:
 
 
 def delete_selected(table: Table, call: ApiCall) -> Callable[[], object]:
-    """Delete all that the query selects, which without a query is everything."""
+    """Return the change that deletes all objects that the query selects. Without a query, that is the whole table."""
     return partial(call.store.delete, table.name, *(record["id"] for record in _select(table, call)))
 
 

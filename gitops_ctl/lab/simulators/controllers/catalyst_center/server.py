@@ -71,7 +71,9 @@ class Quirk(enum.Enum):
 
 
 class CatalystCenterSimulator(ControllerSimulator):
-    """Accepts a well-formed change with a task, which fails if the change breaks a rule.
+    """A simulated Catalyst Center.
+
+    It answers a well-formed change with a task, which fails if the change breaks a rule.
 
     Attributes:
         design: the sites, pools and settings, which a test may change directly.
@@ -230,7 +232,10 @@ class CatalystCenterSimulator(ControllerSimulator):
 
 
 def list_routes() -> list[Route]:
-    """Return the routes of all sections. One that a section writes itself replaces that of its table."""
+    """Return the routes of all sections.
+
+    A section's own route replaces a table's route with the same method and path.
+    """
     shared = [route for section in _SECTIONS for table in section.TABLES for route in build_routes(table)]
     own = [route for section in _SECTIONS for route in section.ROUTES]
     for name, shape in SETTING_MEMBERS.items():

@@ -14,7 +14,7 @@ _DEVICE_FAILURE_CODE: Final = "NCSP11017"
 
 
 class Style(enum.Enum):
-    """How a table is written."""
+    """The form of the requests that create and update the objects of a table."""
 
     LIST = enum.auto()
     """POST and PUT take a list, and PUT has the ids in its items."""
@@ -26,7 +26,7 @@ class Style(enum.Enum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Table:
-    """One type of object. Members are named in one text, with spaces between them.
+    """One type of object in the simulator, with its rules. A text that lists members separates them with spaces.
 
     Attributes:
         key: the members that no two objects share.
@@ -159,7 +159,7 @@ class ObjectStore:
                 require(not is_used, f"The object is in use in {table.name}")
 
     def push(self, what: str, device_ids: Iterable[str]) -> None:
-        """Configure devices. Raise Rejection if one fails."""
+        """Record an attempt to configure each device, and raise Rejection if one of them is set to fail."""
         targets = list(dict.fromkeys(device_ids))
         self.pushes += [(what, target) for target in targets]
         if failed := self.failing_devices.intersection(targets):

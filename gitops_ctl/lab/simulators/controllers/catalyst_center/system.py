@@ -104,7 +104,10 @@ TABLES: Final = (
 
 
 def _trust_ise(call: ApiCall) -> Record:
-    """A new ISE waits until its certificate is accepted. The reply names no task."""
+    """Activate a new ISE server if the request accepts its certificate, else mark it as failed.
+
+    The reply names no task.
+    """
     _set_state(call.find("policyServers"), "ACTIVE" if call.body.get("isCertAcceptedByUser") else "FAILED")
     return {}
 
@@ -122,7 +125,7 @@ def _start_session(call: ApiCall) -> Callable[[], object]:
 
 
 def _list_sessions(call: ApiCall) -> Record:
-    """A session that has ended stays in the list."""
+    """Reply with the LAN automation sessions, including those that have ended."""
     return call.reply_page(
         [call.store.render("lanAutomation", s) for s in call.store.select("lanAutomation", **call.ids)]
     )
@@ -134,7 +137,7 @@ def _list_active(call: ApiCall) -> Record:
 
 
 def _stop_session(call: ApiCall) -> Record:
-    """The reply names no task."""
+    """Mark a LAN automation session as completed. The reply names no task."""
     call.find("lanAutomation").update(status="Completed", action="Stop")
     return wrap({"message": "The session is being stopped"})
 

@@ -146,7 +146,10 @@ def _list_details(call: ApiCall) -> Record:
 
 
 def _get_template(call: ApiCall) -> Record:
-    """Return the draft, or the version whose id the path has, or with `latestVersion` the last one."""
+    """Return the version with the id in the path, or else the template's draft.
+
+    With `latestVersion`, a template's last version takes the place of its draft.
+    """
     if version := call.store.rows["versions"].get(call.ids["id"]):
         return version
     versions = call.store.select("versions", parentTemplateId=call.ids["id"]) if call.is_set("latestVersion") else []
@@ -172,7 +175,10 @@ def _commit(call: ApiCall) -> Callable[[], object]:
 
 
 def _deploy(store: ObjectStore, body: Record) -> Record:
-    """The task succeeds whatever the devices do: only the deployment that its `progress` names has the result."""
+    """Deploy a template version to devices, and return the members of the task.
+
+    The task succeeds whatever the devices do: only the deployment that its `progress` names has the result.
+    """
     versions = store.select("versions", id=body["templateId"]) or store.select(
         "versions", parentTemplateId=body["templateId"]
     )

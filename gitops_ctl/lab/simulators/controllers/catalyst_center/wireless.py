@@ -216,7 +216,7 @@ def _provision_controller(call: ApiCall) -> Callable[[], object]:
 
 
 def _map_ssids(call: ApiCall) -> Callable[[], object]:
-    """A request replaces the SSIDs of the VLANs that it names."""
+    """Return the change that replaces the SSIDs of the fabric VLANs that the request names. Other VLANs keep theirs."""
     store, fabric = call.store, {"fabricId": call.find("fabricSites")["id"]}
 
     def change() -> None:
