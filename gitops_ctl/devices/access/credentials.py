@@ -122,7 +122,7 @@ def select_ssh_port(annotations: Mapping[str, str], netconf: SshEndpoint) -> int
 
 
 def parse_jump_host(data: Mapping[str, bytes], *, name: str, address: str, port: int) -> SshEndpoint:
-    """Like `parse_ssh_endpoint`, for the jump host of the device `name`. An error names the jump host."""
+    """Parse the Secret of the device `name`'s jump host like `parse_ssh_endpoint`. An error names the jump host."""
     try:
         return parse_ssh_endpoint(data, name=name, address=address, port=port)
     except TerminalError as error:
@@ -149,7 +149,7 @@ def get_known_hosts(data: Mapping[str, bytes], *, name: str) -> str:
 
 
 def parse_login(data: Mapping[str, bytes], *, name: str, username: str = "") -> Login:
-    """Like `parse_ssh_endpoint`, for the login alone."""
+    """Parse only the login of a credential Secret. A non-empty `username` overrides the Secret's."""
     values = {key: _decode_value(value, key=key, name=name) for key, value in data.items() if key in _SECRET_KEYS}
     login = Login(
         username or values.get("username", "").strip(),

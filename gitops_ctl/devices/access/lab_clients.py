@@ -22,7 +22,7 @@ class LabNetconfClient(NetconfClient):
     """Connects to the simulated switch with the name of the device."""
 
     def __init__(self, ports_file: Path, *, max_sessions: int = MAX_SESSIONS) -> None:
-        """`ports_file` is a JSON object with the loopback port of each switch."""
+        """Create the client. `ports_file` holds a JSON object with the loopback port of each switch."""
         super().__init__(max_sessions=max_sessions)
         self._ports: dict[str, int] = json.loads(ports_file.read_bytes())
 

@@ -112,7 +112,10 @@ def get_health_time(device: Device, node: DeviceNode | None, now: datetime) -> d
 
 
 def get_evidence_time(device: Device, node: DeviceNode | None) -> datetime | HealthProblem:
-    """Like `get_health_time`, but uncapped: the result may be ahead of a slow clock."""
+    """Return the time of the oldest health evidence, or a problem.
+
+    Unlike the result of `get_health_time`, it can be ahead of a slow clock.
+    """
     snapshot = device.health
     if snapshot is None or snapshot.observed_at is None or snapshot.heartbeat is None:
         return HealthProblem("HealthObservationMissing", "the device has no health observation yet")

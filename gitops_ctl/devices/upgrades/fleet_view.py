@@ -99,7 +99,7 @@ class FleetView:
             self._scan_structure(policy, max_inline=BATCH_SIZE)
 
     def _scan_structure(self, policy: FleetPolicy, *, max_inline: int) -> FleetScan | None:
-        """Like `scan`, but without members."""
+        """Scan the fleet like `scan`, but leave out the members, which planning does not need."""
         versions = self._refresh(policy, max_inline=max_inline, ignore_evidence=True)
         return None if versions is None else self._scanner.scan_structure(versions)
 

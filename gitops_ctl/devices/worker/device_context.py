@@ -142,7 +142,7 @@ class DeviceContext:
         secrets: SecretReader,
         template_digest: str,
     ) -> None:
-        """`get_cached` returns the device from the informer's cache."""
+        """Create the state of one device. `get_cached` returns the device from the informer's cache."""
         self.key = key
         self.lock = asyncio.Lock()
         self.credentials: DeviceCredentials | None = None
@@ -197,7 +197,7 @@ class DeviceContext:
         return self.credentials
 
     async def reload_or_keep(self) -> tuple[DeviceCredentials, GitopsError | None]:
-        """Like `reload_credentials`, but if a Secret cannot be read, return the loaded credentials and the error."""
+        """Reload and return the credentials. If a Secret cannot be read, return the old ones with the error."""
         try:
             return await self.reload_credentials(), None
         except GitopsError as error:

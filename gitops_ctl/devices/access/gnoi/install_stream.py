@@ -108,7 +108,7 @@ class InstallStream:
         clock: Clock,
         secrets: tuple[str, ...] = (),
     ) -> None:
-        """`secrets` are redacted from all messages."""
+        """Prepare an install on an open call. `secrets` are redacted from all messages."""
         self._call = call
         self._parameters = parameters
         self._content = content

@@ -39,7 +39,7 @@ def order_plan(plan: JsonObject) -> JsonObject:
 
 
 def order_intent(plan: JsonObject) -> JsonObject:
-    """Like `order_plan`, but without the requester and the request time."""
+    """Return the hashed fields of `spec.plan` in hash order, without the requester and the request time."""
     return {name: value for name, value in order_plan(plan).items() if name not in _IDENTITY}
 
 

@@ -223,7 +223,7 @@ async def _patch_status(deps: StepDependencies, path: str, obj: JsonObject, stat
 async def _fence_claimed(
     deps: StepDependencies, plan: UpgradePlan, upgrade: Upgrade, control: RolloutControl
 ) -> FenceResult | Blocker:
-    """Keep the lock and the record, and store a higher control revision in the ledger."""
+    """Fence a target with a claim: keep its lock and record, and store a higher control revision in the ledger."""
     acquisition = get_admitted_acquisition(upgrade)
     if acquisition is None or upgrade.admission_state != "Revoked":
         return FenceResult(upgrade, released=False)
