@@ -31,12 +31,12 @@ _ONLY_GIT: Final = "only a signed commit can change the controller"
 
 
 def is_under_git(controller: JsonObject, configs: Sequence[ConfigState]) -> bool:
-    """Return True unless an administrator made the controller and all its configs in apply mode by hand."""
+    """Return True if a Sync owns the controller, or one of its configs in apply mode."""
     return parse_owner(controller) is not None or any(config.applies and config.owner for config in configs)
 
 
 class ConfigGranter:
-    """Decides `status.grants` of a NetworkController."""
+    """Decides which configs of a NetworkController may write to it, for `status.grants`."""
 
     def __init__(self, client: KubeClient, reader: DeclarationReader) -> None:
         self._client = client
@@ -129,7 +129,10 @@ class ConfigGranter:
 
 
 def _compare_controller(live: JsonObject, declared: Declaration) -> str:
-    """Return why the NetworkController stops all writes. One that Git does not declare is an administrator's."""
+    """Compare a live NetworkController with Git. Return why it stops all writes, or an empty string.
+
+    One that Git does not declare belongs to an administrator, and stops nothing.
+    """
     document, revision = declared.document, declared.revision
     if document is None or revision is None:
         return declared.message if declared.is_in_doubt else ""

@@ -16,7 +16,7 @@ from gitops_ctl.trust.attribution.declared import parse_owner
 
 
 def trim_controller(obj: JsonObject) -> JsonObject:
-    """Drop the managed fields of a NetworkController. A write without them keeps the stored ones."""
+    """Return a NetworkController without `managedFields`. A write without them keeps the stored ones."""
     metadata = {name: value for name, value in get_object(obj, "metadata").items() if name != "managedFields"}
     return {**obj, "metadata": metadata}
 

@@ -1,8 +1,8 @@
 """Controller that runs one worker for each NetworkController.
 
-A controller is enqueued when its spec or metadata changes, when that of another with its endpoint does, and when one of
-its configs or worker objects changes, or a source accepts a revision. Status writes of workers enqueue nothing. While a CRD is not installed, the
-informers keep retrying and nothing else happens.
+A NetworkController is enqueued when its spec or metadata changes, or that of another one with the same endpoint. It is
+also enqueued when one of its configs or worker objects changes, and when a source accepts a revision. Status writes of
+workers enqueue nothing. While a CRD is not installed, the informers keep retrying and nothing else happens.
 """
 
 from typing import Final
@@ -97,6 +97,6 @@ class NetworkControllerManager(ManagedController):
 
 
 def _get_inputs(obj: JsonObject | None) -> list[JsonValue]:
-    """Return what a reconcile depends on. A deletion also raises the generation."""
+    """Return the metadata whose change needs a reconcile. A deletion is covered, since it raises the generation."""
     metadata = get_object(obj or {}, "metadata")
     return [metadata.get(name) for name in ("uid", "generation", "finalizers", "annotations")]

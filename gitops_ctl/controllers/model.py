@@ -20,7 +20,7 @@ MAX_BOOTSTRAP_BYTES: Final = 4096
 
 @dataclass(frozen=True, slots=True)
 class ControllerIdentity:
-    """One incarnation of a NetworkController. The manager binds a worker to it."""
+    """The namespace, name, UID and type of the NetworkController to which the manager binds a worker."""
 
     namespace: str
     name: str
@@ -35,7 +35,7 @@ class ControllerIdentity:
 
 @dataclass(frozen=True, slots=True)
 class WorkerBinding:
-    """What the manager built a worker's Pod for. It reaches the worker as arguments."""
+    """The controller, generation and adapter that a worker's Pod was built for. The Pod gets them as arguments."""
 
     controller: ControllerIdentity
     generation: int
@@ -91,7 +91,7 @@ LiveObjects: TypeAlias = Mapping[WorkerObject, JsonObject]
 
 @dataclass(frozen=True, slots=True)
 class WorkerAction:
-    """One write. `body` is the manifest, or the live object for a deletion."""
+    """One write to an object of a worker. `body` is the manifest, or the live object for a deletion."""
 
     verb: Literal["create", "replace", "delete"]
     target: WorkerObject

@@ -40,7 +40,7 @@ _BLOCKED_S: Final = 30.0
 
 
 class NetworkReconciler:
-    """Plans from the cached controllers and configs, and from a fresh read of the worker's objects."""
+    """Reconciles NetworkControllers, from cached controllers and configs and a fresh read of the worker's objects."""
 
     def __init__(
         self, deps: NetworkDependencies, controllers: Informer[JsonObject], configs: Informer[ConfigState]
@@ -125,7 +125,7 @@ class NetworkReconciler:
         return _BLOCKED_S if is_loser or plan.collision is not None or (grants and grants.configs) else None
 
     def _list_controllers(self, controller: JsonObject) -> list[JsonObject]:
-        """Return all controllers with this version of one, which the cache may have dropped during a write."""
+        """Return `controller` and all other cached ones. The cache may have dropped this one during a write."""
         key = NamespacedName.from_object(controller)
         return [controller, *(other for other_key, other in self._controllers.cache.items() if other_key != key)]
 
@@ -157,7 +157,10 @@ class NetworkReconciler:
         return plan
 
     async def _write_object(self, namespace: str, action: WorkerAction) -> None:
-        """Each write fails if the object is not the one that the plan saw, so a foreign one is never adopted."""
+        """Create, replace or delete one object of a worker.
+
+        The write fails if the object is not the one that the plan saw, so a foreign one is never adopted.
+        """
         client, resource = self._deps.client, action.target.resource
         path = resource.path(namespace, action.target.name)
         if action.verb == "create":
@@ -230,7 +233,10 @@ class NetworkReconciler:
 
 
 def _drop_denied_cleanup(config: ConfigState, grants: ConfigGrants | None) -> ConfigState:
-    """A deletion that Git does not declare removes nothing from the controller, so the object need not wait."""
+    """Return the config without `wants_cleanup` if it is being deleted and its grant is denied.
+
+    A deletion that Git does not declare removes nothing from the controller, so the object need not wait.
+    """
     grant = grants.find(config.name) if grants is not None and config.is_deleting else None
     return replace(config, wants_cleanup=False) if grant is not None and grant.state == "Denied" else config
 

@@ -27,7 +27,7 @@ class _Secrets:
 
 
 def redact_sources(specs: Sequence[JsonObject], adapters: AdapterRegistry) -> list[JsonObject]:
-    """Return the `source` of each spec. Hidden values are numbered, so a changed one still differs."""
+    """Return the `source` of each spec with its secrets hidden. They are numbered, so a changed one still differs."""
     numbers: dict[str, int] = {}
 
     def redact(node: JsonValue, pointer: str, secrets: _Secrets, *, is_hidden: bool) -> JsonValue:
@@ -62,7 +62,10 @@ def redact_sources(specs: Sequence[JsonObject], adapters: AdapterRegistry) -> li
 
 
 def _label_items(items: list[JsonValue]) -> JsonValue:
-    """Key mappings without a name by their id or position. A diff would otherwise print the whole list of sites."""
+    """Turn a list of mappings without `name` into a mapping by id or position. Return other lists unchanged.
+
+    A diff would otherwise print the whole list, such as all sites.
+    """
     mappings = [item for item in items if isinstance(item, Mapping) and "name" not in item]
     if not items or len(mappings) < len(items):
         return items

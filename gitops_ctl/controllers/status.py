@@ -51,7 +51,10 @@ def build_status(
     now: datetime,
     grants: ConfigGrants | None = None,
 ) -> JsonObject:
-    """Return the whole status. It equals the stored one if nothing changed."""
+    """Return a NetworkController's status with the manager's part updated.
+
+    It equals the stored one if nothing changed.
+    """
     previous, generation = get_object(controller, "status"), get_int(controller, "metadata", "generation")
     verdict = (
         _assess_refusal(decision) if isinstance(decision, WorkerRefusal) else _assess_worker(controller, decision, plan)

@@ -72,7 +72,7 @@ class AuthorizationReader:
         return build_authorization(declared.document, revision=declared.revision, live=live, held=held, patches=patches)
 
     async def _read_patches(self, revision: AcceptedRevision, *, path: str) -> Sequence[Document]:
-        """Return the TalosConfigPatches below a Sync's path. Usually the lookup of the cluster has read them."""
+        """Return the TalosConfigPatches below a Sync's path, from the cache if it is for this commit."""
         commit, patches = self._patches.get((revision.uid, path), ("", ()))
         if commit != revision.commit:
             return _list_patches(await asyncio.to_thread(self._read_and_keep_patches, revision, path))
@@ -116,7 +116,10 @@ def build_authorization(
 def _split_maintenance(
     document: Document, declared: Cluster, *, patches: Sequence[Document], revision: AcceptedRevision
 ) -> tuple[Mapping[str, SignedMaintenance], Mapping[str, str]]:
-    """Return the requests whose parts were all introduced with the verb `install`, and why each other one is void."""
+    """Split the declared maintenance requests into the authorized ones, and the reason for each other one.
+
+    Both mappings are by kind. A request is authorized if all its parts were introduced with the verb `install`.
+    """
     signed, void_reasons = {}, {}
     for kind, request in add_config_patches(declared.maintenance, (patch.tree for patch in patches)).items():
         results = [_find_origin(document, request, revision=revision)] if kind in declared.maintenance else []

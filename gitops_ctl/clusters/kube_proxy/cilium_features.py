@@ -68,7 +68,10 @@ def find_in_config(data: Mapping[str, JsonValue], *, version: tuple[int, ...] | 
 
 
 def find_in_values(lookup: Callable[[str], JsonValue], *, version: tuple[int, ...] | None) -> tuple[str, ...]:
-    """Return the same for Helm values; `lookup` gives the effective value of a dotted name, or None."""
+    """Return the features that Helm values turn on and that need the kube-proxy replacement.
+
+    `lookup` gives the effective value of a dotted name, or None.
+    """
     return _find(lambda feature: map(lookup, (feature.name, *(f"extraConfig.{key}" for key in feature.keys))), version)
 
 

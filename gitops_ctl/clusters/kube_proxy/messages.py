@@ -87,7 +87,7 @@ def needs_roll_out(cilium: ObservedCilium | None) -> bool:
 
 
 def prism_port(observed: ClusterObservation) -> int:
-    """Return the KubePrism port that the machines use."""
+    """Return the KubePrism port that the machines use, or the default port if none reports one."""
     return next((machine.prism_port for machine in observed.machines.values() if machine.prism_port), DEFAULT_PORT)
 
 
@@ -156,7 +156,7 @@ def resume_hint(cluster: Cluster, handled: int) -> str:
 
 
 def describe_changes(operation: ClusterOperation) -> str:
-    """Describe what an operation leaves behind if it ends early, which for a migration is before it has set the mode."""
+    """Describe what a cancelled operation has already changed. For a migration, it assumes the mode is not set yet."""
     if operation.maintenance is not None and operation.claims:
         claimed = {claim.rpartition("/")[2].partition("#")[0] for claim in operation.claims}
         machines = sorted(claimed | {row.name for row in operation.state.progress if row.applied_at})

@@ -93,7 +93,7 @@ class Action(enum.StrEnum):
 
     @property
     def is_effect(self) -> bool:
-        """True if the worker executes the action and writes a receipt. What must not be repeated needs a claim first."""
+        """True if the worker executes the action and writes a receipt, which is all but observing and probing."""
         return self not in (Action.OBSERVE, Action.PROBE)
 
 
@@ -288,7 +288,7 @@ class DeniedVersions(Record, frozen=True):
 
 
 class ClusterLock(Record, frozen=True):
-    """The operation that is allowed to change the cluster."""
+    """The lock of a cluster. It names the only operation that may change the cluster."""
 
     holder: str
     uid: str = msgspec.field(name="operationUID")

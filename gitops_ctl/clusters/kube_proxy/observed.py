@@ -18,7 +18,10 @@ _R = TypeVar("_R", bound=Record)
 
 
 def _if_present(record: type[_R]) -> Callable[[JsonObject, str], _R | None]:
-    """Return a reader for which an empty object still counts: it was observed, and nothing was found."""
+    """Return a function that decodes an optional field into `record`, or gives None if the field is absent.
+
+    An empty object is decoded too: it means that the worker looked, and found nothing.
+    """
     return lambda obj, name: decode_record(record, get_object(obj, name)) if name in obj else None
 
 

@@ -87,7 +87,7 @@ class ProposalSource(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class CniCaches:
-    """Views of the informer caches. Only while `usable` is true does a missing object not exist."""
+    """Views of the informer caches. While `usable` is false, an object that they lack may still exist."""
 
     usable: Callable[[], bool]
     machines: Callable[[NamespacedName], tuple[JsonObject, ...]]

@@ -49,14 +49,14 @@ class CachedFeature:
 
 
 def trim_node(obj: JsonObject) -> CachedNode:
-    """Trim a Node or its metadata."""
+    """Return the cache entry of a Node: its labels, and whether it is being deleted."""
     labels = get_object(obj, "metadata", "labels")
     kept = {intern(key): intern(value) for key, value in labels.items() if isinstance(value, str)}
     return CachedNode(kept, is_terminating(obj))
 
 
 def trim_feature(obj: JsonObject, *, awaited_until_s: float) -> CachedFeature:
-    """Trim a NodeFeature."""
+    """Return the cache entry of a NodeFeature."""
     owner = get_controller(obj)
     source = get_str(obj, "metadata", "labels", SOURCE_UID) if owner is None else get_str(owner, "uid")
     requested = get_object(obj, "spec", "labels")

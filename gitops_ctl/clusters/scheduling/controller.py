@@ -91,7 +91,7 @@ class SchedulingController(ManagedController):
         return self.caches.kueue.problem is not None
 
     def drains(self) -> Mapping[str, float | None]:
-        """Return the age in seconds of each queue's running drain; None if it is unknown."""
+        """Return the age in seconds of each running drain, by queue name. An age is None if it is unknown."""
         now = self._clock.wall()
         return {
             key.name: drain_age_s(queue, now=now) for key, queue in self._handlers.pools.items() if is_draining(queue)

@@ -355,7 +355,7 @@ class TalosClient:
 
     @asynccontextmanager
     async def _call(self, method: str) -> AsyncIterator[None]:
-        """Serialize the call with all others and map its gRPC error."""
+        """Hold the lock that lets one call run at a time, and turn the call's gRPC error into a GitopsError."""
         async with self._call_lock:
             try:
                 yield

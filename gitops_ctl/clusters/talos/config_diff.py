@@ -150,7 +150,7 @@ def is_kube_prism_path(path: str) -> bool:
 
 
 def classify_path(path: str, *, version: str = "") -> PathClass:
-    """Return the class of a change at `path`."""
+    """Return what a change at `path` needs to take effect, such as a reboot; `unknown` if the path is not listed."""
     kind = re.split(r"[.\[]", path, maxsplit=1)[0]
     known = re.match(r"v?(\d{1,9})\.(\d{1,9})", version)
     if known is not None and kind in _SINCE and (int(known[1]), int(known[2])) < _SINCE[kind]:

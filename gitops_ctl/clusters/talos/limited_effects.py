@@ -7,7 +7,7 @@ from typing import Final
 
 @dataclass(frozen=True, slots=True)
 class LimitedEffect:
-    """A section of the machine configuration, why its change does not reach the cluster, and what does."""
+    """A section of the machine configuration whose change does not reach a running cluster, with cause and fix."""
 
     path: str
     cause: str

@@ -179,7 +179,10 @@ def _edit_legacy_form(documents: tuple[ConfigDocument, ...], *, enabled: bool) -
 
 
 def _edit_worker(documents: tuple[ConfigDocument, ...], *, enabled: bool) -> bytes:
-    """In the document form a worker needs no kube-proxy settings, so only remove those that contradict the mode."""
+    """Return a worker's configuration without a legacy kube-proxy block that contradicts `enabled`.
+
+    In the document form, a worker needs no kube-proxy settings.
+    """
     if find_single_document(documents, DOCUMENT) is not None:
         raise ConfigRefused(f"a worker must not have the document {DOCUMENT}: Talos allows it on control planes only")
     block = _get_legacy_block(documents)

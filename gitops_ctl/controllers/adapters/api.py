@@ -1,4 +1,4 @@
-"""The HTTP interface that the engine gives to an adapter. `controllers/worker/client.py` implements it."""
+"""The HTTP interface through which an adapter reads a controller. `controllers/worker/client.py` implements it."""
 
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
@@ -131,15 +131,15 @@ class ControllerApi(Protocol):
     """
 
     async def get(self, path: str, params: Params = NO_PARAMS) -> Reply:
-        """Return a 2xx reply."""
+        """Send a GET request and return its 2xx reply."""
         ...
 
     async def find(self, path: str, params: Params = NO_PARAMS) -> Reply | None:
-        """Like `get`, but return None for 404."""
+        """Send a GET request and return its 2xx reply, or None for 404."""
         ...
 
     async def query(self, path: str, body: JsonValue) -> Reply:
-        """Like `get`, for a POST that only reads."""
+        """Send a POST request that only reads, and return its 2xx reply."""
         ...
 
     async def list_all(self, path: str, paging: Paging, params: Params = NO_PARAMS) -> list[JsonObject]:
@@ -160,7 +160,7 @@ class OpenEdit(NamedTuple):
 
 
 def join_path(collection: str, object_id: str) -> str:
-    """Return the path of an object whose id comes from a reply."""
+    """Return the URL path of an object in a collection. Raise ControllerError for an empty id, `.` or `..`."""
     if object_id in ("", ".", ".."):
         raise ControllerError("ReplyInvalid", "an object in a reply has no usable id")
     return f"{collection}/{quote(object_id, safe='')}"

@@ -1,4 +1,8 @@
-"""The base class of adapters.
+"""The base classes of adapters.
+
+The *engine* is the worker's code that all products share. A *document* is the Network as Code data of a config. Its
+only top-level key is the *stripe*, and the keys below that are *sections*. An *entry* is one object that the document
+declares, and its *needs* are the entries that must exist before it.
 
 An adapter translates between a product and the engine, and keeps no state. The engine owns sessions, limits, plans,
 Leases, the journal and status. It applies in rounds: it sends the operations whose needs are met, waits for their tasks
@@ -72,7 +76,7 @@ class Adapter(ABC):
 
     @abstractmethod
     async def probe(self, api: ControllerApi) -> ControllerHealth:
-        """Make a cheap authenticated request."""
+        """Check the controller's health with a cheap authenticated request, and return its versions."""
 
     @abstractmethod
     async def read_inventory(self, api: ControllerApi) -> ControllerInventory:
@@ -133,7 +137,7 @@ class ConfigAdapter(Adapter):
     def find_open_edit(
         self, api: ControllerApi, operation: EntryOperation, reply: Reply, observed: Mapping[Key, Observed]
     ) -> OpenEdit | None:
-        """Return how to go on if a 2xx reply says that the change takes effect only when it is pushed."""
+        """Return how to push a change that a 2xx reply says is stored but not yet on the devices, or else None."""
         return None
 
     def read_task_id(self, operation: EntryOperation, reply: Reply) -> str:
@@ -141,7 +145,7 @@ class ConfigAdapter(Adapter):
         return ""
 
     async def poll_task(self, api: ControllerApi, task_id: str) -> TaskState:
-        """Read the state of a task. A task or state that is not known is Unknown."""
+        """Read the state of a task on the controller. An unknown task or state has the phase `Unknown`."""
         return TaskState("Unknown")
 
 

@@ -57,7 +57,7 @@ class Descriptor:
             raise ValueError(f"the descriptor of adapter {self.type!r} has an invalid {', '.join(invalid)}")
 
     def encode(self) -> str:
-        """Return the canonical JSON, in the member order and with the escapes of Go's encoder."""
+        """Return the descriptor as canonical JSON, in the member order and with the escapes of Go's encoder."""
         members = {
             "Type": self.type,
             "DisplayName": self.display_name,

@@ -18,7 +18,7 @@ Convert: TypeAlias = Callable[[JsonValue], JsonValue]
 
 @dataclass(frozen=True, slots=True)
 class Field:
-    """One key of the data model.
+    """Maps one key of the data model to a member in the API, with the conversion that validates its value.
 
     Attributes:
         member: its name in the API; empty if the API has no such member.
@@ -35,14 +35,14 @@ FieldTable: TypeAlias = Mapping[str, Field]
 
 
 def to_text(value: JsonValue) -> str:
-    """Accept integers too, as Terraform does: floors are often named by a number."""
+    """Return a string or an integer as text, or raise ValueError. Floors, for example, are often named by a number."""
     if type(value) is int or isinstance(value, str):
         return str(value)
     raise ValueError("text; put it in quotes")
 
 
 def to_name(value: JsonValue) -> str:
-    """Accept text that can identify an object."""
+    """Return the value as a name: printable text without spaces at its ends. Otherwise raise ValueError."""
     text = to_text(value)
     if not text or text != text.strip() or not text.isprintable():
         raise ValueError("a name without control characters and without spaces at its ends")
@@ -50,7 +50,7 @@ def to_name(value: JsonValue) -> str:
 
 
 def to_bool(value: JsonValue) -> bool:
-    """Accept the quoted forms too."""
+    """Return a boolean or the text `true` or `false` as a boolean, or raise ValueError."""
     if isinstance(value, bool):
         return value
     if value in ("true", "false"):
@@ -67,7 +67,7 @@ def to_address(value: JsonValue) -> str:
 
 
 def to_host(value: JsonValue) -> str:
-    """Accept an IP address or a host name."""
+    """Return an IP address in its shortest spelling, or a host name unchanged. Otherwise raise ValueError."""
     with suppress(ValueError):
         return to_address(value)
     return to_name(value)
@@ -82,7 +82,10 @@ def to_network(value: JsonValue) -> str:
 
 
 def build_number(low: float, high: float, *, digits: int = 0) -> Convert:
-    """Return a conversion to an integer, or to a number that is rounded half up like Terraform's `digits` decimals."""
+    """Return a conversion to a number from `low` to `high`.
+
+    The result is an integer or, with `digits`, is rounded half up to that many decimals, as in Terraform.
+    """
     expected, scale = f"{'a number' if digits else 'an integer'} from {low} to {high}", 10**digits
 
     def convert(value: JsonValue) -> float:
@@ -100,7 +103,7 @@ def build_number(low: float, high: float, *, digits: int = 0) -> Convert:
 
 
 def build_choice(*choices: str) -> Convert:
-    """Return a conversion to the API's spelling of a choice. The model's examples differ from it in case."""
+    """Return a conversion that accepts one of `choices` in any case, and gives it the API's spelling."""
     spellings = {choice.lower(): choice for choice in choices}
 
     def convert(value: JsonValue) -> str:
@@ -128,7 +131,7 @@ def build_list(convert_item: Convert) -> Convert:
 def read_fields(
     intent: Intent, node: JsonObject, pointer: str, table: FieldTable, *, children: Collection[str] = ()
 ) -> Values | None:
-    """Return the normal values of a mapping, or None after adding its problems to `intent`.
+    """Return the normalized values of a mapping, or None after adding its problems to `intent`.
 
     A key that is neither in the table nor in `children` is recorded as unsupported. A null counts as absent.
     """
@@ -150,14 +153,14 @@ def read_fields(
 
 
 def mark_unused(intent: Intent, node: JsonObject, pointer: str, names: Iterable[str], cause: str) -> None:
-    """Record that those of the keys which the mapping has are neither compared nor sent."""
+    """Record in `intent` that each of the keys `names` that `node` sets has no effect, because of `cause`."""
     intent.unused += (
         IntentProblem(f"{pointer}/{name}", cause) for name in names if node.get(name) not in (None, [], {})
     )
 
 
 def read_mapping(intent: Intent, node: JsonObject, pointer: str, name: str) -> JsonObject:
-    """Return the mapping under a key. It is empty if it is absent, or a problem."""
+    """Return the mapping under the key `name`, or an empty one. Another type adds a problem to `intent`."""
     value = node.get(name)
     if isinstance(value, Mapping):
         return value
@@ -186,7 +189,7 @@ def read_names(intent: Intent, node: JsonObject, pointer: str, name: str) -> dic
 
 
 def decode_members(item: JsonObject, table: FieldTable, declared: JsonObject) -> Values:
-    """Return an API object's values under the model's names, in the normal form of the declared ones."""
+    """Return an API object's values under the data model's keys, normalized for a comparison with `declared`."""
     values: Values = {}
     for name, field in table.items():
         value, wanted = item.get(field.member), declared.get(name)
@@ -204,5 +207,5 @@ def decode_members(item: JsonObject, table: FieldTable, declared: JsonObject) ->
 
 
 def encode_members(values: JsonObject, table: FieldTable) -> Values:
-    """Return the members of a request body."""
+    """Return the values under their names in the API, for a request body."""
     return {field.member: values[name] for name, field in table.items() if field.member and name in values}

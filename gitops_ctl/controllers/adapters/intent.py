@@ -76,7 +76,7 @@ def parse_intent(
 
 
 def describe_unused(unused: Iterable[IntentProblem]) -> Iterator[IntentProblem]:
-    """Yield a warning for each key without an effect. One that many items of a list have is named once."""
+    """Yield a warning for each key without an effect. The same key in many items of a list gives one warning."""
     places: dict[tuple[str, str], list[str]] = {}
     for pointer, cause in dict.fromkeys(unused):
         places.setdefault((re.sub(r"/\d+", "/*", pointer), cause), []).append(pointer)
@@ -114,7 +114,7 @@ def replace_leaf(node: JsonValue, path: tuple[str, ...], leaf: JsonValue) -> Jso
 
 
 def _find_secret_slots(node: JsonValue, path: tuple[str | int, ...]) -> Iterator[str]:
-    """Yield the pointers of placeholders and markers.
+    """Yield the pointer of each secret placeholder or secret marker in a document.
 
     A placeholder that is left would be sent as a password. A marker that the document spells out would put a secret
     into any field, such as a banner, without the verb `secret`.

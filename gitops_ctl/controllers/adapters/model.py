@@ -22,7 +22,7 @@ class Key(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class EntryKind:
-    """A row of an adapter's table: one kind of object on the controller.
+    """Describes one kind of object on the controller, and how the engine may compare and change it.
 
     Attributes:
         section: the section that owns entries of this kind.
@@ -59,12 +59,14 @@ class EntryKind:
 
     @property
     def is_staged(self) -> bool:
-        """It is a push that goes to one device at a time. When one fails, all other such pushes stop."""
+        """True for a push that goes to one device at a time. When one fails, all other such pushes stop."""
         return self.is_serial and not self.is_retried
 
 
 class DevicePush(NamedTuple):
-    """Makes an entry one of the pushes of `subject`, of which the first goes to one device and the others wait for it.
+    """Marks an entry as a push of `subject`, such as a template, to devices.
+
+    The first push of a subject goes to one device, and the others wait until that device runs it.
 
     Attributes:
         statuses: for each device, the declared entry that differs unless the device runs what it was sent. The key is
@@ -99,7 +101,7 @@ class Entry:
     push: DevicePush | None = None
 
     def locate(self, pointer: str) -> str:
-        """Return the pointer, relative to the entry, of the document's key for a pointer into `values`."""
+        """Translate a pointer into `values` to the pointer of that key in the document, relative to the entry."""
         if not self.origins:
             return pointer
         head = pointer
@@ -213,7 +215,7 @@ class TaskState(NamedTuple):
 
 
 class ControllerHealth(NamedTuple):
-    """The versions of a controller that answered; empty if it does not tell."""
+    """The result of a health probe: the versions of the controller and its API, each empty if not reported."""
 
     controller_version: str = ""
     api_version: str = ""

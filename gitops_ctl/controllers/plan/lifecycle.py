@@ -28,7 +28,7 @@ class WorkerRefusal:
 
 @dataclass(frozen=True, slots=True)
 class WorkerAdmission:
-    """The worker that a NetworkController gets."""
+    """The decision that a NetworkController gets a worker, with the adapter, objects and Secrets for it."""
 
     descriptor: Descriptor
     worker: DesiredWorker
@@ -38,7 +38,9 @@ class WorkerAdmission:
 def decide_worker(
     controller: JsonObject, *, owner: JsonObject, configs: Sequence[ConfigState], descriptors: Mapping[str, Descriptor]
 ) -> WorkerAdmission | WorkerRefusal:
-    """Validate the spec, apply the election and look up the adapter, in this order.
+    """Return the worker that a NetworkController gets, or why it gets none.
+
+    The spec must be valid, the controller must own its endpoint, and its adapter must exist, in this order.
 
     Args:
         owner: the elected owner of the endpoint.
@@ -87,7 +89,7 @@ def needs_cleanup_finalizer(config: ConfigState, decision: WorkerAdmission | Wor
 
 
 def rank_claimants(controller: JsonObject, controllers: Iterable[JsonObject]) -> list[JsonObject]:
-    """Return the objects with the namespace and the exact endpoint of `controller`, the owner first.
+    """Return the NetworkControllers with the namespace and exact endpoint of this one, the oldest (the owner) first.
 
     An object competes until it is gone, even if it is paused, invalid or being deleted.
     """
@@ -98,7 +100,10 @@ def rank_claimants(controller: JsonObject, controllers: Iterable[JsonObject]) ->
 
 
 def find_equivalent_endpoints(controller: JsonObject, controllers: Iterable[JsonObject]) -> list[NamespacedName]:
-    """Return the objects that the election ignores although they probably name the same endpoint."""
+    """Return the NetworkControllers that have the same endpoint in another spelling or another namespace.
+
+    The election of an endpoint's owner ignores them.
+    """
     address = normalize_endpoint(get_str(controller, "spec", "endpoint"))
     return sorted(
         NamespacedName.from_object(other)

@@ -141,8 +141,8 @@ def _build_container(binding: WorkerBinding, image: str) -> JsonObject:
 def _list_volumes(worker: DesiredWorker) -> Iterator[tuple[str, str, JsonObject]]:
     """Yield the name, mount path and source of each volume.
 
-    None uses `subPath`, so the kubelet updates them in place. They are optional, so that the worker starts and reports
-    a missing Secret in status.
+    No volume uses `subPath`, so the kubelet updates them in place. The user's Secrets and CA are optional, so that the
+    worker starts and reports a missing one in status.
     """
     name, spec = names.build_worker_name(worker.binding.controller.name), worker.spec
     yield "bootstrap", names.BOOTSTRAP_DIR, {"configMap": {"name": name}}

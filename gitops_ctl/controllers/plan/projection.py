@@ -1,4 +1,4 @@
-"""Decide which intent Secret values are projected into a worker, and under which file names."""
+"""Decide which Secret keys the configs' `secretRefs` mount into a worker, and under which file names."""
 
 import hashlib
 from collections.abc import Iterable, Mapping
@@ -22,7 +22,7 @@ class SecretProjection:
 
 @dataclass(frozen=True, slots=True)
 class ProjectionPlan:
-    """The projections of one worker."""
+    """The Secret keys to mount into one worker, and the references that are skipped."""
 
     projections: tuple[SecretProjection, ...]
     skipped: Mapping[str, int]
@@ -41,7 +41,10 @@ def build_intent_secret_path(config_name: str, ref: IntentSecretRef, source: Int
 def plan_projections(
     sources: Iterable[IntentSecretSource], refs_by_config: Mapping[str, Iterable[IntentSecretRef]]
 ) -> ProjectionPlan:
-    """Project the references whose alias the controller allows, in an order that does not depend on the input's."""
+    """Return the Secret keys to mount, in a stable order.
+
+    References with an unknown alias or over the limit are skipped.
+    """
     by_alias = {source.alias: source for source in sources}
     projections: list[SecretProjection] = []
     skipped: dict[str, int] = {}

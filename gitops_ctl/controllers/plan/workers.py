@@ -45,7 +45,10 @@ def is_owned(obj: JsonObject, controller: ControllerIdentity) -> bool:
 
 
 def plan_worker_removal(controller: ControllerIdentity, live: LiveObjects) -> WorkerPlan:
-    """Remove a worker, its Pods with the credentials first. The plan is waiting for as long as any object exists."""
+    """Plan the deletion of a worker's objects, first the Deployment, whose Pods hold the credentials.
+
+    The plan has `is_waiting` for as long as any object exists.
+    """
     targets = reversed(list_worker_objects(controller.name))
     owned = [target for target in targets if is_owned(live.get(target, EMPTY), controller)]
     stage = owned[:1] if owned and owned[0].resource == DEPLOYMENT else owned
@@ -56,7 +59,7 @@ def plan_worker_removal(controller: ControllerIdentity, live: LiveObjects) -> Wo
 def plan_worker(
     controller: ControllerIdentity, desired: Mapping[WorkerObject, JsonObject], live: LiveObjects
 ) -> WorkerPlan:
-    """Make the live objects match the manifests, in order, stopping at one that has to be recreated."""
+    """Plan the writes that make the live objects match the manifests. Stop at one that has to be recreated."""
     targets = list_worker_objects(controller.name)
     foreign = [target for target in targets if target in live and not is_owned(live[target], controller)]
     if collision := next((target for target in foreign if target in desired), None):

@@ -51,7 +51,10 @@ def check_config_set(documents: Sequence[Document], namespace: str, adapters: Ad
 
 
 def _find_nearest(index: _Index, target: ObjectId, origin: Document) -> Document | None:
-    """A repository may declare one name for several clusters; the nearest directory is that of the same Sync."""
+    """Return the document that declares `target` in the directory nearest to `origin`, or None.
+
+    A repository may declare one name for several clusters, and the nearest directory is that of the same Sync.
+    """
     candidates = index.get(target) or index.get(target._replace(namespace="")) or ()
     return max(candidates, key=lambda other: len(posixpath.commonpath((other.file, origin.file))), default=None)
 
@@ -78,7 +81,10 @@ def _check_controller(
 def _check_config_map(
     spec: NetworkControllerConfigSpec, config_map: Document, key: str, adapters: AdapterRegistry
 ) -> Iterator[ObjectDiagnostic]:
-    """Report at the reference, because the ConfigMap may be valid for its other users."""
+    """Yield the problems of the document in the ConfigMap key that a config uses as its source.
+
+    They are reported at the config's reference, because the ConfigMap may be valid for its other users.
+    """
     pointer, where = "/spec/source/configMapRef/key", f"{key} of {config_map.id} in {config_map.file}"
     text = get_object(config_map.tree, "data").get(key)
     if not isinstance(text, str):

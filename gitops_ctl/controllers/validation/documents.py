@@ -32,14 +32,17 @@ def find_config_references(obj: JsonObject) -> Iterator[Reference]:
 
 
 def list_related_objects(documents: Sequence[Document]) -> frozenset[ObjectId]:
-    """Return the objects that the configs refer to, also as documents that leave the namespace to their Sync."""
+    """Return the ids of the objects that the configs refer to, each with and without its namespace.
+
+    A document may leave its namespace to its Sync.
+    """
     configs = (document for document in documents if document.id.group_kind == NETWORK_CONTROLLER_CONFIG)
     targets = [reference.target for document in configs for reference in find_config_references(document.tree)]
     return frozenset((*targets, *(target._replace(namespace="") for target in targets)))
 
 
 def check_identity(inputs: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold an object whose identity changes.
+    """Return an error that holds the object if its type, endpoint, controller or scope changes; otherwise None.
 
     The annotation `recreate` is no way around it: the deletion would wait for the configs of a controller, and would
     run the `deletionPolicy` of a config.

@@ -45,7 +45,7 @@ class ControllerProject:
 def load_controller_project(
     files: ProjectFiles, root: str, product: str, adapters: AdapterRegistry, left_out: Collection[str] = ()
 ) -> ControllerProject:
-    """Resolve and validate one product of the project at `root`. The adapter does not judge the sections `left_out`."""
+    """Resolve and validate one product of the project at `root`. The sections in `left_out` are not validated."""
     registration = next((item for item in adapters if item.descriptor.stripe == product), None)
     adapter = registration.factory() if registration else None
     if registration is None or not isinstance(adapter, ConfigAdapter):

@@ -12,7 +12,10 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 
 def hold_restored_config(question: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold apply mode unless the spec is that of the backup, and the controller has all of it."""
+    """Return an error that keeps a restored config out of apply mode, or None if applying it is safe.
+
+    It is safe once the spec is that of the backup, and a comparison has found no drift.
+    """
     live = question.old or EMPTY
     is_restored = get_str(live, "metadata", "annotations", ANNOTATION_RESTORED_AT)
     if not is_restored or get_str(question.new, "spec", "mode") != "apply":

@@ -59,7 +59,7 @@ class WritesHeld(Exception):
 
 @dataclass(frozen=True, slots=True)
 class ApplyHooks:
-    """The applier's way to the reconciler.
+    """The callbacks through which the applier stores its progress and learns that it must stop.
 
     Attributes:
         publish: stores the status with the journal. If it raises, nothing more is sent.
@@ -87,7 +87,10 @@ class _Submission:
 
 
 class SectionApplier:
-    """Runs once. It keeps `progress` up to date, also when it raises, and the caller stores that."""
+    """Compares the sections of one config with the controller, and applies the differences, for one reconcile.
+
+    It keeps `progress` up to date, also when it raises, and the caller stores that.
+    """
 
     def __init__(
         self,
@@ -109,7 +112,7 @@ class SectionApplier:
         self._saved_s = deps.clock.boot_s()
 
     async def observe(self) -> None:
-        """Read the controller and plan."""
+        """Read the controller, and store the resulting plan and journal in `progress`."""
         progress, checkpoint = self._progress, self._hooks.checkpoint
         scope = build_scope(progress.desired, progress.journal, progress.policy)
         checkpoint.forget(attempt.key for attempt in progress.journal.attempts.values())
@@ -198,7 +201,10 @@ class SectionApplier:
         return not sections.isdisjoint(self._leases)
 
     async def _observe_other_leases(self, tried: set[str]) -> None:
-        """A killed worker leaves several Leases. They must expire together, not one after the other."""
+        """Read the Leases of the other writable sections, which starts counting the time until they expire.
+
+        A killed worker leaves several Leases. They must expire together, not one after the other.
+        """
         for section in sorted(self._progress.policy.writable - tried - self._leases.keys()):
             await self._deps.leaser.observe(SectionLease(self._scope, section, self._holder))
 
@@ -259,7 +265,7 @@ class SectionApplier:
         )
 
     async def _send_batch(self, submissions: Sequence[_Submission]) -> bool:
-        """Record the operations, then send them in turn. Stop and return False at the first without an answer."""
+        """Store the operations in the journal, then send them in turn. Return False at the first unknown outcome."""
         attempts = self._progress.journal.attempts
         before = {item.entry_id: attempts.get(item.entry_id) for item in submissions}
         attempts.update({item.entry_id: self._start_attempt(item.difference) for item in submissions})
@@ -308,7 +314,10 @@ class SectionApplier:
         return attempts[entry_id].phase != "Unknown"
 
     async def _push_open_edit(self, submission: _Submission, reply: Reply) -> Reply:
-        """Return the reply that tells the outcome of an operation. Raises like `ControllerClient.submit`."""
+        """Push an edit to devices if `reply` says that it needs that, and return the push's reply; otherwise `reply`.
+
+        If the push certainly failed, the edit is discarded. Raises like `ControllerClient.submit`.
+        """
         deps, plan = self._deps, self._progress.plan
         assert plan is not None
         edit = self._adapter.find_open_edit(deps.client, submission.operation, reply, plan.observed)
@@ -341,7 +350,7 @@ class SectionApplier:
         self._progress.journal.attempts[entry_id] = attempt.fail(message, self._get_now_s())
 
     async def _wait_for_tasks(self, batch: Sequence[_Submission]) -> bool:
-        """Store the receipts and poll. Return True if all tasks of the batch have ended."""
+        """Store the task ids of a batch, and poll the tasks for a limited time. Return True if all have ended."""
 
         def is_running() -> bool:
             return any(self._progress.journal.attempts[item.entry_id].is_running for item in batch if item.may_be_sent)

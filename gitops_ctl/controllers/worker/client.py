@@ -36,7 +36,10 @@ log = structlog.get_logger(__name__)
 
 @contextmanager
 def translate_adapter_errors(action: str) -> Iterator[None]:
-    """Turn the errors of an adapter that met an unexpected reply into ReplyInvalid. Their text may hold values."""
+    """Turn the errors of an adapter that met an unexpected reply into ReplyInvalid.
+
+    Their text is dropped, because it may hold values.
+    """
     try:
         yield
     except (LookupError, TypeError, ValueError, AttributeError, ArithmeticError, RecursionError) as error:
@@ -57,7 +60,7 @@ class PauseBudget:
         self._left_s = MAX_WAIT_S
 
     def spend(self, error: ControllerError) -> bool:
-        """Return True if the request should be sent again after the pause that the error names."""
+        """Deduct the pause that a rate limit error asks for. Return True if the request may be sent again after it."""
         if error.reason != "RateLimited" or not error.retry_after_s:
             return False
         self._left_s -= max(1.0, error.retry_after_s)
@@ -72,7 +75,10 @@ class _Session:
 
 
 class ControllerClient:
-    """Implements `ControllerApi` for an adapter, and `submit` for the engine. Call `close` after use."""
+    """The logged-in HTTP client of one controller: `ControllerApi` for reads, and `submit` for writes.
+
+    Call `close` after use.
+    """
 
     def __init__(
         self,
@@ -83,7 +89,7 @@ class ControllerClient:
         clock: Clock,
         draw: Callable[[], float] = lambda: 0.5,
     ) -> None:
-        """`draw` returns a number in [0, 1) for jitter."""
+        """Create the client without connecting. `draw` returns a number in [0, 1) for the jitter of retries."""
         self.transport = ControllerTransport(spec.endpoint, spec.connection, clock=clock)
         self._verify = not (spec.tls and spec.tls.insecure_skip_verify)
         self._adapter = adapter
@@ -204,7 +210,10 @@ class ControllerClient:
         raise ControllerError("RequestRefused", text, status=status)
 
     async def _get_session(self) -> _Session:
-        """Return the current session. A request expires only its own, so a late 401 cannot end a newer one."""
+        """Return the current session, and log in first if it has expired or the credentials have changed.
+
+        A request marks only its own session as expired, so a late 401 cannot end a newer one.
+        """
         async with self._lock:
             if self._is_rotated:
                 self._is_rotated, self._rejection, self._failed_logins = False, None, 0
@@ -252,7 +261,10 @@ class ControllerClient:
 
 
 async def read_pages(get: Callable[[Params], Awaitable[Reply]], paging: Paging, path: str) -> list[JsonObject]:
-    """Return all items. A repeated id means that items moved between pages and hid another, so the list is read again."""
+    """Return the items of all pages of a list, or raise ControllerError.
+
+    A repeated id means that items moved between pages and hid another, so the list is then read again.
+    """
     for _ in range(_LIST_TRIES):
         if (items := await _read_pages_once(get, paging, path)) is not None:
             return items

@@ -1,4 +1,4 @@
-"""The contract gate: the checks that a config passes before its source is read or the controller is contacted."""
+"""The checks that a config must pass before its source is read or the controller is contacted."""
 
 import stat
 from pathlib import Path
@@ -44,7 +44,10 @@ def validate_config_contract(
 
 
 def validate_config_spec(spec: NetworkControllerConfigSpec, descriptor: Descriptor, adapter: Adapter) -> None:
-    """Check the model, the sections and the policies. `check` and Syncs call it too. Raises ConfigRefused."""
+    """Raise ConfigRefused unless the adapter supports the spec's model, sections and policies.
+
+    `gitops-ctl check` and Syncs call it too.
+    """
     model, name = spec.model_source, descriptor.display_name
     if model.format != descriptor.format:
         raise ConfigRefused(

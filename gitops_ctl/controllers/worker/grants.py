@@ -23,7 +23,10 @@ def list_declared_configs(controller: JsonObject) -> frozenset[str]:
 def find_missing_grant(
     controller: JsonObject, config: JsonObject, *, spec_digest: str, source_digest: str | None
 ) -> ReconcileVerdict | None:
-    """Return why a config in apply mode may not write. `source_digest` is that of the text from its ConfigMap."""
+    """Return why a config in apply mode may not write, or None if it may.
+
+    `source_digest` is the digest of the text from its ConfigMap; None for an inline document.
+    """
     grants = read_grants(controller)
     if grants is None and not any(
         ANNOTATION_OWNER_ID in get_object(obj, "metadata", "annotations") for obj in (controller, config)

@@ -34,7 +34,7 @@ log = structlog.get_logger(__name__)
 
 
 class ControllerMonitor:
-    """Keeps the last result of each loop, and composes the whole status from them.
+    """Probes a controller's health and reads its inventory periodically, and writes both to its status.
 
     Attributes:
         health: the result of the last successful probe.
@@ -42,7 +42,7 @@ class ControllerMonitor:
     """
 
     def __init__(self, deps: ControllerWorkerDependencies, *, on_recovery: Callable[[], None]) -> None:
-        """`on_recovery` is called when a probe succeeds after a failure."""
+        """Create the monitor. `on_recovery` is called when a probe succeeds after a failure."""
         self.health = ControllerHealth()
         self._deps = deps
         self._on_recovery = on_recovery
@@ -197,7 +197,10 @@ class ControllerMonitor:
 
 
 def find_spec_problem(deps: ControllerWorkerDependencies) -> str:
-    """Return why the adapter cannot serve the NetworkController, or an empty string. Then no request is sent."""
+    """Return why the adapter cannot serve the NetworkController, or an empty string if it can.
+
+    While there is such a problem, the worker sends no request.
+    """
     spec, name = deps.controller.spec, deps.descriptor.display_name
     if spec.adopts_devices and not isinstance(deps.adapter, AdoptingAdapter):
         return f"the {name} adapter cannot adopt devices; remove spec.deviceAdoption"

@@ -39,7 +39,10 @@ def _shorten(text: str, length: int) -> str:
 
 @dataclass(frozen=True, slots=True)
 class SectionLease:
-    """A claim on a section. `holder` names the config and the process, so a restarted worker is another holder."""
+    """Identifies the Lease of one section and its holder.
+
+    `holder` names the config and the process, so a restarted worker is another holder.
+    """
 
     scope: str
     section: str

@@ -68,7 +68,7 @@ def build_tls_context(ca: Path | None, *, verify: bool) -> ssl.SSLContext:
 
 
 class MaterialWatcher:
-    """Notices new versions of the volumes by their links, without reading a value."""
+    """Notices when the mounted credentials, CA or secrets change, from their symlinks and without reading a value."""
 
     def __init__(self, paths: MaterialPaths, on_change: Callable[[], None], *, clock: Clock) -> None:
         self._links = [path / _CURRENT for path in (paths.credentials, paths.ca, paths.intent) if path]

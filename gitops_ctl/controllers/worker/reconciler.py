@@ -93,7 +93,10 @@ class ConfigReconciler:
         self._states: dict[str, _ConfigState] = {}
 
     async def reconcile(self, key: NamespacedName, is_interrupted: Callable[[], bool]) -> float | None:
-        """Return the seconds until the next reconcile, or None to wait for a change."""
+        """Compare one config with the controller, apply it if it may write, and store its status.
+
+        Return the seconds until the next reconcile, or None to wait for a change.
+        """
         deps = self._deps
         obj = await self._read_config(key)
         if obj is None or trim_config(obj).controller != deps.controller.metadata.name or _is_retained(obj):
@@ -135,7 +138,9 @@ class ConfigReconciler:
         return state.hold or await self._fetch_hold(obj)
 
     async def _read_config(self, key: NamespacedName) -> JsonObject | None:
-        """Reuse the last object while the informer has its version: reading a large one takes longer than a report.
+        """Return the config, or None if it is gone.
+
+        The last object is reused while the informer has its version, because reading a large one is slow.
 
         A stale journal does no harm, because nothing is sent before a compare-and-swap has stored the new one.
         """
@@ -145,7 +150,7 @@ class ConfigReconciler:
         return await self._deps.kube.find(NETWORK_CONTROLLER_CONFIG.path(*key))
 
     def _admit(self, obj: JsonObject) -> _ConfigState:
-        """Pass the gate, once for each generation."""
+        """Validate a config once for each generation, and return its in-memory state. Raises ConfigRefused."""
         deps, cached = self._deps, trim_config(obj)
         state = self._states.get(cached.name)
         identity = (get_str(obj, "metadata", "uid"), cached.generation)

@@ -106,7 +106,7 @@ def _parse_text(text: str) -> JsonValue:
 
 
 def _hash_secret(value: str, *, salt: str) -> str:
-    """Return a slow, salted hash. The worker has no key of its own, and status must not make guessing cheap."""
+    """Return a slow, salted hash of a secret, so that status does not make guessing it cheap. The worker has no key."""
     return hashlib.scrypt(value.encode(), salt=salt.encode(), n=1 << 14, r=8, p=1, dklen=16).hex()
 
 
@@ -129,7 +129,10 @@ def _fingerprint_entries(intent: Intent, adapter: ConfigAdapter, hashes: Mapping
 
 
 def _locate_values(entry: Entry, values: JsonObject) -> JsonObject:
-    """A fingerprint is stored, so it must not depend on an adapter's own names."""
+    """Return the values keyed by their pointers in the document instead of the adapter's.
+
+    Their fingerprint is stored, so it must not depend on an adapter's own names.
+    """
     return {entry.locate(pointer): value for pointer, value in values.items()}
 
 

@@ -87,7 +87,7 @@ def build_stopped_status(
 
 
 def build_refused_status(obj: JsonObject, refusal: Condition, now: datetime) -> JsonObject:
-    """Return the status of a config that did not pass the gate."""
+    """Return the status of a config that failed validation, with `refusal` as the cause."""
     status = dict(
         build_stopped_status(obj, ReconcileVerdict("Failed", refusal.reason, refusal.message), [refusal], now)
     )
@@ -124,7 +124,10 @@ def build_status(obj: JsonObject, result: ConfigResult, now: datetime) -> JsonOb
 
 
 def has_current_result(obj: JsonObject, desired_digest: str) -> bool:
-    """Return True if status has a finished comparison of this spec that does not call another document in sync."""
+    """Return True if status has a finished comparison of this spec that can stay while a new one runs.
+
+    It can stay if it shows drift, or if it found this very document in sync.
+    """
     status = get_object(obj, "status")
     is_same_spec = get_int(status, "observedGeneration") == get_int(obj, "metadata", "generation")
     return is_same_spec and (bool(status.get("driftCount")) or status.get("lastObservedHash") == desired_digest)
@@ -259,7 +262,7 @@ def _hash_comparison(desired_digest: str, differences: Sequence[Difference]) -> 
 
 
 def _describe_leaf(plan: ControllerPlan, difference: Difference, path: str) -> str:
-    """Name the obstacle, and what an update changes beyond the path itself."""
+    """Return the message for one path in `status.drift`: why it is not applied, and what else an update changes."""
     if not difference.is_visible:
         cause = (
             "this write-only value has not been sent" if path else "an update that it uses has not been pushed to it"
@@ -292,7 +295,7 @@ def _list_drift(plan: ControllerPlan, previous: JsonObject, now: datetime) -> li
 
 
 def _list_tasks(progress: ReconcileProgress) -> list[JsonValue]:
-    """Return a readable view of the journal. An operation without a task id is listed under its entry id."""
+    """Return the journal's attempts as `status.tasks`. One without a task id is listed under its entry id."""
     attempts = sorted(progress.journal.attempts.items(), key=lambda item: (item[1].phase == "Succeeded", item[0]))
     tasks: dict[str, JsonValue] = {}
     for entry_id, attempt in attempts[:MAX_TASKS]:

@@ -23,10 +23,10 @@ MAX_REPLY_BYTES: Final = 16 << 20
 MAX_WAIT_S: Final = 300.0
 """How long one request waits for pauses that the controller asks for. After that it fails, so that status says so."""
 _DEFAULT_PAUSE_S: Final = 15.0
-"""After HTTP 429 without `Retry-After`."""
+"""The pause after HTTP 429 without `Retry-After`."""
 _DEFAULT_RATE: Final = RateLimit(requests_per_second=5, burst=10)
 _KEEPALIVE_S: Final = 2.0
-"""Short, because a write on a connection that the server has just closed has an unknown outcome."""
+"""How long an idle connection is reused. A write on one that the server has just closed has an unknown outcome."""
 
 
 class NoCompleteReply(ControllerError):

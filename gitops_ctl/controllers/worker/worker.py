@@ -51,7 +51,7 @@ class ControllerWorker(ManagedController):
         identity: str,
         clock: Clock | None = None,
     ) -> None:
-        """`identity` must differ for each start of a process, because it holds the Leases."""
+        """Create the worker. `identity` must differ for each start of a process, because it holds the Leases."""
         self.deps = deps = build_dependencies(client, controller, registration, paths, identity, clock or client.clock)
         self.metrics = deps.metrics
         self.monitor = ControllerMonitor(deps, on_recovery=self._enqueue_all)
@@ -139,7 +139,7 @@ class ControllerWorker(ManagedController):
                 self._queue.add(NamespacedName(self._namespace, config.name), urgent=True)
 
     async def _mark_paused(self) -> None:
-        """Replace results that nothing will refresh, if the worker stops because the controller is paused."""
+        """Set the status of every config to Paused if the controller is paused, since nothing will refresh it."""
         kube = self.deps.kube
         live = await kube.find(NETWORK_CONTROLLER.path(self._namespace, self.deps.controller.metadata.name))
         verdict = ReconcileVerdict("Paused", ConfigReason.PAUSED, "the NetworkController is paused")

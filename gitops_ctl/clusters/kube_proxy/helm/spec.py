@@ -64,7 +64,7 @@ def parse_helm_spec(cluster: JsonObject) -> HelmSpec | None:
 
 
 def find_refusals(spec: HelmSpec) -> Iterator[tuple[Location, str]]:
-    """Yield the location below `spec.cni.helm` and the cause of everything that no Job may run with."""
+    """Yield the location below `spec.cni.helm` and the cause of each setting that forbids running the Helm Job."""
     version = parse_version(spec.version)
     if version is not None and version < _OLDEST_CHART:
         yield ("version",), "is older than 1.14, the first chart that takes true or false as the mode"
@@ -86,7 +86,7 @@ def find_refusals(spec: HelmSpec) -> Iterator[tuple[Location, str]]:
 
 
 def describe_refusal(location: Location, cause: str) -> str:
-    """Describe one result of `find_refusals`."""
+    """Return the message for a forbidden setting: its dotted path in `spec.cni.helm`, and the cause."""
     return f"spec.cni.helm.{'.'.join(map(str, location))} {cause}"
 
 

@@ -34,7 +34,7 @@ def needs_reboot(inputs: StepInputs, actual: ObservedMachine) -> bool:
 
 
 def describe_health(machine: Machine, observed: ClusterObservation) -> str:
-    """Describe the first gate that a machine fails, or return an empty string if it is healthy."""
+    """Describe the first health check that a machine fails, or return an empty string if it is healthy."""
     actual = observed.machines.get(machine.name)
     gates = {gate.name: gate for gate in actual.gates} if actual is not None else {}
     for name in (*_GATES, *(("static-pods",) if machine.is_control_plane else ())):
@@ -46,7 +46,7 @@ def describe_health(machine: Machine, observed: ClusterObservation) -> str:
 
 
 def describe_result(machine: Machine, observed: ClusterObservation) -> str:
-    """Like `describe_health`, but during an upgrade the machine must also run the version that the step is about."""
+    """Describe why a machine is unhealthy or does not run an upgrade's version yet; empty if neither is the case."""
     if unhealthy := describe_health(machine, observed):
         return unhealthy
     gates = observed.machines[machine.name].gates
@@ -54,7 +54,7 @@ def describe_result(machine: Machine, observed: ClusterObservation) -> str:
 
 
 def run_checks(inputs: StepInputs, observed: ClusterObservation) -> Iterator[ClusterProblem]:
-    """Yield what rules the operation out, before any machine is changed."""
+    """Yield each problem that prevents a maintenance operation from starting."""
     yield from observed.problems
     if not any(machine.is_control_plane for machine in inputs.machines):
         yield ClusterProblem("NoControlPlane", "no TalosMachine of this cluster is a control plane")
@@ -75,7 +75,7 @@ def run_checks(inputs: StepInputs, observed: ClusterObservation) -> Iterator[Clu
 
 
 def check_change(inputs: StepInputs, machine: Machine, actual: ObservedMachine) -> ClusterProblem | None:
-    """Return why a reachable machine must not get its change."""
+    """Return why a reachable machine must not get its change, or None if it may."""
     rollout = inputs.operation.maintenance
     is_ours = isinstance(rollout, ConfigRollout) and is_staged(actual)
     settled = replace(actual, pending=(), hash_persistent=actual.hash_active if is_ours else actual.hash_persistent)
@@ -104,7 +104,7 @@ def check_change(inputs: StepInputs, machine: Machine, actual: ObservedMachine) 
 def check_other_machines(
     inputs: StepInputs, machine: Machine, observed: ClusterObservation, *, reboots: bool
 ) -> ClusterProblem | None:
-    """Return why the rest of the cluster cannot spare this machine now."""
+    """Return why this machine must not be changed now: etcd's quorum, or another unhealthy machine. Else None."""
     others = [other for other in inputs.machines if other.name != machine.name]
     if machine.is_control_plane:
         planes = [observed.machines.get(other.name) for other in others if other.is_control_plane]

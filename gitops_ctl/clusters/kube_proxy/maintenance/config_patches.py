@@ -33,7 +33,7 @@ def parse_config_patch(obj: JsonObject) -> ConfigPatch:
 def add_config_patches(
     requests: Mapping[str, MaintenanceRequest], objects: Iterable[JsonObject]
 ) -> Mapping[str, MaintenanceRequest]:
-    """Return a cluster's requests with these TalosConfigPatches, sorted by name, after its own patches."""
+    """Return a cluster's requests with these TalosConfigPatches appended, by name, to its configuration rollout."""
     own = requests.get(ConfigRollout.kind)
     rollout = own if isinstance(own, ConfigRollout) else ConfigRollout.from_json(EMPTY)
     patches = (*rollout.patches, *sorted(map(parse_config_patch, objects), key=lambda patch: patch.name))
@@ -42,7 +42,7 @@ def add_config_patches(
 
 
 def describe_patch_problem(patch: ConfigPatch, rollout: MaintenanceRequest) -> str:
-    """Describe why a TalosOperation cannot hold this patch of a rollout, or return an empty string."""
+    """Describe why a patch's name, machines or position exceed what a TalosOperation holds; empty if it fits."""
     assert isinstance(rollout, ConfigRollout)
     if len(patch.name) > _MAX_NAME_LENGTH or not re.fullmatch(patterns.LABEL, patch.name):
         return f"needs a name of at most {_MAX_NAME_LENGTH} lower-case letters, digits and hyphens; rename it"

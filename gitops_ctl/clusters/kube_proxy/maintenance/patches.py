@@ -79,7 +79,7 @@ def parse_patch(text: str) -> list[ConfigMapping]:
 
 
 def merge_patches(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMapping]) -> list[ConfigMapping]:
-    """Return the documents after all documents of the patches, in a state that the same patches leave alone.
+    """Return the documents with the patches applied repeatedly, until applying them again changes nothing.
 
     Raises:
         PatchRefused: a value or a selector does not fit the configuration, or the patches have no such state.
@@ -96,7 +96,7 @@ def merge_patches(documents: Sequence[ConfigMapping], patches: Sequence[ConfigMa
 
 
 def get_identity(document: ConfigMapping) -> tuple[str, ...]:
-    """Return what tells a document from the others of a configuration."""
+    """Return the fields, such as kind and name, that identify a document within a machine configuration."""
     return tuple(str(document.get(name, "")) for name in _IDENTITY)
 
 
@@ -165,7 +165,10 @@ def _merge_document(
 
 
 def _delete(path: str, base: ConfigTree, patch: ConfigTree, *, remaining: Sequence[ConfigTree]) -> None:
-    """Remove what the patch deletes at or below `path`. `remaining` is what this and later patches have there."""
+    """Remove from `base` what the patch deletes at or below `path`.
+
+    `remaining` is what this patch and the later ones have at that path.
+    """
     if isinstance(base, dict) and isinstance(patch, dict):
         for key in [key for key in patch if key in base]:
             if _is_deletion(patch[key]):
@@ -183,7 +186,7 @@ def _delete(path: str, base: ConfigTree, patch: ConfigTree, *, remaining: Sequen
 
 
 def _require_one_item(path: str, items: Sequence[ConfigTree], fields: ConfigMapping) -> None:
-    """Refuse a selector that fits several items, or that names an item and then contradicts it."""
+    """Raise PatchRefused if a selector matches several items, or names an item whose other fields differ from it."""
     if (count := sum(_has_fields(item, fields) for item in items)) > 1:
         raise PatchRefused(
             f"{path} has {count} items with this {format_list(list(fields))}; start the selector with a field whose "

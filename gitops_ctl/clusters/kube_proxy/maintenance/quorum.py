@@ -1,4 +1,4 @@
-"""Decide whether etcd can spare a control plane. The planner asks, and the worker asks again before a reboot."""
+"""Decide whether etcd keeps its quorum while a control plane is changed. The worker checks again before a reboot."""
 
 from collections.abc import Collection
 from typing import Final
@@ -41,5 +41,5 @@ def check_quorum(
 
 
 def _to_member(name: str) -> str:
-    """Talos names a member after the host, and a Node after the host in lower case, with or without its domain."""
+    """Return a Node or etcd member name in lower case and without its domain, so that the two can be compared."""
     return name.lower().partition(".")[0]

@@ -48,7 +48,7 @@ class ConfigPatch(Record, frozen=True):
 
 
 class ConfigRollout(MaintenanceRequest, frozen=True):
-    """`spec.machineConfig`."""
+    """A request to roll out machine configuration patches, from `spec.machineConfig`."""
 
     kind: ClassVar[str] = "config"
     field: ClassVar[str] = "machineConfig"
@@ -71,7 +71,7 @@ class ConfigRollout(MaintenanceRequest, frozen=True):
 
 
 class KubernetesUpgrade(MaintenanceRequest, frozen=True):
-    """`spec.kubernetes`. `version` always starts with `v`, as the tags of the images do."""
+    """A request to upgrade Kubernetes, from `spec.kubernetes`. `version` always starts with `v`, like image tags."""
 
     kind: ClassVar[str] = "kubernetes"
     field: ClassVar[str] = "kubernetes"
@@ -89,7 +89,7 @@ REQUEST_TYPES: Final[tuple[type[MaintenanceRequest], ...]] = (ConfigRollout, Kub
 
 
 class MaintenanceRecord(Record, frozen=True):
-    """The last request of one kind that took the cluster's lock."""
+    """The cluster's record of the last request of one kind that took its lock, and of whether it succeeded."""
 
     kind: str
     commit: str

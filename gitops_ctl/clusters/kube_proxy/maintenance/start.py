@@ -54,7 +54,10 @@ def is_still_requested(operation: ClusterOperation, authorization: ClusterAuthor
 
 
 def check_request_unused(record: ClusterRecord, operation: ClusterOperation) -> ClusterProblem | None:
-    """Return a problem if an operation that does not hold the lock has a request that was already started."""
+    """Return a problem if the commit that requests this operation has already started one; otherwise None.
+
+    Call it only for an operation that does not hold the lock.
+    """
     if _is_recorded(record, operation.kind, operation.consent):
         return ClusterProblem(NOT_FROM_GIT, "the request for this operation was already used by another one")
     return None

@@ -58,12 +58,12 @@ _FINISHED: Final = (MachinePhase.DONE, MachinePhase.ON_HOLD)
 
 
 def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Run the checks that all maintenance has."""
+    """Run the checks that every maintenance operation must pass, and return the step's outcome."""
     return conclude_checks(run_checks(inputs, observed))
 
 
 def conclude_checks(failures: Iterable[ClusterProblem]) -> StepOutcome:
-    """Pause with all failed checks, or wait if all are transient."""
+    """Turn failed checks into a step's outcome: pass if there are none, wait if all are transient, else pause."""
     problems = list(dict.fromkeys(failures))
     if not problems:
         return pass_step()
@@ -79,7 +79,10 @@ def prepare(inputs: StepInputs, _observed: ClusterObservation) -> StepOutcome:
 
 
 def request_for_cluster(inputs: StepInputs, action: Action, message: str) -> StepOutcome:
-    """Pass once the worker has done an action. A first claim that changed nothing is followed by a second request."""
+    """Request an action for the whole cluster from the worker, wait for its receipt, and then pass or pause.
+
+    If the first request was claimed but changed nothing, a second one follows.
+    """
     request = inputs.state.request(action) or new_request(inputs, action)
     receipt = inputs.operation.receipts.get(request.id)
     claims = [claim for claim in inputs.operation.claims if claim.startswith(f"{request.prefix}#")]
@@ -134,13 +137,16 @@ def _describe_success(inputs: StepInputs, count: int) -> str:
 
 
 def _list_limits(patch: ConfigPatch, inputs: StepInputs) -> list[LimitedEffect]:
-    """Return the limited effects of a patch that some machine got, and that is therefore known to parse."""
+    """Return the sections of a patch that a running cluster does not fully apply; empty if no machine got it.
+
+    Only a patch that a machine got is known to parse.
+    """
     is_used = any(patch.selects(machine.name, machine.role) for machine in inputs.machines if not machine.held)
     return list_limited_effects(parse_patch(patch.patch)) if is_used else []
 
 
 def _rank_machine(context: MachinesContext, machine: Machine, observed: ClusterObservation) -> int:
-    """The machine in progress comes first, then one that is unhealthy, since its change may be the repair."""
+    """Return a machine's sort key: started machines first, then unhealthy ones, whose change may be the repair."""
     if context.progress[machine.name].state is not MachinePhase.PENDING:
         return 0
     return 1 if describe_health(machine, observed) else 2

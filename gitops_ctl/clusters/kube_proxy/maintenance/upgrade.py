@@ -31,7 +31,7 @@ _UNSUPPORTED = "UpgradeNotSupported"
 
 
 def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Run the checks of all maintenance, and those of the versions."""
+    """Run the checks of every maintenance operation and of the Kubernetes versions, and return the step's outcome."""
     request = inputs.operation.maintenance
     assert isinstance(request, KubernetesUpgrade)
     held = _check_holds(inputs)
@@ -40,7 +40,7 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
 
 
 def check_versions(version: str, observed: ClusterObservation) -> Iterator[ClusterProblem]:
-    """Yield why this cluster cannot go to `version`."""
+    """Yield each reason why this cluster cannot be upgraded to `version`."""
     target, lowest = parse_minor(version), parse_minor(observed.lowest_version)
     if target is None or target not in REMOVED:
         yield ClusterProblem(
@@ -68,13 +68,16 @@ def upgrade_component(inputs: StepInputs, observed: ClusterObservation) -> StepO
 
 
 def upgrade_kubelets(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Change the machines, unless a control plane would be left behind."""
+    """Change the machines one at a time, or pause if a control plane is on hold and would be left behind."""
     held = _check_holds(inputs)
     return pause_step(held.reason, held.message) if held else steps.change_machines(inputs, observed)
 
 
 def sync_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Give a kube-proxy that runs its new image. Talos renders the manifest, but never updates the objects."""
+    """Have the worker update kube-proxy to its new image, if kube-proxy runs.
+
+    Talos renders the new manifest, but never updates the objects.
+    """
     # Only healthy control planes, seen in a readable cluster, show whether kube-proxy is rendered and runs.
     planes = (machine for machine in inputs.machines if machine.is_control_plane)
     if sick := format_list([text for machine in planes if (text := describe_health(machine, observed))]):

@@ -19,7 +19,10 @@ from gitops_ctl.clusters.kube_proxy.plan.steps_machines import IN_FLIGHT
 def find_queue_reason(
     record: ClusterRecord, controls: OperationControls, *, live: OperationControls
 ) -> StatusMessage | None:
-    """Return why a new operation may not take the lock yet. Even an unauthorized control keeps it waiting."""
+    """Return why a new operation may not take the lock yet, or None if it may.
+
+    Another holder keeps it waiting, and so does a leftover `cancel` or `breakLock`, even an unauthorized one.
+    """
     left = (("cancel", controls.cancel or live.cancel), ("breakLock", controls.break_lock or live.break_lock))
     for name, value in left:
         if value:
@@ -28,7 +31,7 @@ def find_queue_reason(
 
 
 def check_cancellation(inputs: StepInputs) -> OperationState | None:
-    """Return the final state if a user's `cancel`, `breakLock` or change of target applies."""
+    """Return the final state if a user's `cancel`, `breakLock` or change of target applies; otherwise None."""
     controls, operation, state = inputs.authorization.controls, inputs.operation, inputs.state
     if controls.break_lock and state.phase is Phase.PAUSED:
         claims = sorted(operation.claims - frozenset(operation.receipts))

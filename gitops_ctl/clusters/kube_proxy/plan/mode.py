@@ -52,7 +52,7 @@ def is_configured_for(cilium: ObservedCilium | None, target: Mode) -> bool:
 
 
 def check_cilium(observed: ClusterObservation | None, target: Mode, baseline: AgentBaseline | None) -> tuple[str, ...]:
-    """Return the reasons why not every agent runs the target mode yet; empty if all do. None contains a counter."""
+    """Return the reasons why not every agent runs the target mode yet; empty if all do. No reason has a counter."""
     cilium = observed.cilium if observed is not None else None
     if cilium is None:
         return ("the state of Cilium cannot be read",)
@@ -108,7 +108,7 @@ def _truncate_to_second(timestamp: datetime | None) -> datetime | None:
 def next_baseline(
     known: AgentBaseline | None, cilium: ObservedCilium | None, target: Mode, *, now: datetime
 ) -> AgentBaseline | None:
-    """Return the pod template as last observed before the value matched the target.
+    """Return the agents' pod template as last observed before Cilium's mode matched the target.
 
     If the value matched from the start, the first observation is the baseline.
     """

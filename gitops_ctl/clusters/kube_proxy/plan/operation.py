@@ -164,7 +164,7 @@ def _plan_idle(inputs: MigrationInputs) -> MigrationDecision:
 
 
 def _plan_queued(operation: ClusterOperation, cluster: Cluster) -> tuple[ClusterOperation, OperationState]:
-    """Return the state of an operation that is waiting for another one."""
+    """Return an operation that waits for another one, together with its new state `Locked`."""
     held = cluster.record.lock
     message = (
         messages.describe_lock_wait(held) if held is not None else "waiting for an earlier operation on the cluster"

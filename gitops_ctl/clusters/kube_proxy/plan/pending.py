@@ -61,5 +61,5 @@ def _api_server_paths(machine: Machine) -> tuple[str, ...]:
 
 
 def is_kube_proxy(item: PendingChange) -> bool:
-    """Return True if the migration applies this change itself."""
+    """Return True if a pending change is a kube-proxy setting, which the migration applies itself."""
     return item.cls == "kube-proxy"

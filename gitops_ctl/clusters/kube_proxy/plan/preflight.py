@@ -53,7 +53,10 @@ def run_preflight_checks(
 
 
 def check_features(cluster: Cluster, observed: ClusterObservation) -> ClusterProblem | None:
-    """Return why the replacement must stay on. Once it is off, kube-proxy is urgently needed, so nothing blocks."""
+    """Return a problem if enabled Cilium features need the kube-proxy replacement to stay on; otherwise None.
+
+    Once the replacement is off, kube-proxy is urgently needed, so nothing blocks any more.
+    """
     cilium = observed.cilium
     if cilium is None or not is_configured_for(cilium, Mode.REPLACED):
         return None
@@ -77,7 +80,7 @@ def is_done_already(
 
 
 def is_machine_current(actual: ObservedMachine, target: Mode) -> bool:
-    """Return True if a machine already has the target configuration. A worker may have nothing to change."""
+    """Return True if a machine has the target's kube-proxy setting, or if its configuration needs no change."""
     if not actual.reachable or actual.problem is not None or not actual.hash_active:
         return False
     return actual.hash_desired == actual.hash_active or actual.proxy == target.proxy_state
@@ -206,7 +209,7 @@ def _kube_prism_problem(machine: Machine, description: str) -> ClusterProblem:
 
 
 def _desired_port(observed: ClusterObservation) -> int:
-    """Return the port that the values will have after the migration. A host that is kept keeps its port."""
+    """Return the API server port in the Cilium values after the migration: that of a kept host, or KubePrism's."""
     cilium = observed.cilium
     kept = cilium.service_port if cilium is not None and cilium.service_host else ""
     return int(kept) if kept.isdecimal() else prism_port(observed)

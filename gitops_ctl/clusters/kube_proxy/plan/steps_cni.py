@@ -33,7 +33,10 @@ HELM_S = DEADLINE_S + 300.0
 
 
 def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Pause with all failed checks, or wait if all are transient. Finish early if there is nothing to do."""
+    """Run a migration's preflight checks. Pass if all succeed, or finish early if there is nothing to do.
+
+    If checks fail, pause with all of them, or wait if all are transient.
+    """
     if (waiting := wait_for_helm(inputs, observed)) is not None:
         return waiting
     problems = run_preflight_checks(inputs.cluster, inputs.machines, observed, target=inputs.target)
@@ -50,7 +53,7 @@ def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
 
 
 def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Wait until the live value matches the target, no matter who changed it or what happened to the pull request."""
+    """Wait until Cilium's live mode matches the target, whoever changed it and whatever became of the pull request."""
     if is_configured_for(observed.cilium, inputs.target):
         return pass_step()
     if inputs.target is Mode.ENABLED and (blocked := check_features(inputs.cluster, observed)) is not None:
@@ -68,7 +71,7 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
 
 
 def wait_for_helm(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
-    """Return a wait while a Helm Job is running or no new one would be allowed, or None."""
+    """Return a waiting outcome while a Helm Job is running or `spec.cni.helm` is not authorized; otherwise None."""
     if observed.cilium is not None and observed.cilium.running_job:
         message = f"the Helm Job kube-system/{observed.cilium.running_job} is running"
         return wait_step(

@@ -33,7 +33,10 @@ def change_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
 
 
 def _check_result(inputs: StepInputs, receipt: Receipt, cilium: ObservedCilium | None) -> StepOutcome:
-    """Pass only if the Job succeeded. A failed one may have changed cilium-config and nothing else."""
+    """Pass if the Helm Job succeeded and Cilium has the target mode; otherwise pause.
+
+    The mode alone is not enough, because a failed Job may have changed cilium-config and nothing else.
+    """
     jobs = cilium.helm_jobs if cilium is not None else ()
     job = next((item for item in jobs if item.values_hash == receipt.hash_applied), None)
     if job is None:
@@ -47,7 +50,7 @@ def _check_result(inputs: StepInputs, receipt: Receipt, cilium: ObservedCilium |
 
 
 def _check_start(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
-    """Repeat the checks that a commit or a failure since the preflight may have invalidated."""
+    """Repeat the preflight checks that may have changed, before the Helm Job. Return None if it may start."""
     problem = next(check_denied_versions(inputs.cluster, observed), None)
     if inputs.target is Mode.ENABLED:
         if check_kube_proxy(observed.proxy):

@@ -68,12 +68,15 @@ def restore_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> Step
 
 
 def require_kube_proxy(step: StepFunction) -> StepFunction:
-    """Wrap a step that turns Cilium's replacement off. It may take a day, so first restore what kube-proxy loses."""
+    """Wrap a step so that the operation goes back to the step before it if a kube-proxy object is missing.
+
+    The wrapped step turns Cilium's replacement off and may take a day, during which kube-proxy must stay complete.
+    """
     return lambda inputs, observed: StepOutcome(StepVerdict.BACK) if _is_absent(observed) else step(inputs, observed)
 
 
 def verify_both_dataplanes(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
-    """Wait until every agent has turned the replacement off and kube-proxy is still ready."""
+    """Wait until every Cilium agent has turned the replacement off and kube-proxy is still ready."""
     missing = check_kube_proxy(observed.proxy)
     return wait_for_agents(inputs, observed) or (
         wait_step("; ".join(missing), _ready_timeout(observed, missing)) if missing else pass_step()
@@ -134,7 +137,7 @@ def wait_for_receipt(inputs: StepInputs, request: WorkerRequest) -> StepOutcome 
 
 
 def check_receipt(inputs: StepInputs, receipt: Receipt, *, reason: str) -> StepOutcome | None:
-    """Return a pause if the work is not done despite a receipt. A first failure is retried under a new id."""
+    """Handle a receipt whose work is not done: return None to retry after a first failure, or else a pause."""
     if receipt.result is RequestResult.DONE:
         return pause_step(
             reason, f"the worker reported success, but the kube-proxy objects are unchanged: {receipt.message}"
@@ -149,7 +152,10 @@ def check_receipt(inputs: StepInputs, receipt: Receipt, *, reason: str) -> StepO
 
 
 def _check_removal(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
-    """Block the removal while an agent runs the old mode or a control plane would recreate kube-proxy."""
+    """Return a wait or a pause while kube-proxy must not be removed, or None if it may be.
+
+    It must stay while an agent runs the old mode, or while a control plane would recreate it.
+    """
     if (held := check_holds(inputs.machines)) is not None:
         return pause_step(held.reason, held.message)
     return wait_for_agents(inputs, observed) or _wait_for_control_planes(inputs, observed)

@@ -78,7 +78,7 @@ def _parse_interval(sign: str, text: str) -> _Interval:
 
 
 def _caret_width(low: Triple, width: int) -> int:
-    """Return how many parts a caret fixes: all up to the first that is not zero."""
+    """Return how many leading parts of a version a `^` range fixes: all up to the first that is not zero."""
     return next((number + 1 for number in range(width) if low[number]), width)
 
 

@@ -8,7 +8,7 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 
 def check_operation(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Point to the fields of the TalosCluster that start an operation."""
+    """Warn that a TalosOperation in Git never runs, and name the fields of the TalosCluster that start one."""
     yield ObjectDiagnostic(
         ErrorCode.WITHOUT_EFFECT,
         f"the TalosOperation {document.id.name} will not run, because only the manager creates operations",

@@ -81,7 +81,10 @@ class DesiredValues:
 
 
 def chart_version(written: str, live: str | None) -> tuple[int, int] | None:
-    """Return the chart's major and minor version, or a range's minimum if that is new enough; None if unknown."""
+    """Return the chart's major and minor version from Git, or else from the live cluster; None if unknown.
+
+    A range counts as its minimum if that is a supported version.
+    """
     for version in (written.strip(), (live or "").strip()):
         exact = _VERSION.fullmatch(version)
         if exact:
@@ -265,7 +268,7 @@ def compute_changes(
 def _host_notes(
     layers: LayerStack, desired: DesiredValues, changes: Mapping[ValuesLayer, Mapping[str, JsonScalar]]
 ) -> list[str]:
-    """Return what the user must check if the files do not show the host."""
+    """Return notes for the reviewer about an API server host or port that the values files do not show."""
     if desired.target != "replaced":
         return []
     if layers.has_host:
@@ -282,7 +285,10 @@ def _host_notes(
 
 
 def _keeps_host(layers: LayerStack, key: str, kept: list[str]) -> bool:
-    """Return True if a configured host and its port are kept. Add a note for the host and for substituted values."""
+    """Return True if the values already set an API server address, so that `key` (host or port) stays unchanged.
+
+    Append a note to `kept` for the host, and for a value that is substituted later.
+    """
     if not layers.has_host:
         return False
     if key == HOST and layers.has_host_ref:

@@ -112,7 +112,7 @@ def _umbrella_files(repository: RepositoryFiles, document: YamlDocument, umbrell
 
 
 def _check_source(repository: RepositoryFiles, release: YamlDocument, layer: ValuesLayer) -> ValuesLayer:
-    """Check a chart file against the release's GitRepository, if that object is known."""
+    """Return the layer, blocked if the release's GitRepository deploys it from another repository or revision."""
     matches = resolve_reference(repository, release, get_object(release.obj, "spec", "chart", "spec", "sourceRef"))
     if len(matches) != 1 or matches[0].document.kind != "GitRepository":
         return layer
@@ -219,7 +219,7 @@ def _targets_release(target: JsonObject, patch: JsonValue, release: CiliumDeploy
 
 
 def _matches_name(pattern: str, name: str) -> bool:
-    """Match as kustomize does: the target name is a regular expression for the whole name."""
+    """Return True if a patch's target name is empty or, as a regular expression, matches the whole name."""
     try:
         return not pattern or re.fullmatch(pattern, name) is not None
     except re.error:

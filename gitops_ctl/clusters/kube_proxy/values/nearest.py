@@ -52,7 +52,10 @@ def _namespaces_conflict(first: str, other: str) -> bool:
 
 
 def _nearest(release: YamlDocument, candidates: list[ReferencedObject]) -> list[ReferencedObject]:
-    """Prefer the longest common path, but never a sibling directory, maybe another cluster's, over an ancestor."""
+    """Return the candidates that share the longest path with the release; several if that is ambiguous.
+
+    A sibling directory may be another cluster's, so it never wins over a parent directory.
+    """
     above = _closest(release, [candidate for candidate in candidates if _is_above(candidate.document, release)])
     closest = _closest(release, candidates)
     if not above or any(item in above for item in closest):

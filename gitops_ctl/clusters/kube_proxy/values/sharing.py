@@ -40,7 +40,10 @@ def find_consumers(repository: RepositoryFiles, deployments: Iterable[CiliumDepl
 
 
 def _name_chain(chain: _Chain, uses: Counter[tuple[str, str]]) -> str:
-    """Name a chain by the part that it shares with no other; any link of that part may carry the cluster's name."""
+    """Return a title for a chain of references, made of the links that no other chain has.
+
+    Any of those links may carry the cluster's name.
+    """
     own = [link[0] for link in chain if uses[link] == 1] or [chain[-1][0]]
     return own[0] if len(own) == 1 else f"{own[0]} (below {format_list(own[1:])})"
 
@@ -97,7 +100,10 @@ class _ReferenceIndex:
             self._by_path[self._resolve(document.file, path)].append(((title, document.file), recurses))
 
     def _resolve(self, file: str, path: str) -> str:
-        """Resolve a deployer's path. Its source is the repository, or a directory of it packaged as an artifact."""
+        """Return the repository path that a Flux or Argo CD object in `file` means by `path`.
+
+        The path is relative to the repository, or to a parent directory of `file` that is packaged as an artifact.
+        """
         candidates = [_join(str(root), path.lstrip("/")) for root in reversed(PurePosixPath(file).parents)]
         return next((candidate for candidate in candidates if candidate in self._directories), candidates[0])
 

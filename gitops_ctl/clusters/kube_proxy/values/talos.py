@@ -60,7 +60,7 @@ def find_talos(repository: RepositoryFiles) -> tuple[list[CiliumDeployment], lis
 
 
 def _may_install(text: str) -> bool:
-    """Return False for a manifest that only mentions Cilium, such as a network policy or an address pool."""
+    """Return True if a manifest may install Cilium; False if it has only objects such as network policies."""
     trees = [obj for obj in _read(text) if isinstance(obj, dict)]
     return not trees or any(
         not get_str(obj, "apiVersion").startswith("cilium.io/") and get_str(obj, "kind") not in _PASSIVE_KINDS

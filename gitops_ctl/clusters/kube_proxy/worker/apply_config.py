@@ -146,7 +146,7 @@ def require_hash(description: str, actual: str, approved: str) -> None:
 
 
 async def _send(watch: MachineWatch, desired: bytes, *, staged: bool) -> ApplyAttempt:
-    """Make the one call that changes the machine, over a new connection."""
+    """Apply or stage the configuration once, over a new connection, and return the machine's response."""
     try:
         async with watch.connect() as machine:
             result = await machine.apply_configuration(desired, dry_run=False, staged=staged)

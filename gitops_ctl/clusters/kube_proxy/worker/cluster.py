@@ -382,7 +382,7 @@ class ClusterRunner:
     # The Helm Job.
 
     def _sync_helm(self) -> None:
-        """Observe the target now if something changed that decides about a Helm Job."""
+        """Trigger an observation of the target cluster if an input to the decision about a Helm Job has changed."""
         cluster = self._cluster()
         inputs = (
             get_object(cluster, "spec", "cni", "helm"),

@@ -132,7 +132,7 @@ def build_machine_observation(snapshot: MachineSnapshot, *, at: str) -> MachineO
 
 
 def with_contract(desired_mode: DesiredMode, snapshots: Iterable[MachineSnapshot]) -> DesiredMode:
-    """Resolve the configuration form once for all machines. Return the input unchanged if that fails."""
+    """Return `desired_mode` with the configuration form that all machines get, or unchanged if that is unknown."""
     try:
         return replace(desired_mode, contract=resolve_contract(desired_mode, snapshots))
     except GitopsError:

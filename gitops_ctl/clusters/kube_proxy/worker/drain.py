@@ -82,7 +82,7 @@ async def uncordon_node(client: KubeClient, name: str) -> RequestOutcome:
 
 
 async def _evict_pods(client: KubeClient, name: str, *, operation: str) -> list[str]:
-    """Cordon the Node, ask each Pod that must leave to do so, and describe those that were still there."""
+    """Cordon the Node and request the eviction of its Pods. Return a description of each Pod that was still there."""
     node = await client.get(NODE.path(name=name))
     if not get_bool(node, "spec", "unschedulable"):
         await _set_cordon(client, node, operation=operation)
@@ -100,7 +100,7 @@ async def _evict_pods(client: KubeClient, name: str, *, operation: str) -> list[
 
 
 def _must_leave(pod: JsonObject) -> bool:
-    """Return True for a running Pod that its controller recreates on another Node. A Node owns its static Pods."""
+    """Return True for an unfinished Pod that its controller recreates on another Node, unlike a static Pod."""
     owners = get_objects(pod, "metadata", "ownerReferences")
     kind = next((get_str(owner, "kind") for owner in owners if get_bool(owner, "controller")), "")
     return kind not in ("", "DaemonSet", "Node") and get_str(pod, "status", "phase") not in ("Succeeded", "Failed")
@@ -125,7 +125,10 @@ async def _evict(client: KubeClient, pod: JsonObject) -> str:
 
 
 def _is_cordoned_by_another(node: JsonObject) -> bool:
-    """`kubectl uncordon` leaves our annotation, so only the field's manager shows who set a later cordon."""
+    """Return True if a field manager other than this worker owns the Node's `spec.unschedulable`.
+
+    `kubectl uncordon` leaves our annotation, so only the field manager shows who set a later cordon.
+    """
     return any(
         get_str(entry, "manager") != FIELD_MANAGER_CNI_WORKER
         and "f:unschedulable" in get_object(entry, "fieldsV1", "f:spec")

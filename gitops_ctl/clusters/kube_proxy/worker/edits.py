@@ -97,7 +97,10 @@ def merge_config(active: bytes, patches: Sequence[ConfigMapping]) -> bytes:
 
 
 def _require_allowed(active: bytes, desired: bytes, mode: Mode) -> None:
-    """Check the result too: a new KubeProxyConfig document enables kube-proxy without naming the field."""
+    """Raise PatchRefused if patches turn kube-proxy on or off, or change a version or a KubePrism that is in use.
+
+    The result is checked, because a new KubeProxyConfig document enables kube-proxy without naming the field.
+    """
     if parse_kube_proxy_settings(active).enabled != parse_kube_proxy_settings(desired).enabled:
         raise PatchRefused("they change whether kube-proxy runs, which only a migration may; use spec.cni.kubeProxy")
     if mode is Mode.REPLACED and any(map(is_kube_prism_path, list_changed_paths(active, desired))):

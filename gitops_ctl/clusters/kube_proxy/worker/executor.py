@@ -168,7 +168,10 @@ class RequestExecutor:
                 raise AssertionError(f"{request.action} is not an effect")
 
     async def _require_no_hold(self) -> None:
-        """The manager withdraws a request under a pause, but it may be down."""
+        """Raise RequestWithdrawn if a pause or a suspended Sync holds the cluster.
+
+        The manager withdraws the request in that case, but it may be down.
+        """
         sync = get_owning_sync(await read_cluster(self._own, self._cluster))
         if hold := await fetch_hold(self._own, self._cluster, sync):
             raise RequestWithdrawn(hold.message)

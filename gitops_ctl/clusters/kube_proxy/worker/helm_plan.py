@@ -45,7 +45,7 @@ def require_spec(cluster: JsonObject) -> HelmSpec:
 
 
 def find_mode_to_keep(cluster: JsonObject, cilium: CiliumObjects, *, has_proxy: bool) -> Mode:
-    """Return the mode of a run outside a migration. The spec counts only if Cilium is not installed.
+    """Return the mode for a Helm run outside a migration: the live one, else the recorded one, else the spec's.
 
     Raises:
         PreconditionFailed: the mode is unknown, or nothing would serve Services in it.
@@ -105,7 +105,7 @@ def _choose_address(spec: HelmSpec, mode: Mode, *, cilium: CiliumObjects, prism_
 
 
 def find_job(run: HelmRun, cilium: CiliumObjects, *, cluster: NamespacedName) -> HelmJobObservation | None:
-    """Return the Job of this run if it is the only one. Otherwise another may have run after it.
+    """Return the Job of this run, or None if it is missing or other Jobs exist, which may have run after it.
 
     Raises:
         PreconditionFailed: another TalosCluster deploys Cilium to this cluster.

@@ -171,7 +171,10 @@ class HelmRelease:
         claim: RequestClaim,
         request: str = "",
     ) -> None:
-        """Delete the finished Jobs first, so that none of them is adopted later when its values return."""
+        """Delete the `previous` Jobs, and then create the Job for `run`.
+
+        An old Job would otherwise count as the result of a later run with the same values.
+        """
         for job in previous:
             claim.require_fresh()
             name, uid = (get_str(job, "metadata", field) for field in ("name", "uid"))
@@ -206,7 +209,10 @@ def _require_safe(mode: Mode, cilium: CiliumObjects, proxy: KubeProxyState) -> N
 
 
 async def _require_account(client: KubeClient, run: HelmRun) -> None:
-    """Without its ServiceAccount, a Job would have no Pod and no log until its deadline."""
+    """Raise PreconditionFailed if the Job's ServiceAccount does not exist in the target cluster.
+
+    Without it, the Job would have no Pod and no log until its deadline.
+    """
     name = run.spec.service_account
     if await client.find(f"{SYSTEM}/serviceaccounts/{name}") is None:
         raise PreconditionFailed(

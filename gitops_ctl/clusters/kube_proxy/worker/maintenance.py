@@ -150,7 +150,10 @@ async def reboot_machine(
 
 
 async def _require_quorum(watch: MachineWatch, control_planes: Sequence[MachineWatch]) -> None:
-    """Read the other control planes again, since the planner's observation may be minutes old by now."""
+    """Raise PreconditionFailed if etcd would lose its quorum while this control plane reboots.
+
+    The other control planes are read again, because the planner's observation may be minutes old.
+    """
     others = [await other.observe() for other in control_planes if other is not watch]
     voters = {name for snapshot in (*others, watch.latest) if snapshot is not None for name in snapshot.etcd_voters}
     healthy = [other.spec.node for other in others if other.reachable and not other.problem and not other.failing]

@@ -57,14 +57,19 @@ class PreconditionFailed(BlockedError):
 
 @dataclass(frozen=True, slots=True)
 class RequestClaim:
-    """A written claim. `checked_s` is when its checks began, `written_s` its first attempt, on the boot clock."""
+    """The times of a claim that was stored, on the boot clock.
+
+    `checked_s` is when the request's checks began, and `written_s` when the first attempt to store the claim did.
+    """
 
     clock: Clock
     checked_s: float
     written_s: float
 
     def require_fresh(self) -> None:
-        """Call this immediately before every mutating call, so that a stalled process does not act on old data.
+        """Require that the claim and its checks are recent, so that a stalled process does not act on old data.
+
+        Call it immediately before every mutating call.
 
         Raises:
             PreconditionFailed: the claim is too old and must not be used.

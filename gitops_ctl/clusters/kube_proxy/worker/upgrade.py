@@ -13,7 +13,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_object
 
 
 def select_components(step: str, *, is_control_plane: bool) -> tuple[KubernetesComponent, ...]:
-    """Return a machine's components that a step is about: the one that it is named after, or else all."""
+    """Return the components of a machine that a step upgrades: the one in the step's name, or else all."""
     named = [component for component in COMPONENTS if component.name == step.partition("-")[2]]
     return tuple(component for component in named or COMPONENTS if is_control_plane or component.name == "kubelet")
 
@@ -75,7 +75,10 @@ def list_running_versions(
 
 
 def find_lowest_version(mirrors: Sequence[JsonObject], kube_proxy: JsonObject) -> str | None:
-    """Return the lowest version of the control plane's Pods and the DaemonSet of kube-proxy, which may be empty."""
+    """Return the lowest Kubernetes version of the control plane's Pods and kube-proxy, or None if unknown.
+
+    `kube_proxy` is the DaemonSet, or empty if there is none.
+    """
     names = tuple(f"{component.name}-" for component in COMPONENTS)
     pods = [pod for pod in mirrors if get_str(pod, "metadata", "name").startswith(names)]
     versions = map(get_pod_version, (*pods, get_object(kube_proxy, "spec", "template")) if pods else ())

@@ -44,7 +44,7 @@ class AdmissionPlan:
 
 
 def plan_admission(deployment: Deployment, replicas: Sequence[Replica], *, now: datetime) -> AdmissionPlan:
-    """Return the changes, given the intact replicas."""
+    """Return the admission check answers, and the Workloads to park or resume, given the intact replicas."""
     waiting = [item.workload for item in replicas if item.workload is not None and not item.workload.is_admitted]
     held = [workload for workload in waiting if workload.keeps_quota and workload.check]
     is_assembled = _is_assembled(deployment, replicas)

@@ -17,7 +17,7 @@ from gitops_ctl.core.timestamps import from_rfc3339
 
 @dataclass(frozen=True)
 class DeploymentRole:
-    """One role. `level` is the required topology level, or empty."""
+    """One role of a ModelDeployment. `level` is the required topology level, or empty."""
 
     name: str
     replicas: int
@@ -27,7 +27,7 @@ class DeploymentRole:
 
     @cached_property
     def revision(self) -> str:
-        """A digest of everything that a replica is replaced for. The preference for Nodes is no part of it."""
+        """A digest of the fields whose change replaces a replica. The preference for Nodes is no part of it."""
         return digest([self.name, self.size, self.level, self.template])
 
 
@@ -81,7 +81,7 @@ class Deployment:
         return ((role, index) for role in self.roles for index in range(role.replicas))
 
     def format_group(self, role: DeploymentRole, index: int) -> str:
-        """Return the name of a replica's Pod group and Workload. With a member's index, it fits a host name."""
+        """Return the name of a replica's Pod group and Workload. It is short enough to start its Pods' host names."""
         suffix = digest([self.uid, self.queue, role.revision])[-10:]
         return f"{self.name[:24].replace('.', '-')}-{role.name[:18]}-{index}-{suffix}"
 
@@ -145,7 +145,10 @@ def _is_deployment_owner(owner: JsonObject) -> bool:
 
 
 def _is_on_preferred_host(spec: JsonObject) -> bool | None:
-    """Kueue names its choice in the node selector. Without a topology, the Node's name has to stand for its host."""
+    """Return whether a Pod is placed on a host that it prefers; None if it is not placed or prefers none.
+
+    Kueue names its choice in the node selector. Without a topology, the Node's name stands for its host.
+    """
     host = get_str(spec, "nodeSelector", HOSTNAME) or get_str(spec, "nodeName")
     preferred = {
         value

@@ -49,7 +49,7 @@ class ReplicaPlan:
 
 
 def plan_replicas(deployment: Deployment | None, replicas: Sequence[Replica], *, now: datetime) -> ReplicaPlan:
-    """Return the changes. `deployment` is None if it is deleted or invalid.
+    """Return the replicas to create, remove and keep. `deployment` is None if it is deleted or invalid.
 
     Replicas without a valid owner are left to the garbage collector. Their Workloads must still be deleted here: until
     then, Kueue keeps its finalizer on the Pods and waits for replacements.
@@ -104,7 +104,7 @@ def _plan_slot(
 
 
 def _select_outdated(deployment: Deployment, role: DeploymentRole, kept: Sequence[Replica]) -> list[Replica]:
-    """Return the outdated replicas that serve nothing or, if the whole role is ready, the last outdated one."""
+    """Return the outdated replicas to replace now: those that are not ready or, if all are ready, only the last."""
     outdated = [replica for replica in kept if replica.group != deployment.format_group(role, replica.index)]
     if len(kept) == role.replicas and all(replica.is_ready for replica in kept):
         return outdated[-1:]

@@ -57,7 +57,7 @@ def build_terms(digests: Sequence[str], models: Iterable[StoredModel], hosts: Ma
 
 
 async def fetch_terms(client: KubeClient, digests: Sequence[str]) -> list[JsonObject]:
-    """Return the terms for Pods that are created now; none if the cluster has no NodeModelStores."""
+    """Return node affinity terms that prefer the Nodes with these models; none if there are no NodeModelStores."""
     if not digests:
         return []
     try:

@@ -40,7 +40,7 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class _Plan:
-    """`deployment` is None if the object is missing, being deleted or invalid."""
+    """The planned changes for one ModelDeployment. `deployment` is None if it is missing, being deleted or invalid."""
 
     obj: JsonObject | None
     deployment: Deployment | None

@@ -125,7 +125,10 @@ def _build_ready_condition(slots: Sequence[_Slot], waiting: Sequence[_Slot]) -> 
 
 
 def _build_preference_condition(replicas: Sequence[Replica]) -> Condition:
-    """Kueue publishes neither its version nor its feature gates in the API, so only the placement shows the effect."""
+    """Return the condition `ModelPreferred`: whether the placed Pods are on Nodes that hold the model.
+
+    Kueue publishes neither its version nor its feature gates, so only the placement shows whether the preference works.
+    """
     placed = [
         pod.is_on_preferred_host
         for replica in replicas

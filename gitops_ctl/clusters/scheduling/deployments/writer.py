@@ -1,4 +1,4 @@
-"""Write the Pods, Workloads and statuses of ModelDeployments."""
+"""Build and write the Pods of ModelDeployments, and write their Workloads and statuses."""
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -106,7 +106,7 @@ def build_affinity(role: DeploymentRole, terms: Sequence[JsonObject]) -> JsonObj
 def build_pod(
     deployment: Deployment, role: DeploymentRole, *, index: int, member: int, affinity: JsonObject
 ) -> JsonObject:
-    """Return one Pod of the replica `index`."""
+    """Return one Pod of the replica `index`, marked so that Kueue makes one Workload of the replica's Pods."""
     group = deployment.format_group(role, index)
     labels = {
         **get_object(role.template, "metadata", "labels"),

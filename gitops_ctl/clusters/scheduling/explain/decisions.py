@@ -32,7 +32,7 @@ class ExplanationLine:
 
 
 def hostname_clashes(nodes: Mapping[str, Labels], level: str) -> tuple[str, ...]:
-    """Return the Nodes whose hostname is also a value of the coarsest level. Some Kueue versions never use them."""
+    """Return the Nodes whose hostname is also a value of the label `level`. Some Kueue versions never use them."""
     domains = {labels[level] for labels in nodes.values() if level in labels}
     return tuple(sorted(name for name, labels in nodes.items() if labels.get(HOSTNAME) in domains))
 

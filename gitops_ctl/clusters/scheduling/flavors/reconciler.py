@@ -44,7 +44,7 @@ class FlavorReconciler:
         return tuple(sorted({*live, *self._deps.flavor_index.names}))
 
     def replaced_by(self, name: str) -> tuple[str, ...]:
-        """Return the flavors that can be deleted because this one replaces them."""
+        """Return the flavors that the flavor `name` replaces, and that can therefore be deleted."""
         deps = self._deps
         if not deps.caches.flavors_ready or name not in deps.flavor_index.names:
             return ()

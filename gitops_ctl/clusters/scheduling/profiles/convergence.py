@@ -39,7 +39,7 @@ class PoolConvergence:
 def check_convergence(
     pool: Mapping[str, Labels], *, profiles: Mapping[str, str], published: Iterable[PublishedLabels], now_s: float
 ) -> PoolConvergence:
-    """Check the Nodes of a pool.
+    """Return the Nodes of a pool that still lack their profile or published labels, and those that timed out.
 
     Args:
         pool: the Nodes to check, without terminating ones, which count as settled.

@@ -49,7 +49,7 @@ def plan_digest(queue: ManagedQueue, plan: Groups) -> str:
 
 
 def would_evict(queue: ManagedQueue, removed: frozenset[str]) -> bool:
-    """Return True if a drain may evict: something is reserved, or Kueue does not report a flavor being removed."""
+    """Return True if a drain may evict Workloads: quota is reserved, or the usage of a removed flavor is unknown."""
     return queue.usage.is_anything_reserved or not all(queue.usage.reports(name) for name in removed)
 
 

@@ -24,7 +24,7 @@ _PENDING = "pending"
 
 
 def hold_if_empty(queue: ManagedQueue) -> ManagedFields:
-    """Put a queue without groups on Hold and annotate it, unless it is already held. It must never admit."""
+    """Return the queue's fields with a Hold if it is open and has no resource groups, since it must never admit."""
     managed = queue.managed
     if managed.groups or not managed.is_open:
         return managed
@@ -32,7 +32,7 @@ def hold_if_empty(queue: ManagedQueue) -> ManagedFields:
 
 
 def prepare_first_plan(queue: ManagedQueue) -> ManagedFields:
-    """Update the hold for the write that adds the first groups.
+    """Return the queue's fields with the stop policy for the write that adds its first resource groups.
 
     Our own Hold stays until Kueue has observed the groups. A drain started by an older version ends.
     """
@@ -48,7 +48,7 @@ def prepare_first_plan(queue: ManagedQueue) -> ManagedFields:
 
 
 def release_hold(queue: ManagedQueue) -> ManagedFields:
-    """Release the hold after a first plan. Nothing changes until Kueue has observed the groups."""
+    """Return the queue's fields with the hold of an empty queue released, once Kueue has observed its first groups."""
     managed = queue.managed
     without = managed.annotations_with({HOLD_RELEASE: None})
     if not managed.groups:
@@ -63,7 +63,7 @@ def release_hold(queue: ManagedQueue) -> ManagedFields:
 
 
 def apply_git_policy(queue: ManagedQueue) -> ManagedFields | None:
-    """Apply a new policy from Git outside a migration. Return None if there is nothing to do."""
+    """Return the queue's fields with a new stop policy from Git, outside a migration; None if nothing is due."""
     managed = queue.managed
     if queue.desired_policy == queue.applied_policy or HOLD_RELEASE in managed.annotations:
         return None
@@ -88,7 +88,10 @@ def apply_git_policy(queue: ManagedQueue) -> ManagedFields | None:
 
 
 def save_git_policy(queue: ManagedQueue) -> ManagedFields:
-    """During a migration, store a new policy from Git as the saved policy, if that is the one last applied."""
+    """Return the queue's fields with a new stop policy from Git saved for the end of the running migration.
+
+    A saved policy that did not come from Git is kept.
+    """
     managed = queue.managed
     if (
         queue.desired_policy == queue.applied_policy
@@ -137,5 +140,5 @@ def find_foreign_policy(managed: ManagedFields, queue: ManagedQueue) -> str:
 
 
 def _normalize(policy: str) -> str:
-    """Treat an absent or unset policy as None."""
+    """Return the stop policy, or Kueue's policy `"None"` if it is absent or unset."""
     return NONE if policy in ("", UNSET) else policy

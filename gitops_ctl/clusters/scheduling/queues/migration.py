@@ -276,7 +276,10 @@ def _plan_change(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
 
 
 def _plan_empty_pool(context: _QueueContext, plan: QueuePlan) -> QueueDecision:
-    """Hold the queue first even if nothing is reserved, since a reservation could arrive before the switch."""
+    """Plan a queue whose pool has no flavor left: drain it, or keep its last plan while quota is reserved.
+
+    The queue is held first even if nothing is reserved, since a reservation could arrive before the switch.
+    """
     if not context.options.drain_when_no_flavors:
         if not context.queue.usage.is_current:
             return _awaiting_status()

@@ -180,7 +180,7 @@ def is_managed(obj: JsonObject) -> bool:
 
 
 def discriminators(labels: Labels) -> Labels:
-    """Return the labels that distinguish pools."""
+    """Return only the labels that distinguish Node pools: OS, architecture, and the CPU and accelerator types."""
     return {
         key: value
         for key, value in labels.items()
@@ -189,7 +189,7 @@ def discriminators(labels: Labels) -> Labels:
 
 
 def pool_selector(labels: Labels) -> Labels | None:
-    """Return the selector for a queue's flavors. None if only os and arch remain: it must not match everything."""
+    """Return the selector for a queue's flavors, or None if it would have only OS and architecture and match all."""
     selector = discriminators(labels)
     return selector if set(selector) - {OS, ARCH} else None
 

@@ -239,7 +239,7 @@ def _has_foreign_groups(queue: ManagedQueue) -> bool:
 
 
 def _check_flavors(candidates: tuple[_Candidate, ...], inputs: QueueInputs) -> Iterator[PlanRejection]:
-    """Check each flavor's profile, Topology name, Topology existence and overlap before moving to the next."""
+    """Yield a rejection for each flavor with a wrong profile or Topology, or with Nodes of an earlier flavor."""
     owner: dict[str, str] = {}
     for candidate in candidates:
         profile = candidate.selector.get(PROFILE, "")
@@ -311,7 +311,7 @@ def _check_single_resource(candidates: tuple[_Candidate, ...]) -> PlanRejection 
 
 
 def _build_plan(candidates: tuple[_Candidate, ...]) -> QueuePlan:
-    """Order the flavors by count and then by name, so that small Nodes fill first."""
+    """Return the plan with one resource group. Its flavors are ordered by size, so that small Nodes fill first."""
     resource, unit = candidates[0].resource
     ordered = sorted(candidates, key=lambda candidate: (candidate.count, candidate.name))
     flavors = tuple((item.name, ((resource, Fraction((item.capacity or 0) * unit)),)) for item in ordered)

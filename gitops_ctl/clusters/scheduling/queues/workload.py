@@ -68,7 +68,7 @@ def holding_quota(workloads: Iterable[KueueWorkload], queue: str) -> tuple[Kueue
 
 
 def count_workloads(queue: ManagedQueue, workloads: Iterable[KueueWorkload]) -> ManagedQueue:
-    """Return the queue with all quota holders counted, because Kueue's counters lag behind admissions."""
+    """Return the queue with its usage raised to cover these Workloads, because Kueue's counters lag behind."""
     holders = holding_quota(workloads, queue.name)
     usage = queue.usage
     reserved = {**usage.reserved, **dict.fromkeys((name for holder in holders for name in holder.flavors), True)}

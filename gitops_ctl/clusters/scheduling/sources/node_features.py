@@ -36,7 +36,7 @@ class FeaturePlan:
 
     @property
     def mutations(self) -> int:
-        """The number reported in `status.mutatedNodes`."""
+        """The number of planned writes, which is reported in `status.mutatedNodes`."""
         return len(self.deletes) + len(self.creates) + len(self.updates)
 
 

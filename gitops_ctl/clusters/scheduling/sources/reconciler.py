@@ -99,7 +99,10 @@ class TopologySourceReconciler:
         return bool(source_problems(obj, options=self._deps.options))
 
     def _lifecycle_step(self, obj: JsonObject) -> LifecycleStep:
-        """Return the lifecycle step. The source type of an invalid spec is not acted on."""
+        """Return what to do with the source's finalizer.
+
+        For an invalid spec that is nothing, except during deletion.
+        """
         if self._has_problems(obj) and not is_terminating(obj):
             return LifecycleStep.NOTHING
         return lifecycle_step(obj)

@@ -53,7 +53,7 @@ class NodeDrop:
 
 
 def compute_drop(owned: Collection[str], *, desired: Collection[str], existing: Collection[str]) -> NodeDrop:
-    """Compare the Nodes that have a NodeFeature with those that should. Deleted Nodes do not count."""
+    """Return the Nodes that have a NodeFeature of the source and would lose it. Deleted Nodes do not count."""
     active = set(owned) & set(existing)
     return NodeDrop(len(active), tuple(sorted(active - set(desired))))
 
@@ -165,7 +165,7 @@ def _check_content(
 
 
 def _safe_name(name: str) -> str:
-    """Return a name if it is safe to show. Any other text may be arbitrary content from a server."""
+    """Return a well-formed name unchanged, or else a placeholder, since other text may be any content from a server."""
     return name if is_label_key(name) or is_subdomain(name) else "(malformed name)"
 
 

@@ -162,7 +162,10 @@ def _decide_invalid_spec(
     now: datetime,
     options: SchedulingOptions,
 ) -> SourceDecision:
-    """Keep the NodeFeatures while the last revision is usable, and indefinitely if maxStaleness is unknown."""
+    """Return the conditions for an invalid spec, and whether the NodeFeatures are removed.
+
+    They stay while the last revision is usable, and indefinitely if maxStaleness is unknown.
+    """
     message = "; ".join(str(problem) for problem in outcome.problems)
     remaining_s = _remaining_s(source, last_success_time, now)
     is_usable = last_success_time is not None and (source.max_staleness_s is None or remaining_s is not None)

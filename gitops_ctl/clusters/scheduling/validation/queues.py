@@ -86,7 +86,7 @@ def build_initial_apply(obj: JsonObject) -> JsonObject:
 
 
 def build_release_apply(obj: JsonObject) -> JsonObject:
-    """Return the apply that releases those two fields, for when another client created the queue in between."""
+    """Return the empty apply that gives up the initial hold, for when another client created the queue in between."""
     return {**_identity(obj), "metadata": _name(obj)}
 
 
@@ -112,7 +112,7 @@ def build_adoption_apply(live: JsonObject, ours: JsonObject, theirs: JsonObject)
 
 
 def _identity(obj: JsonObject) -> JsonObject:
-    """Use the document's API version, because the apply is sent to the same URL."""
+    """Return the `apiVersion` and `kind` for an apply. The version is the document's, since the URL is the same."""
     return {"apiVersion": get_str(obj, "apiVersion"), "kind": "ClusterQueue"}
 
 

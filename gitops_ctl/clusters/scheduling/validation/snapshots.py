@@ -113,7 +113,10 @@ def _validate(
 
 
 def _missing_key(document: Document, usage: _SnapshotReference) -> Iterator[Diagnostic]:
-    """Hold both objects: either may have changed, and applying it alone would leave the source without a snapshot."""
+    """Yield an error for the ConfigMap that lacks the snapshot's key, and one for the source that reads it.
+
+    Both are held: either may have changed, and applying it alone would leave the source without a snapshot.
+    """
     message = (
         f"source {usage.source.name} reads the key {usage.key}, but ConfigMap {usage.name} has no string under that key"
     )

@@ -1,4 +1,4 @@
-"""Sessions, health, inventory and tasks of Catalyst Center, and the entry points of its tables."""
+"""The Catalyst Center adapter: sessions, health, inventory and tasks, and the dispatch to each kind's handler."""
 
 import re
 from base64 import b64encode
@@ -61,7 +61,7 @@ _MODULES: Final = (
 )
 HANDLERS: Final[dict[str, Handler]] = {handler.name: handler for module in _MODULES for handler in module.HANDLERS}
 _TWO_STEP_KINDS: Final = (devices.DEPLOY.name, lan_automation.SESSION.name)
-"""Their task does not tell the result. Its id gets the kind as a prefix."""
+"""The kinds whose task does not tell the result. Their task ids get the kind as a prefix."""
 _PARSERS: Final = {
     fabric_options.AUTHENTICATION_SECTION: fabric_options.parse_authentication_templates,
     "wireless": wireless.parse_wireless,
@@ -72,7 +72,7 @@ _ERROR_CODE: Final = re.compile(r"NC[A-Z]{2}\d{5}\b")
 
 
 class CatalystCenterAdapter(ConfigAdapter):
-    """Uses the Intent API of release 2.3.7.9 and later."""
+    """Reads and configures Catalyst Center through the Intent API of release 2.3.7.9 and later."""
 
     least_release = "2.3.7.9"
     kinds = (*sites.KINDS, *pools.KINDS, *(handler.kind for handler in HANDLERS.values()))
@@ -182,7 +182,7 @@ class CatalystCenterAdapter(ConfigAdapter):
 
 
 def _parse_design(found: Declarations, managed: Collection[str]) -> None:
-    """Add the sites and the network settings, which refer to each other."""
+    """Add the entries for the sites and the network settings to `found`. The two sections refer to each other."""
     intent, sections = found.intent, found.sections
     referring = sites.parse_sites(intent, sections) if managed else []
     if "network_settings" in managed:
@@ -200,7 +200,10 @@ def _parse_design(found: Declarations, managed: Collection[str]) -> None:
 
 
 def _find_error_code(error: JsonObject) -> str:
-    """The code is either a member or the start of the text, and the rest of the text may quote the request."""
+    """Return the code, such as `NCND01234`, that starts a member of an error object, or an empty string.
+
+    The rest of the text is dropped, because it may quote the request.
+    """
     matches = (_ERROR_CODE.match(get_str(error, name)) for name in ("errorCode", "failureReason", "message", "detail"))
     return next((match[0] for match in matches if match), "")
 
@@ -210,7 +213,10 @@ def _select_handled_kinds(kinds: Collection[str]) -> set[str]:
 
 
 def _list_handlers(scope: ObserveScope) -> list[Handler]:
-    """Return the handlers in the order of reading. An account may lack the right to read what its config never uses."""
+    """Return only the handlers that the scope needs, each after those whose objects it looks up.
+
+    Other kinds are not read, because the account may lack the permission for what its config never uses.
+    """
     owned = _select_handled_kinds(scope.owned_kinds)
     wanted = (
         _select_handled_kinds({key.kind for entry in scope.entries.values() for key in (entry.key, *entry.needs)})
@@ -225,7 +231,7 @@ def _list_handlers(scope: ObserveScope) -> list[Handler]:
 
 
 async def _observe_handled_kinds(reading: ControllerReading) -> None:
-    """Add the objects of each kind that the scope concerns."""
+    """Read the controller's objects of each kind that the scope needs, and add them to `reading`."""
     for handler in _list_handlers(reading.scope):
         await handler.observe(reading)
     # A site or a fabric that the document does not declare is needed under the name of its family.

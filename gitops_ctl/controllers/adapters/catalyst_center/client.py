@@ -9,7 +9,7 @@ from gitops_ctl.core.json_value import JsonObject
 V1: Final = "/dna/intent/api/v1"
 V2: Final = "/dna/intent/api/v2"
 PAGING: Final = Paging(items="response", first_offset=1)
-"""Most lists take a limit of up to 500. The others are in the description of `limit` in Cisco's SDK."""
+"""The paging of most lists, with up to 500 items. Cisco's SDK names the exceptions in its description of `limit`."""
 
 
 def build_change(collection: str, current: Observed | None, body: JsonObject | None, fallback: str = "") -> Request:

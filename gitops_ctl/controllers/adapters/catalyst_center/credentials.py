@@ -47,7 +47,7 @@ NAMES: Final = tuple(handler.name for handler in HANDLERS)
 
 
 def parse_credentials(found: Declarations, section: JsonObject) -> None:
-    """Add the credentials of the section `network_settings`."""
+    """Add an entry to `found` for each credential in `network_settings.device_credentials`."""
     pointer = "/network_settings/device_credentials"
     node = read_mapping(found.intent, section, "/network_settings", "device_credentials")
     read_fields(found.intent, node, pointer, {}, children=NAMES)

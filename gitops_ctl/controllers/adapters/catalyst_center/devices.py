@@ -39,7 +39,7 @@ _DEPLOYMENT: Final = re.compile(r"Template Deploy(?:emnt|ment) Id:\s*([0-9a-f]{8
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _DeviceType(Handler):
-    """A device that the controller has discovered. Only its role can be changed."""
+    """Handles a device that the controller has discovered. Only its role can be changed."""
 
     def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Update"}), "immutable": frozenset({"device_ip"})}
@@ -88,7 +88,7 @@ class _ProvisionType(ObjectType):
         return await super().build_request(api, operation, observed)
 
     def _build_delete(self, current: Observed, path: str) -> Request:
-        # The entry is gone, and with it any wish to have the configuration of the device erased.
+        # The entry has left the document, so nothing asks for the device's configuration to be erased.
         return replace(super()._build_delete(current, path), params={"cleanUpConfig": "false"})
 
 
@@ -103,14 +103,20 @@ def drop_covered_sites(paths: list[str]) -> list[str]:
 
 
 def _unwrap_locations(response: Any) -> list[Any]:
-    """Return the sites of a page. The description of the API has a list around the object that controllers return."""
+    """Return the managed access point locations in one page of a reply.
+
+    Controllers return an object, but the API's description has a list of such objects, so both are accepted.
+    """
     parts = response if isinstance(response, list) else [response]
     return [item for part in parts for item in part.get("managedApLocations") or ()]
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _LocationsType(Handler):
-    """The sites whose access points a wireless controller manages. They go when it is removed."""
+    """Handles the sites whose access points a wireless controller manages.
+
+    The entry is never deleted, because it disappears with the wireless controller.
+    """
 
     def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Add", "Update"}), "unordered": frozenset(LOCATION_KEYS)}
@@ -174,7 +180,7 @@ class _AssignmentType(Handler):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _PushType(Handler):
-    """A push to a provisioned device, of which the API keeps no record. The journal tells what was sent.
+    """Handles a push to a provisioned device. The API keeps no record of it, so only the journal shows it.
 
     Attributes:
         hidden: the keys whose change repeats the push.
@@ -244,7 +250,10 @@ def _build_target(device_id: str, variables: list[Values]) -> Attributes:
 
 
 async def poll_deployment(api: ControllerApi, task: Values) -> TaskState:
-    """The task of a deploy succeeds when the deploy starts. It names another record, which has the result."""
+    """Return the state of the template deployment that a finished task has started.
+
+    The task succeeds as soon as the deployment starts. Its text names another record, which has the result.
+    """
     match = _DEPLOYMENT.search(progress := get_str(task, "progress"))
     if match is None:
         return TaskState("Succeeded") if "already deployed" in progress else TaskState("Failed", "NotDeployed")

@@ -55,7 +55,10 @@ def _find_fabric_site(observed: Mapping[Key, Observed], path: str) -> str:
 
 
 def _link_zones(reading: ControllerReading, kind: str, needed: str) -> None:
-    """What a zone has depends on the same thing in its fabric site. The names of both start with their fabric."""
+    """Make each observed object of `kind` in a zone depend on its counterpart in the zone's fabric site.
+
+    `needed` is the counterpart's kind. The names of both start with the path of their fabric.
+    """
     for key, current in reading.list_objects(kind):
         zone, separator, rest = key.name.partition("#")
         if site := _find_fabric_site(reading.observed, zone):
@@ -64,7 +67,7 @@ def _link_zones(reading: ControllerReading, kind: str, needed: str) -> None:
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _ZonedType(ObjectType):
-    """A zone, or something that a zone takes over from its fabric site."""
+    """Handles a fabric zone, or an object that a zone takes over from its fabric site."""
 
     async def observe(self, reading: ControllerReading) -> None:
         await super().observe(reading)
@@ -80,7 +83,10 @@ class _ZonedType(ObjectType):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _ExtensionType(Handler):
-    """The API has one list of fabrics for each network. An entry for each item leaves those of others alone."""
+    """Handles the presence of one layer 3 virtual network in one fabric site or zone.
+
+    The API has one list of fabrics for each network. One entry for each item leaves the items of others alone.
+    """
 
     async def observe(self, reading: ControllerReading) -> None:
         for network, current in reading.list_objects(NETWORK):
@@ -189,7 +195,10 @@ HANDLERS: Final = (_FABRIC_SITE, _ZONE, _NETWORK, _EXTENSION, L2_NETWORK, GATEWA
 
 
 def parse_fabric(found: Declarations, device_names: Mapping[str, str], controllers: list[Key]) -> None:
-    """Add the entries of the section, except `border_devices`. `controllers` are the wireless ones of all fabrics."""
+    """Add the entries of the section `fabric` to `found`, except `border_devices`.
+
+    `device_names` maps each name of a device to that of its entries. `controllers` are all wireless controllers.
+    """
     intent = found.intent
     section = read_mapping(intent, found.sections, "", "fabric")
     lists = ("l3_virtual_networks", "transits", "fabric_sites", "extranet_policies", "border_devices")
@@ -216,12 +225,12 @@ def parse_fabric(found: Declarations, device_names: Mapping[str, str], controlle
 
 
 def _rename(node: JsonObject, old: str, new: str) -> JsonObject:
-    """Accept the key of an early release of the module."""
+    """Return the mapping with the key `old` renamed to `new`, unless it has `new`. Early data models use `old`."""
     return {new if key == old and new not in node else key: value for key, value in node.items()}
 
 
 class _FabricParser:
-    """Reads one fabric site with its zones. `networks` has the virtual networks that are declared so far."""
+    """Parses one fabric site with its zones. `networks` has the virtual networks that are declared so far."""
 
     def __init__(self, found: Declarations, networks: set[str]) -> None:
         self._found = found
@@ -278,7 +287,7 @@ class _FabricParser:
             self._found.add(entry, [build_key(EXTENSION, site.name, name)] if site else ())
 
     def _read_network_names(self, node: JsonObject, pointer: str) -> Iterator[tuple[str, str]]:
-        """An item is a name, or a mapping with a name."""
+        """Yield the pointer and name of each item of `l3_virtual_networks`, which is a name or a mapping with one."""
         key = "l3_virtual_networks"
         items = [
             item["name"] if isinstance(item, Mapping) and [*item] == ["name"] else item for item in get_list(node, key)
@@ -287,7 +296,10 @@ class _FabricParser:
 
 
 def _select_options(gateway: Values) -> Values:
-    """The controller refuses the options for clients in a pool of infrastructure, and the reverse."""
+    """Return the values of an anycast gateway without the options that do not fit its pool type.
+
+    The controller refuses client options in an infrastructure pool, and the reverse.
+    """
     pool_type = gateway.get("pool_type")
     dropped = {*(_CLIENT_OPTIONS if pool_type else ())}
     dropped |= set() if pool_type == "EXTENDED_NODE" else {"group_based_policy_enforcement_enabled"}

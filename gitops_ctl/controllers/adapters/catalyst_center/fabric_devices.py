@@ -1,4 +1,4 @@
-"""What a device has in a fabric: its roles, the handoffs of a border, and the ports of an edge."""
+"""Handlers for a device in a fabric: its roles, the handoffs of a border, and the ports of an edge."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -45,7 +45,7 @@ _NAME: Final = {"name": Field("", to_name, required=True)}
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _PerFabricType(ObjectType):
-    """The API lists these for one fabric at a time."""
+    """Handles objects that the API lists for only one fabric at a time."""
 
     async def _list_items(self, reading: ControllerReading) -> list[Any]:
         items: dict[object, JsonObject] = {}
@@ -93,7 +93,7 @@ class _NodeType(_PerFabricType):
 class _PortType(_PerFabricType):
     @cached_property
     def resource(self) -> ProviderResource:
-        """The provider has one resource for all ports of a device. Here each item of its list is an entry."""
+        """The resource definition of one port, cut out of the provider's resource for all ports of a device."""
         whole = load_resource(self.source)
         items = (item for parent in whole.attributes for item in parent.attributes if item.name != "id")
         moved = (msgspec.structs.replace(item, path=f"0.{item.path}", reply_paths=(item.path,)) for item in items)
@@ -200,13 +200,13 @@ HANDLERS: Final = (NODE, _PORT, _CHANNEL, _L3_HANDOFF, _SDA_HANDOFF, _L2_HANDOFF
 
 
 def read_border_settings(found: Declarations, border: JsonObject, pointer: str) -> Values:
-    """Return the keys of an item of `border_devices` that belong to its fabric device."""
+    """Return the values in an item of `border_devices` that are settings of the fabric device, not handoffs."""
     given = NODE.drop_unset(border)
     return read_rows(found.intent, given, pointer, {key: NODE.rows[key] for key in _BORDER_ROWS}, given)
 
 
 def parse_ports(found: Declarations, device: JsonObject, pointer: str, place: Values) -> None:
-    """Add the port assignments and port channels of a device. `place` has its name and its fabric."""
+    """Add entries for the port assignments and port channels of a device. `place` has its name and its fabric."""
     for here, node in read_items(found.intent, device, pointer, "port_assignments"):
         names = list(_expand_range(found, node, here)) if "interfaces_range" in node else [{}]
         if names and (values := _PORT.read(found, node, here, place | names[0], ("interfaces_range",))):
@@ -228,7 +228,7 @@ def _expand_range(found: Declarations, node: JsonObject, pointer: str) -> Iterat
 
 
 def parse_handoffs(found: Declarations, border: JsonObject, pointer: str, place: Values) -> None:
-    """Add the handoffs of an item of `border_devices`."""
+    """Add entries for the layer 2, layer 3 and SDA transit handoffs in an item of `border_devices`."""
     intent, pool = found.intent, "external_handoff_pool"
     protocol = "external_domain_routing_protocol_name"
     if border.get(protocol) != "BGP":

@@ -32,7 +32,10 @@ _ONLY_FOR: Final = {
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _TemplateType(ObjectType):
-    """The controller has each template once, and gives a copy to every fabric. They come and go with it."""
+    """Handles the options of an authentication template: the global one, or the copy in a fabric.
+
+    The controller creates and deletes the copy together with the fabric, so the entry is never deleted.
+    """
 
     def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Add", "Update"} if "fabric" in self.keys else {"Update"})}
@@ -48,7 +51,10 @@ class _TemplateType(ObjectType):
         return items
 
     def parse(self, found: Declarations, node: JsonObject, pointer: str, given: Values) -> None:
-        """The controller accepts the list of permitted traffic and the BPDU guard for one template each."""
+        """Add the entry for one authentication template, and warn about keys that it cannot have.
+
+        Only Low Impact has a pre-authentication ACL, and only a fabric's Closed Authentication has the BPDU guard.
+        """
         if values := self.read(found, node, pointer, given):
             dropped = [] if values["name"] == "Low Impact" else [_ACL]
             dropped += [] if values["name"] == "Closed Authentication" and given else ["bpdu_guard"]
@@ -58,14 +64,17 @@ class _TemplateType(ObjectType):
             self.declare(found, {key: values[key] for key in values if not key.startswith(tuple(dropped))}, pointer)
 
     def _build_attributes(self, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Attributes:
-        """A reply shows the BPDU guard of every template, also of those that cannot set it."""
+        """Return the attributes to send, with the BPDU guard only if it is declared.
+
+        A reply shows the BPDU guard of every template, also of those that cannot set it.
+        """
         attributes = super()._build_attributes(operation, observed)
         return attributes if "bpdu_guard" in operation.values else {**attributes, "is_bpdu_guard_enabled": None}
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _SsidVlanType(Handler):
-    """The SSIDs whose clients get one VLAN of a fabric site."""
+    """Handles the set of SSIDs whose clients get one VLAN of a fabric site."""
 
     def _build_kind_options(self) -> dict[str, Any]:
         return {"unordered": frozenset({"ssids"})}
@@ -140,14 +149,14 @@ HANDLERS: Final = (_SHARED, SITE_TEMPLATE, _SSID_VLAN)
 
 
 def parse_authentication_templates(found: Declarations) -> None:
-    """Add the entries of the section."""
+    """Add the entries of the section `authentication_templates` to `found`."""
     sections = {AUTHENTICATION_SECTION: found.sections[AUTHENTICATION_SECTION] or []}
     for pointer, node in read_items(found.intent, sections, "", AUTHENTICATION_SECTION):
         _SHARED.parse(found, node, pointer, {})
 
 
 def parse_ssid_vlans(found: Declarations, node: JsonObject, pointer: str, site: Key, after: Iterable[Key]) -> None:
-    """Add `wireless_ssids` of a fabric site."""
+    """Add one entry for each VLAN in `wireless_ssids` of a fabric site. Each waits for the entries `after`."""
     table, by_vlan = dict.fromkeys(("name", "vlan_name"), Field("", to_name, required=True)), dict[str, list[str]]()
     for here, item in read_items(found.intent, node, pointer, "wireless_ssids"):
         if values := read_fields(found.intent, item, here, table):

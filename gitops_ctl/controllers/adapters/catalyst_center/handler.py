@@ -16,22 +16,25 @@ SITE: Final = "site"
 FABRIC: Final = "fabric"
 DEVICE: Final = "device"
 FAMILIES: Final = {SITE: ("area", "building", "floor"), FABRIC: ("fabric_site", "fabric_zone")}
-"""The kinds that a path may name."""
+"""The specific kinds behind the general kinds `site` and `fabric`, which a path alone does not tell apart."""
 READERS: Final = 16
 
 
 def load_resource(name: str) -> ProviderResource:
-    """Return the facts about a resource type of Cisco's provider."""
+    """Return the definition of a resource type of Cisco's Terraform provider, from `resources.json`."""
     return load_resources(Path(__file__).with_name("resources.json"))[name]
 
 
 def build_key(kind: str, *names: object) -> Key:
-    """Return the key of an entry that several names identify. The module joins a project and its template alike."""
+    """Return the key of an entry that several names identify, joined with `#` as in the Terraform module."""
     return Key(kind, "#".join(map(str, names)))
 
 
 def find_key(keys: Container[Key], key: Key) -> Key:
-    """Return the member of a family that has this name, or else `key`."""
+    """Resolve a key of the general kind `site` or `fabric` to the specific one in `keys`, such as a `building`.
+
+    Return `key` itself if it has another kind, or if `keys` has no match.
+    """
     return next((member for kind in FAMILIES.get(key.kind, ()) if (member := Key(kind, key.name)) in keys), key)
 
 
@@ -42,7 +45,10 @@ def get_id(observed: Mapping[Key, Observed], kind: str, name: str) -> str:
 
 @dataclass(slots=True)
 class Declarations:
-    """Collects entries. Their needs are resolved at the end, so the order of the sections does not matter."""
+    """Collects the entries of a document during parsing.
+
+    Their dependencies are resolved at the end, so the order of the sections does not matter.
+    """
 
     intent: Intent
     sections: JsonObject
@@ -62,7 +68,7 @@ class Declarations:
 
 
 class ControllerReading:
-    """One observation, which the handlers fill in turn."""
+    """The objects read from the controller in one observation. Each handler adds those of its kind in turn."""
 
     def __init__(self, api: ControllerApi, scope: ObserveScope, observed: dict[Key, Observed]) -> None:
         self.api = api
@@ -85,7 +91,7 @@ class ControllerReading:
         return self._entries.get(kind, [])
 
     def list_objects(self, kind: str) -> list[tuple[Key, Observed]]:
-        """Return the objects of a kind or a family that were read so far."""
+        """Return the objects of a kind that were read so far. `site` and `fabric` include their specific kinds."""
         keys = (key for member in FAMILIES.get(kind, (kind,)) for key in self._by_kind.get(member, {}).values())
         return [(key, self.observed[key]) for key in keys]
 
@@ -99,7 +105,7 @@ class ControllerReading:
         return key in self.scope.entries or self.scope.is_owned(key)
 
     async def fetch(self, path: str, params: Params = NO_PARAMS) -> Any:
-        """Return the body of a reply that several kinds share."""
+        """Return the JSON body of a GET request. It is cached by path, because several kinds share one reply."""
         if path not in self._replies:
             self._replies[path] = (await self.api.get(path, params)).json()
         return self._replies[path]
@@ -139,7 +145,7 @@ class Handler(ABC):
         )
 
     def _build_kind_options(self) -> dict[str, Any]:
-        """Return the other fields of the entry kind."""
+        """Return further arguments for this handler's `EntryKind`, such as the changes that it supports."""
         return {}
 
     def list_read_kinds(self) -> set[str]:
@@ -147,12 +153,12 @@ class Handler(ABC):
         return set(self.reads)
 
     def list_used_kinds(self) -> set[str]:
-        """Return the kinds that an object of this one may keep from being deleted."""
+        """Return the kinds that objects of this kind may use, and so keep from being deleted."""
         return self.list_read_kinds()
 
     @abstractmethod
     async def observe(self, reading: ControllerReading) -> None:
-        """Add the objects of this kind."""
+        """Read the controller's objects of this kind, and add them to `reading`."""
 
     @abstractmethod
     async def build_request(

@@ -82,7 +82,7 @@ class _Device(NamedTuple):
 
     @property
     def name(self) -> str:
-        """The name of its entries. It is the controller's host name, which still identifies a removed device."""
+        """The name of the device's entries: its host name on the controller, which outlasts its removal from Git."""
         return str(self.values.get("fqdn_name") or self.values.get("hostname") or self.values["name"])
 
     @property
@@ -105,7 +105,7 @@ class _Device(NamedTuple):
 
     @property
     def is_supported(self) -> bool:
-        """Plug and Play and access points are provisioned through other APIs."""
+        """False for Plug and Play, and for an access point that is to be provisioned. Those need other APIs."""
         is_access_point = self.values.get("type") == "AccessPoint"
         return self.values["state"] != "PNP" and not (is_access_point and self.values["state"] in _PROVISIONED)
 
@@ -115,11 +115,14 @@ class _Device(NamedTuple):
 
 
 class InventoryParser:
-    """Devices that the module leaves alone in their state are checked, but give no entries."""
+    """Turns the devices of the section `inventory`, and `fabric.border_devices`, into entries.
+
+    Keys that have no effect in a device's `state` are validated, but give no entries.
+    """
 
     def __init__(self, found: Declarations, index: TemplateIndex) -> None:
         self._found, self._intent, self._index = found, found.intent, index
-        # Entries of this one are dropped, and its problems and unsupported keys are the document's.
+        # `_checked` only validates: its entries are dropped, but its problems and unsupported keys count.
         self._checked = Declarations(replace(found.intent, entries=[]), found.sections)
         self._section = read_mapping(self._intent, found.sections, "", "inventory")
         count = len(self._intent.problems)
@@ -139,7 +142,7 @@ class InventoryParser:
         return [Key(NODE.name, device.name) for device in self._devices if device.is_wireless_controller]
 
     def parse_borders(self) -> None:
-        """Add the handoffs, and remember the other settings of each border."""
+        """Add the handoff entries of `fabric.border_devices`, and keep each border's settings for `parse_devices`."""
         intent, by_name = self._intent, {device.name: device for device in self._devices}
         section = read_mapping(Intent(), self._found.sections, "", "fabric")
         for pointer, node in read_items(intent, section, "/fabric", "border_devices") if self._is_valid else ():

@@ -26,7 +26,10 @@ _ENDED: Final = re.compile("complete|stop|error|fail", re.IGNORECASE)
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _SessionType(ObjectType):
-    """A session is started once: not if the controller lists one for the same ports, nor if the journal has it."""
+    """Handles a LAN automation session, which is started only once.
+
+    It is not started if the controller lists a session for the same ports, or if the journal has it.
+    """
 
     def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Update"})}
@@ -56,7 +59,10 @@ class _SessionType(ObjectType):
         return Request("POST", self.resource.endpoint, encode_body(self.resource, attributes))
 
     async def poll(self, api: ControllerApi, task_id: str) -> TaskState | None:
-        """The task lasts as long as the session, so the start has succeeded when the session is listed."""
+        """Return whether the start of a session succeeded or failed, or None while the session is not listed.
+
+        The task itself lasts as long as the session, so it cannot tell.
+        """
         reply = await api.find(join_path(self.resource.options["get_rest_endpoint"], task_id))
         sessions: Any = reply.json_object().get("response") if reply else None
         if not sessions:
@@ -90,7 +96,7 @@ HANDLERS: Final = (SESSION,)
 
 
 def parse_lan_automation(found: Declarations) -> None:
-    """Add the entries of the section."""
+    """Add an entry to `found` for each session in the section `lan_automation`. Only one may be started."""
     section = read_mapping(found.intent, found.sections, "", _SECTION)
     read_fields(found.intent, section, f"/{_SECTION}", {}, children=("devices",))
     seeds = {

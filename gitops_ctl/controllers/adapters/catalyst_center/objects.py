@@ -1,4 +1,4 @@
-"""The handlers that the provider's facts drive: objects in a list of the API, and their members."""
+"""Generic handlers that work from the Terraform provider's definitions: listed objects, and their memberships."""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
@@ -44,7 +44,7 @@ def format_endpoint(resource: ProviderResource, parent_id: str) -> str:
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class ObjectType(Handler):
-    """A kind whose objects the API lists, creates, replaces and deletes.
+    """Handles a kind whose objects the API lists, creates, replaces and deletes.
 
     Attributes:
         identity: the keys whose values make up the name of an entry.
@@ -82,7 +82,7 @@ class ObjectType(Handler):
     def read(
         self, found: Declarations, node: JsonObject, pointer: str, given: Values, children: Collection[str] = ()
     ) -> Values | None:
-        """Return the values of a mapping, over `given` and the defaults, or None if it has problems."""
+        """Validate a mapping and return its values, merged over `given` and the defaults; None if it has problems."""
         problems = found.intent.problems
         count = len(problems)
         declared = read_rows(found.intent, self.drop_unset(node), pointer, self.rows, children)
@@ -102,7 +102,7 @@ class ObjectType(Handler):
         return {key: value for key, value in node.items() if value != self.unset.get(key)}
 
     def declare(self, found: Declarations, values: Values, pointer: str, after: Iterable[Key] = ()) -> Entry:
-        """Add the entry for values from `read`."""
+        """Add an entry with values from `read` to `found`, and return it. It waits for the objects that it names."""
         references = list(self._list_references(values))
         needs = tuple(key for key, is_id in references if is_id)
         return found.add(Entry(self.identify(values), pointer, values, needs), (*after, *dict(references)))
@@ -184,13 +184,15 @@ class ObjectType(Handler):
 
 
 def _get_identifying_value(value: Any) -> Any:
-    """A list identifies an entry by its least item."""
+    """Return the part of a value that goes into an entry's name: the least item of a list, or else the value."""
     return min(value, default="") if isinstance(value, list) else value
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class MemberType(Handler):
-    """The membership of one object in another, such as a site in a profile. `reads` has the kinds of the two.
+    """Handles the membership of one object in another, such as a site in a profile.
+
+    `reads` has the kind of the owner, and then that of the member.
 
     Attributes:
         attribute: the provider's list of members.

@@ -45,7 +45,7 @@ _RESERVATIONS_PATH: Final = f"{V1}/ipam/siteIpAddressPools"
 # https://github.com/CiscoDevNet/terraform-provider-catalystcenter/blob/6d69d5624d5a/CHANGELOG.md
 _FALLBACK_PATHS: Final = {_POOLS_PATH: f"{V1}/global-pool", _RESERVATIONS_PATH: _RESERVATIONS_PATH.removeprefix("/dna")}
 _OLDER_POOLS: Final = replace(PAGING, size=25, max_pages=2000)
-"""The SDK names no largest page of `global-pool`, so only its default is known to work."""
+"""The paging of `global-pool`. The SDK names no largest page, so only the default size is known to work."""
 _SPACES: Final = {"": "ipV4AddressSpace", "ipv6_": "ipV6AddressSpace"}
 _COUNTERS: Final = ("totalAddresses", "unassignableAddresses", "assignedAddresses", "defaultAssignedAddresses")
 _PLACEMENT: Final = ("ip_pool", "subnet", "prefix_length")
@@ -103,7 +103,10 @@ class _Block:
 
 
 def parse_pools(intent: Intent, section: JsonObject, sites: Iterable[Site] | None) -> None:
-    """Add the pools and the reservations that `sites` list. `sites` is None if the document lacks that section."""
+    """Add entries for the pools, and for the reservations that `sites` list.
+
+    `sites` is None if the document has no section `sites`.
+    """
     pools, count = [], len(intent.problems)
     spaces: dict[tuple[str, int], _Block] = {}
     for pointer, node in read_items(intent, section, "/network_settings", "ip_pools"):

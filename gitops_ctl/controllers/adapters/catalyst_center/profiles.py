@@ -30,7 +30,7 @@ _LISTS: Final = {_DAY_N: "cli.templates", _DAY_0: "day0.templates"}
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _SwitchingType(ObjectType):
-    """The provider never reads such a profile, so the documented list of all profiles serves for that."""
+    """Handles switching profiles. It reads them from the list of all profiles, since the provider reads none."""
 
     async def _list_items(self, reading: ControllerReading) -> list[Any]:
         async def fetch(item: Any) -> Values:
@@ -106,7 +106,7 @@ HANDLERS: Final = (_SWITCHING, _WIRELESS, *_SITES.values())
 
 
 def parse_profiles(found: Declarations, index: TemplateIndex) -> None:
-    """Add the entries of the section."""
+    """Add the entries of the section `network_profiles` to `found`."""
     intent = found.intent
     section = read_mapping(intent, found.sections, "", _SECTION)
     read_fields(intent, section, f"/{_SECTION}", {}, children=("switching", "wireless"))
@@ -124,7 +124,10 @@ def parse_profiles(found: Declarations, index: TemplateIndex) -> None:
 
 
 def _normalize_ssid_forwarding(intent: Intent, ssid: Values, pointer: str) -> None:
-    """Traffic leaves through the fabric, an interface or a VLAN group. The module drops the keys of the others."""
+    """Remove the keys of an SSID that do not fit how it forwards traffic, and record them as unused.
+
+    Traffic leaves through the fabric, a VLAN group or an interface, which is `management` by default.
+    """
     dropped = {} if ssid.get("enable_flex_connect") else {"local_to_vlan": "enable_flex_connect is not true"}
     if ssid.get("enable_fabric"):
         dropped |= dict.fromkeys(("interface_name", "vlan_group_name"), "enable_fabric is true")

@@ -17,7 +17,7 @@ Translate: TypeAlias = Callable[[str, str], str]
 
 @dataclass(frozen=True, slots=True)
 class AttributeRow:
-    """One key of the data model. A dot in a key leads into a mapping.
+    """Maps one key of the data model to an attribute of the provider. A dot in a key leads into a mapping.
 
     Attributes:
         attribute: the provider's name for it, if that differs.
@@ -46,7 +46,10 @@ Rows: TypeAlias = Mapping[str, AttributeRow]
 
 
 def build_rows(keys: str = "", **others: AttributeRow) -> dict[str, AttributeRow]:
-    """Return the rows for words such as `vlan_id` and `vlan=vlan_id`, which is key=attribute, and for `others`."""
+    """Return rows by key, from words separated by spaces and from `others`.
+
+    The word `vlan=vlan_id` maps a key to an attribute. The word `vlan_id` stands for both.
+    """
     return {
         **{key: AttributeRow(attribute) for key, _, attribute in (word.partition("=") for word in keys.split())},
         **others,
@@ -54,7 +57,7 @@ def build_rows(keys: str = "", **others: AttributeRow) -> dict[str, AttributeRow
 
 
 def bind_rows(rows: Rows, attributes: Sequence[ProviderAttribute]) -> Rows:
-    """Give each row the facts of its attribute. A row that brings its own facts is not an attribute."""
+    """Return the rows with the provider's definition of each attribute in `facts`, unless a row has its own."""
     by_name = {attribute.name: attribute for attribute in attributes}
 
     def bind(key: str, row: AttributeRow) -> AttributeRow:
@@ -65,7 +68,7 @@ def bind_rows(rows: Rows, attributes: Sequence[ProviderAttribute]) -> Rows:
 
 
 def read_rows(intent: Intent, node: JsonObject, pointer: str, rows: Rows, children: Collection[str] = ()) -> Values:
-    """Return the normal values of a mapping. Its problems, and its keys without a row, are added to `intent`."""
+    """Return the normalized values of a mapping, and add its problems and its keys without a row to `intent`."""
     given, values = dict(_flatten(intent, node, pointer, rows, children)), {}
     for key, row in rows.items():
         if key in given:
@@ -123,7 +126,10 @@ def _translate(value: Any, row: AttributeRow, translate: Translate) -> Any:
 
 
 def to_attributes(rows: Rows, values: JsonObject, find_id: Translate, current: Attributes) -> Attributes:
-    """Return `current` with the declared values, so that an update keeps what the document does not name."""
+    """Return the attributes for a request: `current`, overwritten with the declared values.
+
+    An update therefore keeps what the document does not name. `find_id` turns names into ids.
+    """
     attributes = dict(current)
     for key, value in values.items():
         row = rows[key]
@@ -165,7 +171,10 @@ def align_values(rows: Rows, declared: Values, found: Values) -> Values:
 
 
 def _is_same(wanted: Any, value: Any, row: AttributeRow) -> bool:
-    """A reply leaves out what is empty or off, and an editor on the controller changes the ends of lines."""
+    """Return True if a declared value and the controller's value differ only in form.
+
+    A reply leaves out what is empty or off, an editor on the controller changes line ends, and a set has no order.
+    """
     if value is None:
         return wanted is False or wanted in ("", [], {})
     if isinstance(wanted, str) and isinstance(value, str):
@@ -174,7 +183,10 @@ def _is_same(wanted: Any, value: Any, row: AttributeRow) -> bool:
 
 
 def _match_items(declared: list[Values], found: list[Values]) -> tuple[list[Values], list[Values]]:
-    """Return the counterpart of each declared item, or an empty one, and the other items. The first key identifies."""
+    """Pair the items of two lists. Return the match of each declared item (empty if none), and the unmatched rest.
+
+    Items match if all declared keys are equal, or else if the first key is.
+    """
     others, matched = list(found), dict[int, Values]()
     for size in (None, 1):
         for index, item in enumerate(declared):

@@ -59,7 +59,7 @@ _HOSTS: Final = build_list(to_host)
 
 
 def _to_banner(value: JsonValue) -> str:
-    """A YAML block ends in a newline, and a browser submits CRLF; neither is drift."""
+    """Normalize a banner's text, so that CRLF from a browser or a YAML block's final newline is not drift."""
     return to_text(value).replace("\r\n", "\n").rstrip()
 
 
@@ -129,7 +129,7 @@ def parse_settings(found: Declarations, section: JsonObject, sites: Iterable[Sit
 
 
 def _list_servers(values: JsonObject) -> tuple[Key, ...]:
-    """Return the keys that the AAA servers of a setting may have in the section `system_settings`."""
+    """Return the keys of the entries in `system_settings` that may define the AAA servers of a setting."""
     addresses = (get_str(values, role, key) for role in _AAA_ROLES for key in ("primary_ip", "secondary_ip"))
     return tuple(Key(kind, item) for item in addresses if item for kind in ("aaa_server", "ise_server", "ise_trust"))
 
@@ -176,7 +176,7 @@ def _select_own_members(settings: Values, site_id: str) -> Values:
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _SettingType(Handler):
-    """One resource of a site. The members in `table` are the provider's attributes.
+    """Handles one network setting of a site, such as DNS. The members in `table` are the provider's attributes.
 
     Attributes:
         profile: the list of `network_settings` that has its keys.
@@ -242,7 +242,10 @@ class _SettingType(Handler):
     def _encode(
         self, operation: EntryOperation, settings: Values, observed: Mapping[Key, Observed], site_id: str
     ) -> Any:
-        """A request replaces the setting, so it repeats the effective values that the document does not name."""
+        """Return the request body.
+
+        It replaces the setting, so it repeats the effective values that are not declared.
+        """
         present = decode_body(self.resource, {"response": settings})
         present["is_builtin"] = present.get("netflow_collector") in (None, "Builtin")
         attributes = encode_members(TELEMETRY_DEFAULTS, self.table)
@@ -298,7 +301,10 @@ class _AaaType(_SettingType):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _CredentialsType(_SettingType):
-    """The provider reads these from an internal API. The documented reply has the shape of the request."""
+    """Handles the assignment of credentials to a site.
+
+    The provider reads it from an internal API. The documented reply, which is used here, has the request's shape.
+    """
 
     def _decode(self, reading: ControllerReading, settings: Values, declared: JsonObject, site_id: str) -> Observed:
         def find_names(members: Values) -> Values:

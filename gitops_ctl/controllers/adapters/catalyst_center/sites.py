@@ -60,7 +60,7 @@ def _to_path(value: JsonValue) -> str:
 
 
 class _SiteType(NamedTuple):
-    """`table` maps the site's own keys, and `fields` adds those that identify it."""
+    """The API path and keys of areas, buildings or floors. `fields` is `table` plus the keys that identify a site."""
 
     plural: str
     path: str
@@ -162,7 +162,10 @@ async def observe_sites(api: ControllerApi, entries: Mapping[Key, Entry]) -> dic
 
 
 async def _list_sites(api: ControllerApi) -> list[JsonObject]:
-    """A site that is deleted between two pages hides another one, which only the earlier count reveals."""
+    """Read all sites, and read them again if there are fewer than the controller counted just before.
+
+    A site that is deleted between two pages hides another one, which only the earlier count reveals.
+    """
     for _ in range(_READ_ATTEMPTS):
         count = get_int((await api.get(f"{V1}/sites/count")).json_object(), "response", "count")
         items = await api.list_all(f"{V1}/sites", replace(PAGING, expected=count))
@@ -188,7 +191,10 @@ def _decode_site(item: Values, entry: Entry) -> JsonObject:
 
 
 def build_site_request(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """An update replaces the whole site, so it repeats the observed values that the document does not name."""
+    """Return the request that creates, updates or deletes a site.
+
+    An update replaces the whole site, so it repeats the observed values that the document does not name.
+    """
     row, current = _TYPES[operation.key.kind], observed.get(operation.key)
     if operation.change == "Delete":
         return build_change(row.path, current, None)

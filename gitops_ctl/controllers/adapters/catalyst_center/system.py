@@ -43,7 +43,7 @@ class _ServerType(ObjectType):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _IntegrationType(Handler):
-    """ISE becomes active after its certificate is accepted."""
+    """Handles the acceptance of an ISE server's certificate, after which the server becomes active."""
 
     def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Add"})}
@@ -93,7 +93,7 @@ HANDLERS: Final = (_AAA, _ISE, INTEGRATION)
 
 
 def parse_system_settings(found: Declarations) -> None:
-    """Add the entries of the section."""
+    """Add the entries for the AAA and ISE servers in the section `system_settings` to `found`."""
     intent, pointer = found.intent, f"/{_SECTION}/{_SERVERS}"
     section = read_mapping(intent, found.sections, "", _SECTION)
     read_fields(intent, section, f"/{_SECTION}", {}, children=(_SERVERS,))

@@ -38,7 +38,7 @@ _MEMBERS: Final = "containing_templates"
 
 
 def find_latest_version(template: Observed) -> Values:
-    """Return the last commit of a template, or nothing."""
+    """Return the latest committed version of a template on the controller; empty if it was never committed."""
     versions = (item for item in template.raw.get("versionsInfo") or () if item.get("version"))
     return max(versions, key=lambda item: int(item["version"]), default={})
 
@@ -88,7 +88,10 @@ class _TemplateType(ObjectType):
 
 @dataclass(frozen=True, kw_only=True, eq=False)
 class _CommitType(Handler):
-    """Only a committed template can be used. The comment of a commit is the digest of what it holds."""
+    """Handles the commit of a template on the controller, without which the template cannot be used.
+
+    The commit's comment is the digest of the content, which shows whether another commit is needed.
+    """
 
     def _build_kind_options(self) -> dict[str, Any]:
         return {"changes": frozenset({"Add", "Update"})}
@@ -167,12 +170,12 @@ class TemplateIndex:
                 self._names.setdefault(str(node.get("name")), []).append(full)
 
     def find(self, name: str, project: str = "") -> list[str]:
-        """Return the full names that a name may stand for. `project` decides between several."""
+        """Return the full names, `PROJECT#NAME`, that a name may stand for. A match in `project` wins."""
         matches = [name] if "#" in name else self._names.get(name, [])
         return [f"{project}#{name}"] if f"{project}#{name}" in matches else matches
 
     def resolve(self, intent: Intent, name: str, pointer: str, project: str = "") -> str:
-        """Return the full name of a template, after adding a problem if it has none or several."""
+        """Return the full name of a template. Without exactly one match, add a problem and return `name`."""
         if len(matches := self.find(name, project)) == 1:
             return matches[0]
         cause = "several projects have a template" if matches else "templates.projects has no template"
@@ -180,7 +183,7 @@ class TemplateIndex:
         return name
 
     def compute_digest(self, name: str) -> str:
-        """Return a digest of what a commit holds. That of a composite template covers its members."""
+        """Return a digest of a template's text and variables, including those of a composite template's members."""
         node, members = self.nodes.get(name, {}), list[str]()
         for member in read_names(Intent(), node, "", _MEMBERS).values():
             members += self.find(member, name.partition("#")[0])
@@ -189,7 +192,7 @@ class TemplateIndex:
 
 
 def parse_templates(found: Declarations, index: TemplateIndex) -> None:
-    """Add the entries of the section."""
+    """Add the entries for the projects, templates and tags in the section `templates` to `found`."""
     intent = found.intent
     section = read_mapping(intent, found.sections, "", "templates")
     # The module takes the defaults of all templates from this level.

@@ -27,7 +27,7 @@ _RADIO_GROUPS: Final = (
 
 
 def _build_same_rows(source: str, skipped: str = "", **others: AttributeRow) -> dict[str, AttributeRow]:
-    """The module passes most attributes of these types on under their own names."""
+    """Return `others`, and a row of the same name for every other attribute of a resource type, except `skipped`."""
     taken = {*skipped.split(), *(row.attribute for row in others.values())}
     return {
         **{item.name: AttributeRow() for item in load_resource(source).attributes if item.name not in taken},
@@ -36,7 +36,10 @@ def _build_same_rows(source: str, skipped: str = "", **others: AttributeRow) -> 
 
 
 def _to_radio_key(attribute: str) -> str:
-    """The model nests what the provider spells as one name, such as `radio_type_a_fra_properties_client_aware`."""
+    """Return the dotted key in the data model for a flat attribute name of an RF profile.
+
+    For example, `radio_type_a_parent_profile` becomes `radio_type_a_properties.parent_profile`.
+    """
     if not attribute.startswith("radio_type_"):
         return attribute
     _, _, radio, name = attribute.split("_", 3)
@@ -119,7 +122,7 @@ HANDLERS: Final = tuple(_TYPES.values())
 
 
 def parse_wireless(found: Declarations) -> None:
-    """Add the entries of the section."""
+    """Add the entries of the section `wireless` to `found`."""
     section = read_mapping(found.intent, found.sections, "", "wireless")
     read_fields(found.intent, section, "/wireless", {}, children=_TYPES)
     for name, handler in _TYPES.items():

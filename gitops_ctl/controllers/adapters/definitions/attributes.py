@@ -15,7 +15,7 @@ Report: TypeAlias = Callable[[LeafPath, str], None]
 """Takes the position of a bad value among the attributes, and what it must be."""
 
 USUAL_FORM: Final = "in the form that the controller's schema describes"
-"""What a text must be that misses its pattern. Patterns change with releases, so the text is kept."""
+"""What is reported for a text that does not match its pattern. Patterns change with releases, so the text is kept."""
 _NUMBER: Final = re.compile(r"[-+]?[0-9]{1,19}(\.[0-9]{1,19})?")
 _MOST_CHOICES: Final = 16
 
@@ -51,7 +51,10 @@ def convert_scalar(value: Any, value_type: ValueType) -> Any:
 def normalize_attributes(
     attributes: Sequence[ProviderAttribute], values: Mapping[str, Any], report: Report, path: LeafPath = ()
 ) -> Attributes:
-    """Return every named attribute with its default or None if it is not set. A secret's marker stays as it is."""
+    """Return the values converted to their attributes' types, and call `report` for each invalid one.
+
+    An attribute that is not set gets its default or None. A secret's marker stays as it is.
+    """
     normal: Attributes = {}
     for attribute in attributes:
         if not attribute.name:

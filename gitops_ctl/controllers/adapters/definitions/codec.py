@@ -27,7 +27,7 @@ def encode_body(resource: ProviderResource, values: Attributes, *, is_update: bo
 
 
 def decode_body(resource: ProviderResource, body: Any, *, is_request: bool = False) -> Attributes:
-    """Return the attributes that a reply, or a body from `encode_body`, reveals. One that it lacks is None."""
+    """Return the attribute values in a reply or, with `is_request`, in a request body. A missing one is None."""
     return _decode_item(resource.attributes, body, is_request=is_request)
 
 
@@ -44,7 +44,7 @@ def get_member(node: Any, path: str) -> Any:
 
 
 def set_member(node: Any, path: str, value: Any) -> Any:
-    """Return `node`, changed in place if it can be, with the value at a dotted path."""
+    """Set the value at a dotted path, creating missing parents, and return `node` or the container that replaces it."""
     if not path:
         return value
     step, _, rest = path.partition(".")
@@ -141,7 +141,7 @@ def _encode_option(attribute: ProviderAttribute, values: Attributes) -> Any:
 
 
 def _encode_wrapped(attribute: ProviderAttribute, path: str, values: Attributes) -> Iterator[tuple[str, Any]]:
-    """Yield the position and the value of each member that stands for an attribute of a feature template."""
+    """Yield the dotted path and the value of each `vip…` member that encodes an attribute of a feature template."""
     value, variable, flags = values.get(attribute.name), values.get(f"{attribute.name}_variable"), attribute.flags
     members: dict[str, Any] = {}
     if attribute.attributes:

@@ -12,13 +12,14 @@ def observe_attributes(
 ) -> Attributes:
     """Return `declared` with the reply's value wherever the reply differs from what a request would send.
 
-    So what a reply never reveals is not drift, nor is the order of a set. `sent` is `declared` with ids for names.
+    Values that a reply never reveals, and the order of a set, are therefore not drift. `sent` is `declared` with its
+    references replaced by ids.
     """
     return compare_bodies(resource, declared, encode_body(resource, sent or declared), reply)
 
 
 def compare_bodies(resource: ProviderResource, declared: Attributes, request: Any, reply: Any) -> Attributes:
-    """Like `observe_attributes`, for a request that is already built."""
+    """Return `declared` with the reply's value wherever the reply differs from the body `request`."""
     expected = decode_body(resource, request, is_request=True)
     return _merge_item(resource.attributes, declared, expected, decode_body(resource, reply))
 
@@ -40,7 +41,7 @@ def _merge_item(
 
 
 def _sort_sets(attribute: ProviderAttribute, value: Any) -> Any:
-    """Return a value that is equal whatever the order of its sets."""
+    """Return a form of the value in which every set is sorted, so that their order does not affect a comparison."""
     if not isinstance(value, list):
         return value
     if attribute.attributes:

@@ -13,7 +13,7 @@ Attributes: TypeAlias = dict[str, Any]
 
 
 class AttributeCondition(msgspec.Struct, frozen=True, omit_defaults=True):
-    """A test of another attribute of the same item. Without `value`, it tests that the attribute is not set.
+    """A condition on another attribute of the same item. Without `value`, that attribute must not be set.
 
     The test `release` is about the controller, and holds from the release `value` on.
     """
@@ -67,7 +67,7 @@ class ProviderAttribute(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class ProviderResource(msgspec.Struct, frozen=True, omit_defaults=True):
-    """A resource type. `options` has its other facts under the definition's names, such as `get_rest_endpoint`."""
+    """A resource type of a Terraform provider: its API path, attributes and options such as `get_rest_endpoint`."""
 
     endpoint: str
     options: dict[str, Any] = {}
@@ -75,7 +75,7 @@ class ProviderResource(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class ResourceFile(msgspec.Struct):
-    """`notice` names the source and its licence."""
+    """The content of a `resources.json`. `notice` names the source of the definitions and its licence."""
 
     notice: str
     resources: dict[str, ProviderResource]

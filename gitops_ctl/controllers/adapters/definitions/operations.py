@@ -9,7 +9,7 @@ from gitops_ctl.documents.nac.secrets import contains_secret
 
 
 class Located(NamedTuple):
-    """A value with the pointer that it comes from."""
+    """A value together with its JSON pointer in the document."""
 
     value: Any
     pointer: str
@@ -30,17 +30,17 @@ class RuleError(Exception):
 
 
 def get_plain(value: Any) -> Any:
-    """Return a value without its place."""
+    """Return the value inside a `Located`, or any other value unchanged."""
     return value.value if type(value) is Located else value
 
 
 def get_pointer(value: Any) -> str:
-    """Return the place of a value, or an empty string if a rule has computed it."""
+    """Return the JSON pointer of a `Located`, or an empty string for a value that a rule has computed."""
     return value.pointer if type(value) is Located else ""
 
 
 def list_items(value: Any) -> list[Any]:
-    """Return the items of a list with their places."""
+    """Return the items of a list, each with its pointer if the list has one. Raise RuleError for another type."""
     items = get_plain(value)
     if items is not None and not isinstance(items, list):
         raise RuleError(value, "must be a list")
@@ -52,7 +52,10 @@ def list_items(value: Any) -> list[Any]:
 
 
 def read_scalar(value: Any, value_type: ValueType = "String", *, may_be_secret: bool = False) -> Any:
-    """Return a value in that type. The text of a secret is not known, so it can only be passed on."""
+    """Return a value converted to `value_type`, or raise RuleError.
+
+    A secret is accepted only with `may_be_secret`, because its text is not known yet and can only be passed on.
+    """
     plain = get_plain(value)
     if plain is None:
         raise RuleError(value, "is required", is_missing=True)
@@ -65,7 +68,7 @@ def read_scalar(value: Any, value_type: ValueType = "String", *, may_be_secret: 
 
 
 def _is_equal(left: Any, right: Any) -> bool:
-    """A quoted `true` counts as true. Terraform would take it for false without a word."""
+    """Return True if two scalars are equal as text. A quoted `true` equals true, unlike in Terraform."""
     if get_plain(left) is None or get_plain(right) is None:
         return get_plain(left) is get_plain(right)
     if type(right) is bool:

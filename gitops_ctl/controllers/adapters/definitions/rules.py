@@ -77,7 +77,7 @@ class _UnknownNameError(RuleError):
 
 
 class ItemMapper:
-    """Maps one item of a document.
+    """Applies mapping rules to one item of a document, which gives the attributes of a resource.
 
     Args:
         item: the item and its pointer.
@@ -105,7 +105,7 @@ class ItemMapper:
         self.origins: dict[LeafPath, str] = {}
 
     def map_attributes(self, rules: RuleSet) -> Attributes | None:
-        """Return the attributes, or None if the item is no such resource. What is wrong is in `problems`."""
+        """Return the item's attributes, or None if `rules.when` does not match it. Errors are added to `problems`."""
         values = {}
         for name, rule in {"": {"all": [True if rules.when is None else rules.when]}, **rules.attributes}.items():
             try:
@@ -121,7 +121,7 @@ class ItemMapper:
         return values
 
     def list_unread_keys(self, rules: RuleSet) -> Iterator[str]:
-        """After `map_attributes`, yield the pointer of each key whose rule is in a case that the item does not have."""
+        """Yield the pointer of each known key that is set, but that `map_attributes` did not read for this item."""
 
         def walk(node: Any, pointer: str, tree: dict[str, Any]) -> Iterator[str]:
             if not tree:
@@ -207,7 +207,7 @@ class ItemMapper:
             return self._apply(rule["then"], scopes)
         last = rule["else"]
         if last not in (None, []) and not (isinstance(last, dict) and "if" in last):
-            # The word that the test has missed ends here.
+            # The `else` branch accepts the word that the test did not match, so that word is no error.
             self._understood.add(self._last_missed)
         return self._apply(last, scopes)
 

@@ -1,4 +1,7 @@
-"""The adapter for Cisco Nexus Dashboard: VXLAN fabrics, and the inventory and adoption of switches."""
+"""The adapter for Cisco Nexus Dashboard: VXLAN fabrics, and the inventory and adoption of switches.
+
+In this package, *the collection* is Cisco's Ansible collection for the `vxlan` data model.
+"""
 
 from typing import TYPE_CHECKING, Final
 

@@ -195,7 +195,10 @@ async def _observe_fabric(api: ControllerApi, fabric: Fabric, scope: ObserveScop
 
 
 async def _mark_device(client: KubeClient, device: JsonObject, missing_since: str | None) -> str:
-    """Set the time since which the switch is missing, or remove it. Return the outcome."""
+    """Annotate a CiscoDevice with the time since which its switch is missing; None removes the annotation.
+
+    Return the outcome to count: `missing` or `failed`.
+    """
     namespace, name = (get_str(device, "metadata", key) for key in ("namespace", "name"))
     patch = {"metadata": {"annotations": {MISSING_ANNOTATION: missing_since}}}
     try:
@@ -207,7 +210,7 @@ async def _mark_device(client: KubeClient, device: JsonObject, missing_since: st
 
 
 async def _delete_device(client: KubeClient, device: JsonObject) -> str:
-    """Delete a device unless it was changed in the meantime. Return the outcome."""
+    """Delete a CiscoDevice unless it was changed in the meantime. Return `deleted` or `failed`."""
     namespace, name, version = (get_str(device, "metadata", key) for key in ("namespace", "name", "resourceVersion"))
     try:
         await client.delete(DEVICE.path(namespace, name), resource_version=version)
@@ -219,7 +222,10 @@ async def _delete_device(client: KubeClient, device: JsonObject) -> str:
 
 
 async def _write_device(client: KubeClient, namespace: str, write: DeviceWrite) -> str:
-    """Return the outcome. A failure does not stop the other devices, and the next inventory tries again."""
+    """Create or patch a CiscoDevice, and return `created`, `updated`, `conflicts` or `failed`.
+
+    A failure does not stop the other devices, and the next inventory tries again.
+    """
     try:
         if write.is_new:
             await client.create(DEVICE.path(namespace), write.body, manager=_FIELD_MANAGER)

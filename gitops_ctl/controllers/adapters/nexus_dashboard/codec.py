@@ -1,4 +1,4 @@
-"""Runs a table in both directions between the data and the flat text members of a controller's template."""
+"""Converts between the data model's values and the flat text members of a controller's template, by a table."""
 
 import json
 from collections.abc import Collection, Iterator, Mapping
@@ -15,10 +15,11 @@ Members: TypeAlias = Mapping[str, Any]
 
 @dataclass(frozen=True, slots=True)
 class TemplateSetting(Field):
-    """A key with one value. The member `IP/PREFIX` stands for two that hold an address and its prefix length.
+    """Maps a key with one value to a template member. `IP/PREFIX` names two: an address and its prefix length.
 
     Attributes:
-        when: conditions such as `RP_MODE=asm|bidir`, with spaces between. Unless all hold, the setting has no effect and
+        when: conditions such as `RP_MODE=asm|bidir`, with spaces between. Unless all hold, the setting has no effect
+            and
             the controller may store it as empty.
     """
 
@@ -27,14 +28,14 @@ class TemplateSetting(Field):
 
 @dataclass(frozen=True, slots=True)
 class UnusedSetting(TemplateSetting):
-    """A key that the collection accepts and that configures nothing in an existing fabric. `check` names the cause."""
+    """A key that is valid but configures nothing in an existing fabric. `check` warns about it with `cause`."""
 
     cause: str = field(kw_only=True)
 
 
 @dataclass(frozen=True, slots=True)
 class ItemList:
-    """A key with a list of mappings.
+    """Maps a key that holds a list of mappings to template members.
 
     Attributes:
         member: holds the list as JSON under its own name. If empty, each column is a member with commas.
@@ -56,7 +57,7 @@ SettingTable: TypeAlias = Mapping[str, "TemplateSetting | ItemList | SettingTabl
 def read_table(
     intent: Intent, node: JsonObject, pointer: str, table: SettingTable, children: Collection[str] = ()
 ) -> Values:
-    """Return the normal values of a mapping, and add its problems and unsupported keys to `intent`."""
+    """Return the normalized values of a mapping, and add its problems and unsupported keys to `intent`."""
     leaves = {name: row for name, row in table.items() if isinstance(row, TemplateSetting)}
     values = read_fields(intent, node, pointer, leaves, children={*table, *children}) or {}
     for name, row in table.items():
@@ -94,7 +95,10 @@ def decode_table(members: Members, table: SettingTable, declared: Members) -> Va
 
 
 def encode_table(values: Members, table: SettingTable, context: Members) -> dict[str, str]:
-    """Return the members for the values of a table without nested mappings. `context` decides further conditions."""
+    """Return the template members for the values of a table without nested mappings.
+
+    A setting whose `when` does not hold is sent as empty. `context` has further members that `when` may test.
+    """
     members: dict[str, str] = {}
     for name, value in values.items():
         row = table[name]

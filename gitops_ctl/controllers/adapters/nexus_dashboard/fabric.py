@@ -41,14 +41,17 @@ class Fabric:
         self._by_name = {get_switch_name(switch): switch for switch in listed}
 
     async def read_policies(self, api: ControllerApi, serial: str) -> list[Members]:
-        """Return the policies of a switch, which are requested once."""
+        """Return the policies of a switch. They are requested once and then cached."""
         if serial not in self._policies:
             listed = await read_list(api, join_path(f"{REST_PATH}/control/policies/switches", serial))
             self._policies[serial] = [policy for policy in listed if not policy.get("deleted")]
         return self._policies[serial]
 
     def find_switch(self, ref: SwitchRef) -> Members | None:
-        """Search by serial number first, so that a switch with another name is not taken for a missing one."""
+        """Return the switch with this serial number, or else with this name; None if there is none.
+
+        The serial number comes first, so that a switch with another name is not taken for a missing one.
+        """
         return self.switches.get(ref.serial) or self._by_name.get(ref.name)
 
     def find_peer(self, switch: Members) -> Members | None:

@@ -59,7 +59,7 @@ def is_nxos(switch: JsonObject) -> bool:
 def plan_adoption(
     controller: JsonObject, switches: Sequence[JsonObject], devices: Sequence[JsonObject]
 ) -> tuple[list[DeviceWrite], Counter[str]]:
-    """Return the writes, and the number of switches with each outcome that needs none."""
+    """Return the CiscoDevice writes for the NX-OS switches, and a count by outcome of those that get no write."""
     uid = get_str(controller, "metadata", "uid")
     existing = {get_str(device, "metadata", "name"): device for device in devices}
     identities = {get_str(device, "spec", "physicalIdentity") for device in devices}
@@ -175,7 +175,7 @@ def _build_device(controller: JsonObject, switch: JsonObject, node_names: Counte
 
 
 def _build_owned_fields(controller: JsonObject, switch: JsonObject) -> JsonObject:
-    """Return the fields that follow the inventory. None removes a label whose value is gone or not valid."""
+    """Return the CiscoDevice fields that follow the inventory. None removes a label whose value is gone or invalid."""
     adoption = get_object(controller, "spec", "deviceAdoption")
     overrides = get_objects(adoption, "scopeOverrides")
     override = next((item for item in overrides if item.get("scope") == switch.get("fabricName")), {})

@@ -70,7 +70,7 @@ def parse_policies(intent: Intent, sections: JsonObject, fabric: str, switches: 
 def _mark_unassigned(
     intent: Intent, policies: Mapping[str, Values], groups: Mapping[str, Values], targets: Iterable[Values]
 ) -> None:
-    """Record the policies and groups, which are given by pointer, that reach no switch."""
+    """Record as unused each group that no switch names and each policy that no group names. Both are by pointer."""
     assigned = {name for target in targets for name in target.get("groups", ())}
     grouped = {item["name"] for group in groups.values() for item in group.get("policies", ())}
     intent.unused += (
@@ -95,7 +95,7 @@ def _list_members(intent: Intent, pointer: str, group: Values, templates: Mappin
 
 
 async def observe_policies(api: ControllerApi, fabric: Fabric, entries: Sequence[Entry]) -> dict[Key, Observed]:
-    """Find each policy by the description that the collection gives it."""
+    """Read the declared policies of each switch. Each is found by its description, `nac_` and its name."""
     observed: dict[Key, Observed] = {}
     for entry in entries:
         _, switch_name, name = entry.key.name.split("/", 2)

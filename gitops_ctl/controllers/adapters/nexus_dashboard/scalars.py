@@ -28,22 +28,22 @@ to_ip: Final = build_optional(to_address)
 
 
 def to_flag(value: JsonValue) -> bool:
-    """Accept text in any case."""
+    """Return a boolean, or the text `true` or `false` in any case, as a boolean."""
     return to_bool(value.lower() if isinstance(value, str) else value)
 
 
 def to_keyword(value: JsonValue) -> str:
-    """Accept a word whose case does not matter. Some settings take `true`, `false` or a third word."""
+    """Return a word or a boolean as text in lower case. Some settings take `true`, `false` or a third word."""
     return (str(value) if isinstance(value, bool) else to_text(value)).lower()
 
 
 def to_role(value: JsonValue) -> str:
-    """Return `border_gateway` for the controller's `border gateway`."""
+    """Return a switch role in the data model's spelling, such as `border_gateway` for `border gateway`."""
     return to_keyword(value).replace(" ", "_")
 
 
 def to_segment(value: JsonValue) -> str:
-    """Accept a name that can be part of an entry's name and of a list in a query."""
+    """Return a name that can be part of an entry's name and of a list in a query, or raise ValueError."""
     name = to_name(value)
     if re.search("[/,+]", name) or name in (".", "..") or len(name) > 64:
         raise ValueError("a name of up to 64 characters without a slash, a comma or a plus sign")
@@ -51,12 +51,12 @@ def to_segment(value: JsonValue) -> str:
 
 
 def to_isis_area(value: JsonValue) -> str:
-    """Return four digits."""
+    """Return an IS-IS area as text, padded with zeros to four digits."""
     return to_text(value).zfill(4)
 
 
 def to_mac(value: JsonValue) -> str:
-    """Return the dotted spelling."""
+    """Return a MAC address in the dotted spelling, such as `2020.0000.00aa`."""
     digits = re.sub("[:.-]", "", value).lower() if isinstance(value, str) else ""
     if not re.fullmatch("[0-9a-f]{12}", digits):
         raise ValueError("a MAC address, such as 2020.0000.00aa")
@@ -64,7 +64,7 @@ def to_mac(value: JsonValue) -> str:
 
 
 def to_prefixes(value: JsonValue) -> str:
-    """Accept addresses with a prefix length, separated by commas."""
+    """Return the normalized text of addresses with a prefix length, which are separated by commas."""
     with suppress(ValueError):
         if isinstance(value, str) and all("/" in part for part in value.split(",") if value):
             return ",".join(str(ip_interface(part.strip())) for part in value.split(",") if value)
@@ -83,7 +83,7 @@ def to_lines(value: JsonValue) -> str:
 
 
 def to_interface(value: JsonValue) -> str:
-    """Return `Ethernet1/1` for `eth1/1`."""
+    """Return the full name of an interface, such as `Ethernet1/1` for `eth1/1`."""
     match = _INTERFACE.fullmatch(value.strip()) if isinstance(value, str) else None
     for name in _INTERFACE_TYPES if match else ():
         if match and name.lower().startswith(match[1].lower()):
@@ -92,7 +92,7 @@ def to_interface(value: JsonValue) -> str:
 
 
 def to_interfaces(value: JsonValue) -> list[str]:
-    """Return the sorted names in a list, or in text such as `e1/1-2,e1/5`."""
+    """Return the full, sorted interface names from a list, or from text such as `e1/1-2,e1/5`."""
     items = [item for item in value.split(",") if item.strip()] if isinstance(value, str) else value
     names: list[JsonValue] = []
     for item in items if isinstance(items, list) else [None]:
@@ -106,7 +106,7 @@ def to_interfaces(value: JsonValue) -> list[str]:
 
 
 def to_ranges(value: JsonValue) -> str:
-    """Return `1-5,9` for one or more mappings with `from` and `to`, or for such text in any order."""
+    """Return number ranges sorted and merged, as in `1-5,9`, from such text or from mappings with `from` and `to`."""
     if value in ("none", "all", []):
         return str(value or "none")
     items = value.split(",") if isinstance(value, str) else value if isinstance(value, list) else [value]

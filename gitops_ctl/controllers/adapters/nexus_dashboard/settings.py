@@ -309,12 +309,12 @@ TABLES: Final[dict[str, SettingTable]] = {
     },
     "underlay": _UNDERLAY,
 }
-"""By section. Each section is one entry, whose kind has the same name."""
+"""The table of each section. A section is one entry, whose kind has the same name."""
 PRIVATE_KEYS: Final = frozenset({"authentication_key", "bootstrap_freeform", *(f"{key}_freeform" for key in _FREEFORM)})
 
 
 def parse_settings(intent: Intent, sections: JsonObject, managed: Collection[str], fabric: str) -> None:
-    """Add an entry for each managed section."""
+    """Add one entry to `intent` for each of the sections `fabric`, `global` and `underlay` that is managed."""
     for section in (name for name in TABLES if name in managed):
         values = read_table(intent, read_mapping(intent, sections, "", section), f"/{section}", TABLES[section])
         intent.entries.append(Entry(Key(section, fabric), f"/{section}", values))

@@ -134,7 +134,7 @@ class DeclaredSwitches:
 
 
 def parse_topology(intent: Intent, sections: JsonObject, fabric: str) -> DeclaredSwitches:
-    """Add the entries of the section, and return its switches."""
+    """Add the entries of the section `topology` to `intent`, and return its switches."""
     section, switches = read_mapping(intent, sections, "", "topology"), DeclaredSwitches()
     read_table(intent, section, "/topology", {}, ("switches", *_LISTS))
     for pointer, node in read_items(intent, section, "/topology", "switches"):
@@ -158,13 +158,19 @@ def parse_topology(intent: Intent, sections: JsonObject, fabric: str) -> Declare
 
 
 def _choose_switch_table(node: JsonObject) -> SettingTable:
-    """The controller knows one management address, and the IPv4 one has priority."""
+    """Return the table for a switch: the one that compares its IPv6 management address if it has no IPv4 one.
+
+    The controller knows only one management address.
+    """
     management = node.get("management")
     return _IPV6_SWITCH if isinstance(management, Mapping) and "management_ipv4_address" not in management else _SWITCH
 
 
 class TopologyReader:
-    """Reads what the declared entries need: at most two lists for each switch, and one of links."""
+    """Reads the declared switches, interfaces, vPC pairs and links of a fabric from the controller.
+
+    It requests at most two lists for each switch, and one list of links.
+    """
 
     def __init__(self, api: ControllerApi, fabric: Fabric, entries: Sequence[Entry]) -> None:
         self._api, self._fabric, self._entries = api, fabric, entries
@@ -190,7 +196,10 @@ class TopologyReader:
         return self._fabric.find_switch(SwitchRef(name, self._serials.get(name, "")))
 
     def _list_interface_serials(self) -> list[str]:
-        """Include the vPC peers, because a vPC may be listed under only one of them."""
+        """Return the serial numbers of the switches with declared interfaces, and of their vPC peers.
+
+        A vPC may be listed under only one of the peers.
+        """
         names = {entry.key.name.split("/")[1] for entry in self._entries if entry.key.kind == "interface"}
         switches = [switch for switch in map(self._find_switch, names) if switch is not None]
         peers = filter(None, map(self._fabric.find_peer, switches))
@@ -246,7 +255,10 @@ class TopologyReader:
         return None if link is None else _decode_with_identity(link, _LINK, declared)
 
     async def _observe_edge(self, declared: Members, serial: str) -> Values | None:
-        """Find the two policies that the collection makes for a connection. Only a description names the far switch."""
+        """Return the controller's values for an edge connection, or None if it does not exist.
+
+        They come from two policies of the switch. Only a policy's description names the far switch.
+        """
         template = f"{self._fabric.name}-{declared['dest_fabric']}-IPV4-EBGP"
         session, peer = None, {}
         for policy in await self._fabric.read_policies(self._api, serial):
@@ -263,7 +275,10 @@ class TopologyReader:
 
 
 def _decode_with_identity(members: Members, table: SettingTable, declared: Members) -> Values:
-    """The keys without a member have been used to find the object."""
+    """Return the controller's value for each declared key.
+
+    Keys without a member keep their declared value, because they were used to find the object.
+    """
     identity = {name: value for name, value in declared.items() if getattr(table[name], "member", None) == ""}
     return decode_table(members, table, {name: declared[name] for name in declared.keys() - identity}) | identity
 

@@ -1,4 +1,7 @@
-"""The adapter for Cisco Catalyst SD-WAN Manager."""
+"""The adapter for Cisco Catalyst SD-WAN Manager.
+
+In this package, *the Manager* is that product, and *the module* is Cisco's Network as Code Terraform module for it.
+"""
 
 from typing import TYPE_CHECKING, Final
 

@@ -168,7 +168,10 @@ class SdwanAdapter(ConfigAdapter):
 
 
 def _is_skipped(result: JsonObject) -> bool:
-    """Only its log tells that a task left out a busy router: https://github.com/CiscoDevNet/terraform-provider-sdwan/pull/586."""
+    """Return True if a task's result shows that it skipped a router, such as a busy one.
+
+    For a busy router, only the log says so: https://github.com/CiscoDevNet/terraform-provider-sdwan/pull/586.
+    """
     is_logged = "operation is already in progress" in str(result.get("activity")).lower()
     return is_logged or get_str(result, "statusId").lower() == "skipped"
 

@@ -13,7 +13,7 @@ _WORD: Final = re.compile(r"[\w-]+")
 
 
 async def read_list(api: ControllerApi, path: str, member: str = "") -> list[Any]:
-    """Return the list that is a reply or one of its members. These endpoints return everything at once."""
+    """GET a path, and return the list that is its body or its `member`. These endpoints have no pages."""
     reply = await api.get(path)
     items = reply.json_object().get(member) if member else reply.json()
     if not isinstance(items, list):
@@ -27,7 +27,7 @@ async def read_release(api: ControllerApi) -> str:
 
 
 class Observer:
-    """The base of the classes that make one observation."""
+    """The base of the classes that read objects from the Manager for one observation."""
 
     def __init__(self, api: ControllerApi, scope: ObserveScope) -> None:
         self._api = api

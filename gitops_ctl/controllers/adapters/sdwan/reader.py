@@ -34,7 +34,7 @@ class VariableNames:
 
 
 class DocumentReader:
-    """The base of the parsers. Sections that are not managed are read only to resolve references."""
+    """The base of the SD-WAN parsers. Sections that are not managed are read only to resolve references."""
 
     def __init__(self, sections: JsonObject, managed: Collection[str]) -> None:
         self._sections = sections
@@ -49,7 +49,10 @@ class DocumentReader:
     def _map_entry(
         self, key: Key, resource: ProviderResource, rules: RuleSet, mapper: ItemMapper, variables: VariableNames
     ) -> Entry | None:
-        """Return the entry of an item, or None if it is wrong or no such resource. Its values are the attributes."""
+        """Return the entry for an item, with the resource's attributes as its values.
+
+        Return None if the item has problems, which are recorded, or if the rules do not apply to it.
+        """
         mapped, pointer = mapper.map_attributes(rules), mapper.pointer
         problems = mapper.problems
 
@@ -137,7 +140,7 @@ class DocumentReader:
 def _wrap_secrets(
     attributes: Sequence[ProviderAttribute], values: Attributes, variables: VariableNames, *, is_optional: bool = False
 ) -> None:
-    """Mark the values that the Manager encrypts, and collect the variables."""
+    """Wrap each value that the Manager encrypts as `{SECRET: value}`, and add the variables in use to `variables`."""
     for attribute in attributes:
         value, is_secret = values.get(attribute.name), "secret" in attribute.flags
         if "variable" in attribute.flags and (name := values.get(f"{attribute.name}_variable")):

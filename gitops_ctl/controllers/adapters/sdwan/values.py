@@ -49,7 +49,7 @@ def _format_like(value: object, wanted: object) -> str:
 
 
 def set_values(observed: Observed, values: dict[str, Any], declared: Mapping[str, Any]) -> None:
-    """Store the values, with the declared one wherever the Manager has encrypted it.
+    """Set `observed.values`, using the declared value wherever the Manager returned an encrypted one.
 
     Only the reply tells which those are, because the feature that uses a variable may be in another document:
     https://github.com/CiscoDevNet/terraform-provider-sdwan/commit/5f4d5e423a91
@@ -77,7 +77,7 @@ def set_values(observed: Observed, values: dict[str, Any], declared: Mapping[str
 
 
 def _may_be_encrypted_form(found: str, wanted: str) -> bool:
-    """Return True for a ciphertext, or for a text that differs only in words which are ciphertexts."""
+    """Return True if `found` is a ciphertext, or differs from `wanted` only in words that are ciphertexts."""
     words, wanted_words = found.split(), wanted.split()
     if _CIPHERTEXT not in found.lower() or len(words) not in (1, len(wanted_words)):
         return False

@@ -10,7 +10,7 @@ _Router = TypeVar("_Router")
 
 
 def split_into_waves(routers: Sequence[_Router]) -> Iterator[Sequence[_Router]]:
-    """Yield each wave, in the order of `routers`."""
+    """Yield the routers in order, in groups of the growing sizes in `WAVES`."""
     sizes, start = iter(WAVES), 0
     while start < len(routers):
         size = next(sizes, WAVES[-1])

@@ -28,7 +28,10 @@ class _Result(NamedTuple):
 
 
 class _Record(msgspec.Struct):
-    """`results` has one item for each entry in sorted order, which compresses far better than their names."""
+    """The stored form of a checkpoint.
+
+    `results` has one item for each entry in sorted order, which compresses far better than their names.
+    """
 
     intent: str
     request: str
@@ -56,12 +59,15 @@ class Checkpoint:
         self.results[key], self.read_s = _Result(changed, observed.hidden if observed else ()), now_s
 
     def forget(self, keys: Iterable[Key]) -> None:
-        """Have entries read again, because they were written."""
+        """Drop the results of these entries, so that they are read again after a write."""
         for key in keys:
             self.results.pop(key, None)
 
     def complete(self, observed: Mapping[Key, Observed]) -> Mapping[Key, Observed]:
-        """Add a stand-in for each entry that was read earlier. It differs from the document in the same leaves."""
+        """Return `observed` plus a placeholder for each existing entry that only an earlier pass has read.
+
+        The placeholder differs from the document in the same leaves as the real object did.
+        """
         earlier = {}
         for key in self.results.keys() - observed.keys():
             values, (changed, hidden) = self.desired.entries[key].values, self.results[key]
@@ -81,7 +87,7 @@ class Checkpoint:
 
 
 def resume_checkpoint(text: str, desired: DesiredState, request: str, now_s: float) -> Checkpoint:
-    """Read `status.checkpoint`. Return an empty one if it is damaged, too old or of another intent."""
+    """Decode `status.checkpoint`. Return an empty one if it is damaged, too old or for another desired state."""
     record = unpack_record(text, _Record) if text else None
     if record is None or record.intent != _identify(desired) or abs(now_s - record.read_s) > MAX_IDLE_S:
         return Checkpoint(desired, request)
@@ -90,7 +96,10 @@ def resume_checkpoint(text: str, desired: DesiredState, request: str, now_s: flo
 
 
 def _identify(desired: DesiredState) -> str:
-    """Include the keys, because another version of an adapter may find other entries in the same document."""
+    """Return a hash of the revision and the entry keys, which ties a checkpoint to its desired state.
+
+    The keys count because another version of an adapter may find other entries in the same document.
+    """
     return hash_text("\n".join((desired.revision, *map(str, sorted(desired.entries)))), 9)
 
 

@@ -16,7 +16,9 @@ from gitops_ctl.controllers.worker.plan.model import DesiredState, Difference
 def hold_for_first_pushes(
     before: Journal, journal: Journal, writes: Mapping[Key, Difference], desired: DesiredState
 ) -> Journal:
-    """Set the obstacles and parts, and return the journal with the first push of each subject that has more to send.
+    """Limit each change to one device until that device runs it, by setting `obstacle` and `part` in `writes`.
+
+    Return the journal with the finished first push of each template or group that has more devices to reach.
 
     `before` is the journal before the observation, which still has the attempts that have just ended.
     """

@@ -28,7 +28,9 @@ class OwnedEntry(msgspec.Struct, array_like=True, frozen=True, gc=False):
 
 
 class OperationAttempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
-    """An operation from just before it is sent until its effect has been read back, or while it is failing.
+    """The journal's record of one operation.
+
+    It exists from just before the operation is sent until its effect has been read back, or while it is failing.
 
     Attributes:
         revision: of the intent that it was planned from. A failure holds back only that revision.
@@ -72,7 +74,7 @@ class OperationAttempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
 
 
 class Journal(msgspec.Struct):
-    """Both tables are keyed by `build_entry_id`.
+    """The entries that a config owns and the operations that it has sent, both keyed by `build_entry_id`.
 
     Attributes:
         held_revision: the revision whose updates wait after an upgrade; empty if none do, None if that is undecided.

@@ -91,7 +91,7 @@ class Difference:
 
 @dataclass(frozen=True, slots=True)
 class ControllerPlan:
-    """The result of one observation.
+    """The differences that one observation of the controller shows, and those that can be applied now.
 
     Attributes:
         differences: those of the owned sections.

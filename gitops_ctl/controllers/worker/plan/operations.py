@@ -57,7 +57,7 @@ def build_scope(desired: DesiredState, journal: Journal, policy: PlanPolicy) -> 
 def compute_plan(
     desired: DesiredState, observed: Mapping[Key, Observed], journal: Journal, policy: PlanPolicy, now_s: float
 ) -> ControllerPlan:
-    """Compare, and update the journal with what the observation shows."""
+    """Compare the desired state with an observation. Return the differences, the ready ones and the new journal."""
     desired = _fingerprint_hidden_values(desired, observed)
     planner = _Planner(desired, observed, settle_attempts(journal, desired, observed, policy, now_s), policy)
     writes = {difference.key: difference for difference in planner.find_writes()}
@@ -90,7 +90,10 @@ def _limit_device_updates(
     attempts: Mapping[Key, OperationAttempt],
     policy: PlanPolicy,
 ) -> list[Difference]:
-    """Leave at most one update that reaches devices, and only once the objects that it may name have been written."""
+    """Return `ready` with at most one update that reaches devices.
+
+    It has no such update while an earlier one is unfinished, or while objects that it may name are still to be added.
+    """
     updates = {item.key: item for item in differences if item.change == "Update" and observed[item.key].is_on_devices}
     others = [item for item in ready if item.key not in updates]
     unfinished = [key for key, attempt in attempts.items() if key in observed and observed[key].is_on_devices]
@@ -134,7 +137,10 @@ def forget_failed_pushes(journal: Journal, policy: PlanPolicy) -> Journal:
 
 
 def handle_reconcile_request(journal: Journal, request: str, policy: PlanPolicy) -> Journal:
-    """Release what waits for a person, once for each request: after a crash, status still shows it as unanswered."""
+    """Return the journal after a person's request to reconcile, which ends upgrade holds and retries failed pushes.
+
+    Each request counts only once, because status still shows it as unanswered after a crash.
+    """
     if journal.request == (used := hash_text(request, 6)):
         return journal
     return structs.replace(forget_failed_pushes(end_upgrade_hold(journal), policy), request=used)
@@ -198,7 +204,7 @@ class _Planner:
     def _has_unsent_values(self, key: Key, current: Observed) -> bool:
         owned, kind = self.journal.owned.get(build_entry_id(key)), self._policy.kinds[key.kind]
         if owned is None or owned.instance != hash_text(current.id):
-            # Nothing is known of them. A report cannot call that drift, but an apply makes sure.
+            # The journal does not know the write-only values. A report cannot call that drift, but an apply sends them.
             is_applied = self._policy.applies and not is_kind_held(self.journal, kind, self._desired.revision)
             # A push changes a device whatever it had before, so a report must announce it.
             return kind.is_staged or (is_applied and kind.section in self._policy.writable)
@@ -241,7 +247,10 @@ class _Planner:
                 del self.journal.attempts[entry_id]
 
     def find_write_obstacles(self, writes: Mapping[Key, Difference]) -> None:
-        """Set the obstacles. An entry waits for everything that it needs, also through entries that are in sync."""
+        """Set `obstacle` on each write that cannot be sent yet.
+
+        An entry waits for everything that it needs, also through entries that are in sync.
+        """
         causes = {attempt.key: f"waits for {attempt.key}" for attempt in self.journal.attempts.values()}
         for key, entry in self._desired.entries.items() if writes else ():
             cause = ""
@@ -264,7 +273,10 @@ class _Planner:
         return entry.hold
 
     def find_delete_obstacles(self, deletes: Mapping[Key, Difference]) -> None:
-        """Set the obstacles. A controller may delete what is inside an object, so nothing may still need it."""
+        """Set `obstacle` on each delete that cannot be sent yet.
+
+        A controller may delete what is inside an object, so nothing may still need it.
+        """
         if not deletes:
             return
         users = {need: key for key, entry in self._desired.entries.items() for need in entry.needs}

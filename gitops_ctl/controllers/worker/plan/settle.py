@@ -61,7 +61,7 @@ def is_unreadable_push(attempt: OperationAttempt, desired: DesiredState, policy:
 
 
 def _find_outdated(attempts: Iterable[OperationAttempt], desired: DesiredState, policy: PlanPolicy) -> Iterator[str]:
-    """Yield the id of each entry that follows one which may have been updated."""
+    """Yield the id of each entry that must be written again because something that it needs may have been updated."""
     followers = {name for name, kind in policy.kinds.items() if kind.follows_needs}
     changed = {item.key for item in attempts if item.change == "Update" and not item.is_skipped}
     changed = {key for key in changed if key.kind not in followers}
@@ -75,7 +75,10 @@ def _find_outdated(attempts: Iterable[OperationAttempt], desired: DesiredState, 
 
 
 def _mark_deployments_owned(journal: Journal, policy: PlanPolicy) -> None:
-    """A removal must reach the devices, whoever deployed the entry."""
+    """Mark the deployment of each owned entry as owned too, so that a removal reaches the devices.
+
+    It does not matter who deployed the entry.
+    """
     kinds = {kind.name: kind.deployed_by for kind in policy.kinds.values() if kind.deployed_by}
     for entry_id, owned in list(journal.owned.items()) if kinds else ():
         kind, _, name_hash = entry_id.rpartition(":")

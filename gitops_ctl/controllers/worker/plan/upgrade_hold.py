@@ -1,4 +1,7 @@
-"""Keeps an upgrade of gitops-ctl from writing, by itself, what the release before it did not see or apply. No I/O."""
+"""Holds back the writes that only an upgrade of gitops-ctl would cause, until a person asks for them. No I/O.
+
+A new release may compare settings, or apply kinds, that the release before it did not.
+"""
 
 from collections.abc import Collection
 from typing import Final
@@ -20,7 +23,10 @@ _UNSERVED: Final = (ConfigReason.MODEL_VERSION_NOT_QUALIFIED, ConfigReason.SECTI
 
 
 def start_upgrade_hold(journal: Journal, config: JsonObject, policy: PlanPolicy, revision: str) -> Journal:
-    """Decide once whether the config is held: it is if an earlier release has applied this generation."""
+    """Return the journal with the decision whether writes wait after an upgrade of gitops-ctl.
+
+    They wait if an earlier release has already handled this generation. The decision is made only once.
+    """
     status, kinds = get_object(config, "status"), policy.kinds.values() if policy.applies else ()
     is_same_spec = get_int(status, "observedGeneration") == get_int(config, "metadata", "generation")
     has_run = any(status.get(name) for name in ("journal", "lastAppliedHash", "driftCount"))
@@ -35,7 +41,7 @@ def start_upgrade_hold(journal: Journal, config: JsonObject, policy: PlanPolicy,
 
 
 def end_upgrade_hold(journal: Journal) -> Journal:
-    """Return a journal that holds nothing."""
+    """Return the journal with the holds after an upgrade of gitops-ctl released."""
     return replace(
         journal,
         held_revision=journal.held_revision and "",
@@ -49,7 +55,7 @@ def is_kind_held(journal: Journal, kind: EntryKind, revision: str) -> bool:
 
 
 def apply_upgrade_hold(journal: Journal, writes: Collection[Difference], policy: PlanPolicy, revision: str) -> Journal:
-    """Set the obstacle of each held write.
+    """Set `obstacle` on each write that waits after an upgrade, and return the journal without ended holds.
 
     The hold of partly compared kinds ends when none differs, so later drift is reverted as usual. That of newly applied
     kinds lasts as long as the revision, because nobody has asked for their drift to be reverted.

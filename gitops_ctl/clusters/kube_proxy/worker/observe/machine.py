@@ -111,7 +111,7 @@ class MachineConfigs:
 
     @property
     def is_settled(self) -> bool:
-        """False while another client has a staged or tried change pending."""
+        """True if the active and the persistent configuration are equal, so no staged or tried change is pending."""
         return self.hash_active == self.hash_persistent
 
 

@@ -50,7 +50,7 @@ def template_generation(daemonset: JsonObject) -> int:
 
 
 def list_lagging_pods(daemonset: JsonObject, pods: Iterable[JsonObject]) -> tuple[str, ...]:
-    """Return the first of the pods that are not Ready, are terminating, or come from another template generation."""
+    """Return the first few names of pods that are not Ready, are terminating, or have an outdated template."""
     current = ("", str(template_generation(daemonset)))
     late = (
         pod

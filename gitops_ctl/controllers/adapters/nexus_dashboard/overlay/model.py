@@ -40,7 +40,7 @@ _to_mtu: Final = build_optional(build_number(68, 9216))
 
 @dataclass(frozen=True, slots=True)
 class Overlay:
-    """What differs between VRFs and networks.
+    """Describes one of the two overlay types, VRFs or networks: its entry kinds, keys and API paths.
 
     Attributes:
         kind: the entry kind of a definition, and the first word of its keys, paths and members.
@@ -69,7 +69,7 @@ class Overlay:
     async def read_attachments(
         self, api: ControllerApi, fabric: str, names: list[str]
     ) -> dict[str, dict[str, Members]]:
-        """Return for each name its state on each switch, by serial number."""
+        """Return the attachment records of the named VRFs or networks, by name and then by switch serial number."""
         rows: dict[str, dict[str, Members]] = {}
         for start in range(0, len(names), _NAMES_PER_QUERY):
             query = {f"{self.kind}-names": ",".join(names[start : start + _NAMES_PER_QUERY])}
@@ -234,4 +234,4 @@ DEFAULTS: Final[JsonObject] = {
         "route_tag": 12345,
     },
 }
-"""Those of the collection, so that a fabric which it has built shows no drift."""
+"""The defaults of Cisco's Ansible collection, so that a fabric which it has built shows no drift."""

@@ -42,9 +42,10 @@ async def read_vrf_details(api: ControllerApi, fabric: str, name: str, serials: 
 
 
 class OverlayReader:
-    """Reads one fabric. `Observed.raw` is the record of a definition, or the serial numbers of a target.
+    """Reads the VRFs and networks of one fabric, with their attachments and deployments.
 
-    The needs of an observed object order a removal: detach, deploy, delete, and networks before their VRF.
+    `Observed.raw` is the record of a definition, or the serial numbers of the switch or vPC pair. The needs of the
+    observed objects order a removal: detach, deploy, delete, and networks before their VRF.
     """
 
     def __init__(self, api: ControllerApi, fabric: Fabric, scope: ObserveScope) -> None:
@@ -121,7 +122,7 @@ class OverlayReader:
     def _add_target(
         self, overlay: Overlay, definition: Key, name: str, serials: list[str], values: Values | None
     ) -> None:
-        """Add the deployment, and the attachment unless `values` is None."""
+        """Record the observed deployment on a switch or vPC pair, and its attachment unless `values` is None."""
         parent = self._observed[definition]
         attachment, deployment = Key(overlay.attachment, name), Key(overlay.deployment, name)
         vrfs = {self._vrf_targets.get((vrf.name, serial)) for vrf in parent.needs for serial in serials}

@@ -30,7 +30,7 @@ _HALF_PAIR: Final = "the attach group has one switch of a vPC pair, so it is not
 
 
 class OverlayParser:
-    """Adds the entries of the section to an intent."""
+    """Adds the entries for the VRFs and networks of the section `overlay` to an intent."""
 
     def __init__(self, intent: Intent, fabric: str, switches: DeclaredSwitches) -> None:
         self._intent, self._fabric, self._switches = intent, fabric, switches
@@ -105,7 +105,7 @@ class OverlayParser:
         self._intent.entries.append(Entry(key, pointer, values, tuple(need for need in needs if need != key)))
 
     def _check_network(self, values: Values, pointer: str) -> tuple[Key, ...]:
-        """Complete the values, and return the VRF that the network needs."""
+        """Validate and complete a network's values. Return the key of its VRF in a tuple; empty if it has none."""
         for index, address in enumerate(values.get("secondary_ip_addresses", ())):
             # The controller gives all addresses the tag of the network.
             if address.pop("route_tag", values.get("route_tag")) != values.get("route_tag"):

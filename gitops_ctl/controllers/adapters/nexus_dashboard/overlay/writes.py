@@ -75,7 +75,10 @@ async def build_request(api: ControllerApi, operation: EntryOperation, observed:
 async def _build_definition(
     api: ControllerApi, overlay: Overlay, fabric: Fabric, values: Members, record: Members
 ) -> Values:
-    """An update replaces the whole object, so the members without a key are sent as they are."""
+    """Return the request body that creates or updates a VRF or network, with a free VNI and VLAN if needed.
+
+    An update replaces the whole object, so the members that are not declared are sent as `record` has them.
+    """
     kind, word = overlay.kind, "VRF" if overlay is VRF else "Network"
     current = read_json_member(record, f"{kind}TemplateConfig")
     context = {**current, "REPLICATION_MODE": fabric.settings.get("REPLICATION_MODE")}
@@ -106,7 +109,10 @@ async def _build_definition(
 
 
 def _find_switches(fabric: Fabric, declared: Members) -> dict[str, Any]:
-    """Return the declared values by serial number, or raise if the fabric has these switches in another way."""
+    """Return the declared values of an attachment by the serial number of each switch.
+
+    Raise ControllerError if a switch is missing, or has another name, serial number or vPC peer in the fabric.
+    """
     wanted = {}
     for name, values in declared.items():
         switch = fabric.find_switch(SwitchRef(name, values.get("serial_number", "")))
@@ -124,7 +130,10 @@ def _find_switches(fabric: Fabric, declared: Members) -> dict[str, Any]:
 
 
 async def _build_vrf_items(api: ControllerApi, fabric: Fabric, name: str, wanted: Members) -> dict[str, Values]:
-    """An attachment replaces the switch's loopback, CLI text and VRF Lite, so those without a key are sent again."""
+    """Return the members of a VRF's attachment request for each switch, by serial number.
+
+    An attachment replaces the switch's loopback, CLI text and VRF Lite, so those that are not declared are sent again.
+    """
     is_attached = any(serial in fabric.attachments[VRF.kind, name] for serial in wanted)
     details = await read_vrf_details(api, fabric.name, name, list(wanted)) if is_attached else {}
     items = {}
@@ -140,7 +149,10 @@ async def _build_vrf_items(api: ControllerApi, fabric: Fabric, name: str, wanted
 
 
 def _build_network_item(fabric: Fabric, serial: str, row: Members, values: Members) -> Values:
-    """The controller adds `switchPorts` to those that it has, so the others are named as detached."""
+    """Return the members of a network's attachment request for one switch.
+
+    The controller adds `switchPorts` to the ports that it has, so the other ports are listed as detached.
+    """
     current, has_tor = split_ports(row, fabric.switches.get(serial) or {"serialNumber": serial})
     if has_tor:
         message = "the network is on the ports of a ToR switch, which is not supported; change it in Nexus Dashboard"
@@ -156,7 +168,11 @@ def _build_network_item(fabric: Fabric, serial: str, row: Members, values: Membe
 
 
 def read_task_id(operation: EntryOperation, reply: Reply) -> str:
-    """The controller has no tasks. The id says which state to wait for, or why an attachment was refused."""
+    """Return a made-up task id for `poll_task`, or an empty string if the change is complete.
+
+    The controller has no tasks. The id encodes the state that a deployment must reach, or why an attachment was
+    refused.
+    """
     overlay = OVERLAY_OF_KIND[operation.key.kind]
     if operation.key.kind == overlay.deployment:
         serials: Any = reply.request.json

@@ -25,14 +25,20 @@ TEMPLATES_PATH: Final = "/dataservice/template"
 
 
 def _rank(kind: str) -> tuple[int, int]:
-    """Order kinds after those that they name. Feature templates name ACLs as text, and CLI add-ons name anything."""
+    """Return a sort key that puts a kind after the kinds that it can refer to.
+
+    Feature templates name ACLs as text, and CLI add-ons can name anything.
+    """
     endings = ("_object", "_definition", "_policy", "_feature_template", DEVICE_TEMPLATE)
     last = ("app_probe_class_policy_object", "sla_class_policy_object", "cli_template_feature_template")
     return next(at for at, end in enumerate(endings) if kind.endswith(end)), last.index(kind) if kind in last else -1
 
 
 def _build_kind(name: str, section: str, *, follows_needs: bool = False) -> EntryKind:
-    """Any update may reach devices, so none is repeated by itself unless the Manager has refused it."""
+    """Return the entry kind of a classic object.
+
+    Any update may reach devices, so a failed one is retried automatically only if the Manager has refused it.
+    """
     secret = frozenset({SECRET})
     return EntryKind(
         name,
@@ -56,6 +62,6 @@ KIND_NAMES: Final = frozenset(kind.name for kind in KINDS)
 
 
 def get_path(kind: str, option: str = "") -> str:
-    """Return the collection of a kind, or the path that its definition has for one method."""
+    """Return the API path of a kind's collection, or the path in its definition's `option` if it has that."""
     resource = RESOURCES[kind]
     return f"/dataservice{resource.options.get(option, resource.endpoint)}".rstrip("/")

@@ -23,7 +23,7 @@ _TEMPLATE_KINDS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class AttachedRouter:
-    """The `raw` of an attachment. That of a template or policy is its item in the Manager's list.
+    """A router that is attached to a device template, as kept in `Observed.raw` of its attachment.
 
     Attributes:
         variables: the declared ones; None if the config does not declare the router.
@@ -37,7 +37,7 @@ class AttachedRouter:
 
 
 class ClassicObserver(Observer):
-    """Makes one observation."""
+    """Reads the classic templates and policies, their routers and the active policy for one observation."""
 
     async def observe(self) -> Mapping[Key, Observed]:
         kinds = model.KIND_NAMES & self._scope.kinds
@@ -151,7 +151,7 @@ def _count_devices(observed: Observed) -> int:
 
 
 def _drop_back_references(body: Mapping[str, Any]) -> dict[str, Any]:
-    """A reply also lists the objects that use this one."""
+    """Return a reply's body without the members that list the objects which use this one."""
     return {name: value for name, value in body.items() if name not in ("references", "activatedId")}
 
 

@@ -36,7 +36,7 @@ _LIST_NAME_LENGTH: Final = 32
 
 
 class ClassicParser(DocumentReader):
-    """Parses one document."""
+    """Turns the classic templates and policies of one document, and their routers, into entries."""
 
     def __init__(self, sections: JsonObject, managed: Collection[str]) -> None:
         super().__init__(sections, managed)
@@ -54,7 +54,10 @@ class ClassicParser(DocumentReader):
         return self._finish()
 
     def _find_target(self, kind: str, name: str) -> tuple[Key, Located | None]:
-        """If the document lacks the whole section, the object must exist on the Manager."""
+        """Resolve a reference. Return its key, and a placeholder item or None if the name is unknown.
+
+        If the document lacks the whole section, any name is accepted, and the object must exist on the Manager.
+        """
         key = Key(kind, name)
         is_known = key in self._variables or model.RULES[kind].items.partition(".")[0] not in self._sections
         return key, Located({}, "") if is_known else None
@@ -146,7 +149,7 @@ class ClassicParser(DocumentReader):
 
 
 def _find_false_encapsulations(item: JsonObject, pointer: str) -> Iterator[IntentProblem]:
-    """Yield a warning for each flag of which the module asks only whether it is there."""
+    """Yield a warning for each tunnel encapsulation that is set to false, because the key's presence turns it on."""
     for name in ("gre_encapsulation", "ipsec_encapsulation"):
         if get_object(item, "tunnel_interface").get(name) is False:
             message = f"{name} turns the encapsulation on even if it is false, as in module 1.4.0; remove the key"
@@ -154,7 +157,7 @@ def _find_false_encapsulations(item: JsonObject, pointer: str) -> Iterator[Inten
 
 
 def _drop_implied_flags(item: JsonObject, known: Collection[str]) -> JsonObject:
-    """Leave out each flag that says what the other keys bring about. One that contradicts them stays unsupported."""
+    """Return the item without the flags that its other keys already imply. A contradicting flag stays unsupported."""
     flags = (flag for flag in _IMPLIED_FLAGS.keys() & item.keys() if any(key.startswith(flag) for key in known))
     implied = {flag: any(map(item.get, _IMPLIED_FLAGS[flag])) for flag in flags}
     return {key: value for key, value in item.items() if key not in implied or value is not implied[key]}

@@ -25,7 +25,7 @@ _TASK_PATHS: Final = (f"{CONFIG_PATH}/attach", f"{_POLICY_PATH}/activate/", f"{_
 
 
 def read_task_id(reply: Reply) -> str:
-    """Return the task of a request that reaches devices, and an empty string for any other."""
+    """Return the task id in the reply to a request that reaches devices, and an empty string for any other."""
     if not reply.request.path.startswith(_TASK_PATHS):
         return ""
     if task_id := get_str(reply.json_object(), "id"):
@@ -34,7 +34,10 @@ def read_task_id(reply: Reply) -> str:
 
 
 async def build_attachment(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Attach one router, which also moves it from another template, or detach it, which leaves its configuration."""
+    """Return the request that attaches one router to a device template, or detaches it.
+
+    Attaching also moves it from another template. Detaching leaves its configuration.
+    """
     chassis = operation.key.name
     if operation.change == "Delete":
         device = {"deviceId": chassis, "deviceIP": observed[operation.key].raw.address}
@@ -46,7 +49,10 @@ async def build_attachment(api: ControllerApi, operation: EntryOperation, observ
 
 
 def build_activation(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Activate a policy in place of any other, or deactivate it. The Manager does so on all controllers at once."""
+    """Return the request that activates a centralized policy in place of any other, or deactivates it.
+
+    The Manager does so on all SD-WAN controllers at once.
+    """
     if operation.change == "Delete":
         return Request(
             "POST", join_path(f"{_POLICY_PATH}/deactivate", observed[observed[operation.key].needs[0]].id), {}
@@ -61,7 +67,7 @@ def _activate(policy_id: str, body: Mapping[str, bool]) -> Request:
 def find_open_edit(
     api: ControllerApi, operation: EntryOperation, reply: Reply, observed: Mapping[Key, Observed]
 ) -> OpenEdit | None:
-    """Return how to push the update of an object, if its reply says that devices use it."""
+    """Return how to push the update of an object if the reply says that devices use it, or else None."""
     try:
         answer: Any = reply.json()
     except ControllerError:
@@ -101,7 +107,11 @@ async def _build_push(
 
 
 def _choose_devices(devices: Sequence[Any], observed: Mapping[Key, Observed]) -> dict[str, Any]:
-    """Return the devices of one template that get an edit first, with their declared variables."""
+    """Return the devices of one template that get an edit first, with their declared variables.
+
+    That is one router, or all devices if they are SD-WAN controllers. A router that is not declared raises
+    ControllerError.
+    """
     if all(device["personality"] == "vsmart" for device in devices):
         # Controllers with different policies would give routers different routes.
         return {device["uuid"]: {} for device in devices}

@@ -21,14 +21,18 @@ _NAME_IN_TITLE: Final = re.compile(r".*\(([^()]*)\)")
 
 @dataclass(frozen=True, slots=True)
 class VariableTable:
-    """`names` and `required` are about columns, of which one variable may have several. `rows` is by device."""
+    """The device variables of a template, with a row for each device in `rows`.
+
+    `names` gives the variable of each column, and several columns may share one. `required` lists the columns that need
+    a value.
+    """
 
     names: Mapping[str, str]
     required: Sequence[str]
     rows: Mapping[str, Mapping[str, Any]]
 
     def read_values(self, device: str, declared: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the declared variables as a device has them. One that the template does not use has no effect."""
+        """Return a device's current values of the declared variables. One that the template lacks never differs."""
         values, row = dict(declared), self.rows[device]
         for column, name in self._match_columns(declared).items():
             wanted, found = declared[name], str(row.get(column) or "")
@@ -47,7 +51,10 @@ class VariableTable:
         return row
 
     def _match_columns(self, declared: Mapping[str, Any]) -> dict[str, str]:
-        """Return the declared variable of each column. Projects name those of policies by the column itself."""
+        """Return the name of the declared variable for each column that has one.
+
+        Data may also use the column's own name, as it does for the variables of policies.
+        """
         names = {column: column if column in declared else name for column, name in self.names.items()}
         return {column: name for column, name in names.items() if name in declared}
 
@@ -60,7 +67,10 @@ def _format_cell(value: Any) -> str:
 async def read_variables(
     api: ControllerApi, template_id: str, devices: Sequence[str], flags: Mapping[str, bool]
 ) -> VariableTable:
-    """Read the table. `flags` are `isEdited` and `isMasterEdited`, which select the columns of an open edit."""
+    """Read the variables of a template for these devices.
+
+    `flags` are `isEdited` and `isMasterEdited`, which select the columns of an edit that is not pushed yet.
+    """
     body: Any = {"templateId": template_id, "deviceIds": list(devices), **flags}
     table: Any = (await api.query(f"{CONFIG_PATH}/input", body)).json_object()
     columns = [column for column in table["header"]["columns"] if column.get("editable")]

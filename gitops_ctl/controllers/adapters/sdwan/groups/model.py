@@ -14,7 +14,9 @@ SOLUTION: Final = "sdwan"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class GroupType:
-    """A type of group. The kinds `group` and `variables` are also the keys of a router.
+    """Describes configuration groups or policy groups: their API path, and the names of their entry kinds.
+
+    The names in `group` and `variables` are also keys of a router in the document.
 
     Attributes:
         group_status: reported only: whether every router of a group, declared or not, has its latest revision.

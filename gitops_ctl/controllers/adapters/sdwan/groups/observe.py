@@ -21,7 +21,7 @@ API_VARIABLE_NAMES: Final = {"region_id": "region-id"}
 
 @dataclass(frozen=True, slots=True)
 class RouterState:
-    """The `raw` of a router. That of a group is its path.
+    """The state of a router in a group, as kept in `Observed.raw` of the router.
 
     Attributes:
         is_up_to_date: the Manager has pushed the latest revision of the group and of the router's variables.
@@ -47,7 +47,7 @@ def list_profiles(group: Mapping[str, Any]) -> Iterator[tuple[Key, str]]:
 
 
 class GroupObserver(ProfileObserver):
-    """Makes one observation of profiles, groups and routers."""
+    """Reads the profiles, groups and routers for one observation."""
 
     async def observe(self) -> Mapping[Key, Observed]:
         await self.read_profiles()
@@ -115,7 +115,10 @@ class GroupObserver(ProfileObserver):
                 set_values(observed, _format_variables(current, entry.values), entry.values)
 
     def _add_states(self, names: GroupType) -> None:
-        """Add the declared entries that describe a state and not an object, so they are never missing."""
+        """Add an observed value for each declared status and deployment entry.
+
+        These entries describe a state and not an object, so they are never missing.
+        """
         outdated_groups: set[Key] = set()
         for key, entry in self._scope.entries.items():
             if key.kind == names.group_status:

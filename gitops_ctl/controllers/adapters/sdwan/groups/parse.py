@@ -151,7 +151,10 @@ class GroupParser(ProfileParser):
     def _add_deployments(
         self, names: GroupType, group: Key, routers: list[list[Entry]], earlier: dict[str, Key]
     ) -> None:
-        """Add one for each wave. `earlier` has that of each router so far: its policies go after its configuration."""
+        """Add a deployment entry for each wave of a group's routers.
+
+        `earlier` has the latest deployment of each router, so that its policies are deployed after its configuration.
+        """
         content, waves = self.contents.get(group, DeployContent()), list(split_into_waves(routers))
         hold = "" if content.is_complete or SECTION not in self._managed else _HOLD_DEPLOY
         first: tuple[Key, ...] = tuple(self._list_needs(content))
@@ -173,7 +176,10 @@ class GroupParser(ProfileParser):
         return content.keys if SECTION in self._managed else []
 
     def _find_content(self, key: Key, pointer: str, section: str) -> DeployContent:
-        """Resolve a reference. If the document lacks the whole section, the object must exist on the Manager."""
+        """Return the content of the profile or group `key`, and report a problem if its section lacks it.
+
+        If the document lacks the whole section, the content is empty, and the object must exist on the Manager.
+        """
         if key not in self.contents and section in self._sections:
             self._report(pointer, f"{section} has no {key.kind.replace('_', ' ')} of this name")
         return self.contents.get(key, DeployContent())

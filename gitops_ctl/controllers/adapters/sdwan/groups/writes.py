@@ -41,7 +41,10 @@ async def build_write(api: ControllerApi, operation: EntryOperation, observed: M
 async def _build_group(
     api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]
 ) -> dict[str, Any]:
-    """An update replaces a group, so a topology that is not declared and the profiles of other types are sent again."""
+    """Return the request body that creates or updates a group.
+
+    An update replaces the group, so a topology that is not declared and the profiles of other types are sent again.
+    """
     current: Any = {} if operation.change == "Add" else (await api.get(observed[operation.key].raw)).json_object()
     replaced = {*model.TYPES_BY_KIND[operation.key.kind].exclusive, *(need.kind for need in operation.needs)}
     ids = [observed[need].id for need in operation.needs if need.kind in PROFILES]
@@ -74,7 +77,7 @@ def _build_topology(operation: EntryOperation, observed: Mapping[Key, Observed])
 
 
 def _build_association(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Associate a router, which also moves it from another group, or take it out. Neither deploys anything."""
+    """Return the request that moves a router into a group, or removes it from one. Neither deploys anything."""
     label = operation.values.get("topology_label")
     body = {"devices": [{"id": operation.key.name, **({"groupTopologyLabel": label} if label else {})}]}
     if operation.change == "Delete":
@@ -83,7 +86,7 @@ def _build_association(operation: EntryOperation, observed: Mapping[Key, Observe
 
 
 async def _build_variables(api: ControllerApi, operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Set the declared variables of one router, and send its others as they are."""
+    """Return the request that sets the declared variables of one router, and repeats its others."""
     path = f"{observed[operation.needs[0]].raw.group_path}/device/variables"
     types = await _read_variable_types(api, path)
     values = dict(observed[operation.key].raw)
@@ -113,7 +116,7 @@ async def _read_variable_types(api: ControllerApi, path: str) -> dict[str, str]:
 
 
 def _convert_variable(text: Any, type_name: str) -> Any:
-    """Convert to the type that the Manager states, or else to the one that the text looks like."""
+    """Convert a variable's text to the type that the Manager states, or else to the type that it looks like."""
     if isinstance(text, list):
         return [_convert_variable(item, type_name) for item in text]
     for candidate in (type_name,) if type_name in _VARIABLE_TYPES else ("integer", "boolean"):
@@ -126,7 +129,7 @@ def _convert_variable(text: Any, type_name: str) -> Any:
 
 
 def _build_deploy(operation: EntryOperation, observed: Mapping[Key, Observed]) -> Request:
-    """Deploy a group to those routers that ask for it and that the plan lists, or to the first of them."""
+    """Return the request that deploys a group to the outdated routers of a wave, or only to `operation.part`."""
     kind = model.TYPES_BY_KIND[operation.key.kind].router
     routers = [need for need in operation.needs if need.kind == kind and observed[need].raw.needs_deploy]
     if operation.part:

@@ -20,7 +20,7 @@ from gitops_ctl.documents.pointer import parse_pointer
 
 
 class ProfileObserver(Observer):
-    """Makes one observation. The `raw` of a profile or feature is its path.
+    """Reads feature profiles and their features for one observation. `Observed.raw` is the API path of each.
 
     Attributes:
         features: by profile, the keys of its features.
@@ -46,7 +46,7 @@ class ProfileObserver(Observer):
                 self._compare(entry, payload, release)
 
     def _index_features(self) -> dict[str, Key]:
-        """Return the features by id. An association has the id of its parent."""
+        """Return the keys of the observed features by id, without associations, which share their parent's id."""
         kinds = {kind for kind, feature in model.FEATURES.items() if not feature.is_association}
         return {item.id: key for key, item in self.observed.items() if key.kind in kinds}
 
@@ -63,7 +63,7 @@ class ProfileObserver(Observer):
                 self.features[key] = await self._read_features(profile_type.features, parcels, key)
 
     async def _read_features(self, types: tuple[FeatureType, ...], parcels: list[Any], parent: Key) -> list[Key]:
-        """Read features and those below them, and return the keys of the covered ones."""
+        """Read features and those below them, and return the keys of those whose type the adapter supports."""
         keys: list[Key] = []
         for parcel in parcels:
             found = await self._find_type(types, parcel, parent)

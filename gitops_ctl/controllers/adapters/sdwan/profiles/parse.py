@@ -24,7 +24,7 @@ _EARLIER_KEYS: Final = {f"{family}_configuration_type": f"{family}_address_type"
 
 @dataclass(slots=True)
 class DeployContent:
-    """What a profile or a group contributes to a deploy."""
+    """The entries and device variables that a profile or a group contributes to a deploy."""
 
     keys: list[Key] = field(default_factory=list)
     variables: VariableNames = field(default_factory=VariableNames)
@@ -38,7 +38,7 @@ class DeployContent:
 
 @cache
 def _list_known_keys(kind: str) -> tuple[str, ...]:
-    """Return the keys of a profile or feature, with those that hold or stand for the features below it."""
+    """Return the dotted keys that a profile or feature of this kind may have, including those of its children."""
     feature = model.FEATURES.get(kind)
     keys = ["name", "description", *(feature.rules.keys if feature else ())]
     for child in feature.children if feature else model.PROFILES[kind].features:
@@ -50,7 +50,7 @@ def _list_known_keys(kind: str) -> tuple[str, ...]:
 
 @cache
 def _list_shared_keys(kind: str) -> tuple[str, ...]:
-    """Return the keys of a feature that belong to another one of its profile."""
+    """Return the keys that are written inside this feature, but configure another feature of its profile."""
     feature = model.FEATURES[kind]
     others = model.PROFILES[feature.parent].features if feature.parent in model.PROFILES else ()
     keys = (key for other in others if not other.key for key in other.rules.keys)
@@ -141,14 +141,17 @@ class ProfileParser(DocumentReader):
         ]
 
     def _find_target(self, parents: tuple[Key, ...], resource_type: str, name: str) -> tuple[Key, Located | None]:
-        """A name means a feature of the same VPN or profile, or else a policy object."""
+        """Resolve a name to a feature of the same VPN or profile, or else to a policy object.
+
+        Return its key, and its item or None if the document lacks it.
+        """
         target = model.FEATURES[model.build_kind_name(resource_type)]
         key = target.build_key(next((key for key in parents if key.kind == target.parent), model.POLICY_OBJECTS), name)
         return key, self._items.get(key)
 
 
 def _rename_keys(item: Located, known: Collection[str]) -> tuple[Located, dict[str, str]]:
-    """Return a feature with the keys of module 1.4.0, and the new name of each earlier key that it had."""
+    """Return a feature with its old keys renamed as in module 1.4.0, and the new name of each renamed key."""
     feature = item.value
     renamed = {old: new for old, new in _EARLIER_KEYS.items() if old in feature and new in known and new not in feature}
     # The earlier modules spell out that an interface has no IPv6 address.
@@ -164,7 +167,7 @@ def _check_tunnel(entry: Entry) -> Iterator[IntentProblem]:
 
 
 def _check_server_groups(entry: Entry) -> Iterator[IntentProblem]:
-    """Find references to a server group that does not exist, which can lock everyone out of a router."""
+    """Yield a problem for each duplicate or unknown AAA server group, which can lock everyone out of a router."""
     aaa: Any = entry.values
     names = {"local"}
     for key in ("radius_groups", "tacacs_groups"):

@@ -19,7 +19,7 @@ _ADDRESSES: Final = ("intfIpAddress", "intfIpV6Address")
 _EITHER_RELEASE: Final = (20, 18)
 """From this release on, an interface's address type is a setting, below `either`, and so can be a variable."""
 _INERT: Final = ("natAttributesIpv4.natType", repr("pool"))
-"""Every LAN interface is sent this, which has no effect without a pool."""
+"""A setting that is sent for every LAN interface, and that has no effect without a NAT pool."""
 _UNSET: Final = {"optionType": "default"}
 _NO_ADDRESS: Final = {
     "staticIpV4AddressPrimary": {"ipAddress": _UNSET, "subnetMask": _UNSET},
@@ -28,7 +28,7 @@ _NO_ADDRESS: Final = {
 
 
 def parse_release(text: str) -> Release:
-    """Return the numbers of a release. One that the Manager does not tell counts as the oldest that is supported."""
+    """Return the numbers of a Manager release. Text without numbers counts as the oldest supported release."""
     return tuple(map(int, re.findall(r"[0-9]{1,9}", text)[:3])) or (20, 15)
 
 
@@ -38,7 +38,7 @@ def _select_resource(kind: str, release: Release) -> ProviderResource:
 
 
 def list_newer_keys(kind: str, values: Attributes, release: Release) -> list[str]:
-    """Return the pointers of the values that this release has no place for."""
+    """Return the pointers of the values that only a later release of the Manager supports."""
 
     def find(attributes: tuple[ProviderAttribute, ...], item: Attributes, pointer: str) -> Iterator[str]:
         known = {attribute.name: attribute for attribute in attributes}
@@ -54,7 +54,7 @@ def list_newer_keys(kind: str, values: Attributes, release: Release) -> list[str
 
 
 def build_payload(kind: str, sent: Attributes, release: Release) -> Any:
-    """Return the body of a request."""
+    """Return the request body for a feature, in the form that this release of the Manager expects."""
     payload = _encode(kind, sent, release)
     for name in _ADDRESSES if kind.endswith("_ethernet") and release < _EITHER_RELEASE else ():
         if address := get_member(payload, f"data.{name}.either"):
@@ -74,7 +74,7 @@ def _encode(kind: str, sent: Attributes, release: Release) -> Any:
 
 
 def _normalize_addresses(payload: Any) -> Any:
-    """Return a payload with its addresses below `either`, whichever release wrote them."""
+    """Return a payload with its interface addresses below the member `either`, whichever release wrote them."""
     data = dict(payload.get("data") or {})
     for name in _ADDRESSES:
         address = get_member(data, f"{name}.either") or data.get(name)
@@ -86,7 +86,10 @@ def _normalize_addresses(payload: Any) -> Any:
 def compare_feature(
     kind: str, declared: Attributes, reply: Any, ids: Mapping[Key, Observed], release: Release
 ) -> Attributes:
-    """Return the values of a feature. `OTHER_SETTINGS` has whatever else a write of them would change."""
+    """Return `declared` with the Manager's value wherever that differs.
+
+    The key `OTHER_SETTINGS` lists the settings that no key describes, and that an update would change too.
+    """
     resource = _select_resource(kind, release)
     if FEATURES[kind].is_association:
         return compare_bodies(resource, declared, encode_body(resource, resolve_values(declared, ids)), reply)
