@@ -6,16 +6,16 @@ from typing import Final
 from gitops_ctl.api.cisco.config_kinds import parse_config
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE, IOSXEConfig
 from gitops_ctl.api.object_names import validate_name, validate_namespace
-from gitops_ctl.cli.commit.signing import draft_files, find_draft_refusal
 from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, run_with_client
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.prepare_change import DocumentLocation
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.repository.checkout import find_repository
+from gitops_ctl.documents.edit.location import DocumentLocation
 from gitops_ctl.kube.resources import DEVICE_CONFIGS
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.trust.committing import draft_files, find_draft_refusal
 
 _SKIP_HINT: Final = "--no-check writes the consent anyway"
 

@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.app.logins.stored import fetch_logins
 from gitops_ctl.app.onboarding.layout import DEFAULT_NAMESPACE
 from gitops_ctl.cli.connection import ClusterTarget, run_with_client
-from gitops_ctl.cli.device.login import rotation
-from gitops_ctl.cli.device.login.stored import fetch_logins
+from gitops_ctl.cli.device import rotation
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.lab.simulators.iosxe.console import enter_commands

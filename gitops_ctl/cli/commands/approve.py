@@ -5,9 +5,10 @@ from pathlib import Path
 import click
 
 from gitops_ctl.cli.output import sanitize
-from gitops_ctl.cli.prepare_change import DocumentLocation, apply_edits, build_block_edits, find_document
+from gitops_ctl.cli.prepare_change import apply_edits
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.documents.edit.location import DocumentLocation, build_block_edits, find_document
 from gitops_ctl.documents.rules.approvals import ApprovalBlock, get_approvals
 
 

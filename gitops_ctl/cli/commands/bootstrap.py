@@ -37,6 +37,7 @@ from gitops_ctl.app.bootstrap.install import (
     with_image,
 )
 from gitops_ctl.app.bootstrap.manifests import load_product_objects, wait_until_established
+from gitops_ctl.app.bootstrap.permissions import build_permissions
 from gitops_ctl.app.bootstrap.rbac import Resources
 from gitops_ctl.app.bootstrap.root_summary import RemoteBranch, RootSummary, fetch_root_summary
 from gitops_ctl.app.bootstrap.update import (
@@ -48,7 +49,7 @@ from gitops_ctl.app.bootstrap.update import (
 )
 from gitops_ctl.cli.connection import ClusterTarget, connect, require_namespace, run_async
 from gitops_ctl.cli.output import confirm, echo
-from gitops_ctl.cli.setup.permissions import build_permissions, format_objects, list_account_resources, write_next_steps
+from gitops_ctl.cli.setup.permissions import format_objects, list_account_resources, write_next_steps
 from gitops_ctl.cli.setup.wait import wait_for_source, wait_until_ready
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode

@@ -186,7 +186,7 @@ def _list_unpushed_holds(scope: CheckScope) -> list[Diagnostic]:
 
 def _list_held(scope: CheckScope, against: str | None) -> list[Diagnostic]:
     """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer."""
-    from gitops_ctl.cli.authority import list_held_documents  # noqa: PLC0415 - these load the cryptography
+    from gitops_ctl.trust.authority.held import list_held_documents  # noqa: PLC0415 - these load the cryptography
     from gitops_ctl.trust.checkout import open_checkout  # noqa: PLC0415
 
     with open_checkout(scope.root) as checkout:

@@ -16,14 +16,10 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, outp
 from gitops_ctl.cli.prepare_change import (
     EXIT_CHANGED,
     EXIT_UNCHANGED,
-    DocumentLocation,
-    build_annotation_edits,
     format_unified_diff,
     print_change,
     print_patch,
     print_signing_steps,
-    replace_file,
-    scan_documents,
 )
 from gitops_ctl.clusters.kube_proxy.announcement import describe_migration
 from gitops_ctl.clusters.kube_proxy.cilium_features import FEATURE_NAMES
@@ -38,6 +34,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
 from gitops_ctl.documents.edit.editor import ABSENT, Absent, SpliceRefused, YamlEdit, splice
+from gitops_ctl.documents.edit.location import DocumentLocation, build_annotation_edits, replace_file, scan_documents
 from gitops_ctl.documents.files.worktree import find_repository_root
 
 Mode = Literal["enabled", "replaced"]

@@ -15,7 +15,6 @@ from gitops_ctl.app.follow.steps import FollowResult, FollowStep, decide_result,
 from gitops_ctl.app.projects.stale import find_stale_in_commit
 from gitops_ctl.app.status.manager import fetch_manager_hint
 from gitops_ctl.cli.checkout_options import checkout_option
-from gitops_ctl.cli.commit.branches import ProposedChange, is_own_proposal, list_waiting_proposals
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.conditions import format_list
@@ -23,6 +22,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.history import is_ancestor
 from gitops_ctl.devices.config.explain.progress import CommitStage
 from gitops_ctl.trust.checkout import Checkout, open_checkout
+from gitops_ctl.trust.review_branches import ProposedChange, is_own_proposal, list_waiting_proposals
 
 _VERDICTS: Final = {
     FollowResult.LANDED: "has landed",

@@ -1,59 +1,33 @@
 """`gitops-ctl secret`: store the value that the data refers to as `!env KEY`."""
 
-import asyncio
 import re
 import sys
-from base64 import b64encode
-from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, BinaryIO, Final
 
 import click
 
-from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
 from gitops_ctl.api.names import REQUEST_FOR_SECRET
 from gitops_ctl.api.object_names import validate_name
-from gitops_ctl.api.write_holds import get_owning_sync
+from gitops_ctl.app.changes.secret_values import SecretUse, fetch_secret_uses, store_value
 from gitops_ctl.app.pause.scope import list_owners
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, require_namespace
-from gitops_ctl.cli.device.login.users import LocalUser, find_login_password
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, require_namespace
 from gitops_ctl.cli.output import confirm, echo
+from gitops_ctl.cli.session import open_cluster_session
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
-from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.documents.nac.export import DEFAULT_SECRET_NAME
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
-from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS
+from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.kube.write_holds import fetch_holds
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-_MANAGER: Final = "gitops-ctl-secret"
 _NEW_KEY: Final = re.compile(r"[A-Z_][A-Z0-9_]{0,252}")
 """The usual form of a name after `!env`. Anything else may be the value, typed in the wrong place."""
-
-
-@dataclass(frozen=True, slots=True)
-class SecretUse:
-    """A device whose configuration reads one key of a Secret.
-
-    Attributes:
-        path: that of the configuration.
-        users: the local users whose password the key is.
-    """
-
-    secret: str
-    key: str
-    device: str
-    drift_policy: str
-    path: str
-    sync: NamespacedName | None = None
-    users: tuple[LocalUser, ...] = ()
 
 
 @click.command()
@@ -72,38 +46,26 @@ def secret(*, key: str, value_file: BinaryIO | None, name: str, yes: bool, targe
     The password with which gitops-ctl itself logs in is changed with `gitops-ctl device login`.
     """
     require_namespace(target.namespace, subject=key)
-    with asyncio.Runner() as runner, _connect_between_questions(runner, target) as client:
-        listed = runner.run(_list_uses(client, target.namespace))
+    with open_cluster_session(target) as session:
+        listed = session.run(lambda client: fetch_secret_uses(client, target.namespace))
         uses = select_uses(listed, key=key, name=name)
         secret_name = uses[0].secret if uses else validate_name(name) if name else _choose_secret(listed)
         echo(_describe_uses(key, uses, listed), err=True)
         if enforced := [use for use in uses if use.drift_policy == "revert"]:
-            echo(*runner.run(_describe_writes(client, target.namespace, enforced)), err=True)
+            echo(*session.run(lambda client: _describe_writes(client, target.namespace, enforced)), err=True)
         if (enforced or not uses) and not yes:
             confirm("Go on?", hint="in a script, pass --yes", err=True)
         value = _read_value(key, value_file)
-        runner.run(_require_same_login(client, target.namespace, enforced, value.decode()))
-        runner.run(_store_and_announce(client, NamespacedName(target.namespace, secret_name), key, value, uses))
+        session.run(lambda client: _require_same_login(client, target.namespace, enforced, value.decode()))
+        session.run(
+            lambda client: _store_and_announce(client, NamespacedName(target.namespace, secret_name), key, value, uses)
+        )
     if uses:
         echo(f"Stored {key} in the Secret {secret_name}. Next: `gitops-ctl {'follow' if enforced else 'status'}`.")
     else:
         echo(
             f"Stored in the Secret {secret_name}. Next: write `!env` with this key in the data, and `gitops-ctl commit`."
         )
-
-
-@contextmanager
-def _connect_between_questions(runner: asyncio.Runner, target: ClusterTarget) -> Iterator["KubeClient"]:
-    """Yield one client for several runs. A question within a run could not be interrupted with Ctrl-C."""
-    connection = connect(target)
-    client = runner.run(connection.__aenter__())
-    with ExitStack() as stack:
-        stack.push(lambda *error: runner.run(connection.__aexit__(*error)))
-        yield client
-
-
-async def _list_uses(client: "KubeClient", namespace: str) -> list[SecretUse]:
-    return [use for uses in await list_configs(client, namespace, keep=list_config_uses) for use in uses]
 
 
 def _describe_uses(key: str, uses: Sequence[SecretUse], listed: Sequence[SecretUse]) -> str:
@@ -117,7 +79,7 @@ async def _require_same_login(client: "KubeClient", namespace: str, uses: Sequen
     """Refuse another password for the user that the worker logs in as. Each device would roll that change back."""
     if not any(use.users for use in uses):
         return
-    from gitops_ctl.cli.device.login.stored import fetch_logins  # noqa: PLC0415 - it loads the SSH library
+    from gitops_ctl.app.logins.stored import fetch_logins  # noqa: PLC0415 - it loads the SSH library
 
     try:
         logins = (await fetch_logins(client, namespace)).logins
@@ -144,21 +106,6 @@ async def _describe_writes(client: "KubeClient", namespace: str, uses: Sequence[
         waiting.setdefault(hold.message, []).append(device.name)
     lines = [f"A new value is written to {format_list(written)}."] if written else []
     return lines + [f"It is not written to {format_list(names)} yet: {cause}." for cause, names in waiting.items()]
-
-
-def list_config_uses(config: JsonObject) -> list[SecretUse]:
-    """Return each key that an IOSXEConfig reads, once."""
-    device, policy = get_str(config, "spec", "deviceRef", "name"), get_str(config, "spec", "driftPolicy")
-    kind, data = get_str(config, "kind"), get_object(config, "spec", "source", "inline")
-    users: dict[tuple[str, str], tuple[LocalUser, ...]] = {}
-    for ref in get_objects(config, "spec", "secretRefs"):
-        place, user = (
-            (get_str(ref, "name"), get_str(ref, "key")),
-            find_login_password(kind, data, get_str(ref, "pointer")),
-        )
-        users[place] = users.get(place, ()) + ((user,) if user else ())
-    path, sync = DEVICE_CONFIGS[kind].path(*NamespacedName.from_object(config)), get_owning_sync(config)
-    return [SecretUse(name, key, device, policy, path, sync, users[name, key]) for name, key in sorted(users)]
 
 
 def select_uses(uses: Sequence[SecretUse], *, key: str, name: str) -> list[SecretUse]:
@@ -206,22 +153,3 @@ async def _store_and_announce(
     await store_value(client, secret, key, value)
     paths = [use.path for use in uses if use.drift_policy != "pause"]
     await request_comparisons(client, paths, REQUEST_FOR_SECRET + make_request_token(client.clock))
-
-
-async def store_value(client: "KubeClient", secret: NamespacedName, key: str, value: bytes) -> None:
-    """Set one key, and keep the others.
-
-    Raises:
-        Refused: USAGE, the Secret has another type, as the login of a device does.
-    """
-    path = f"/api/v1/namespaces/{secret.namespace}/secrets"
-    body: JsonObject = {"type": CONFIG_SECRET_TYPE, "data": {key: b64encode(value).decode()}}
-    existing = await client.find(f"{path}/{secret.name}")
-    if existing is None:
-        header: JsonObject = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": secret.name}}
-        await client.create(path, {**header, **body}, manager=_MANAGER)
-    elif get_str(existing, "type") == CONFIG_SECRET_TYPE:
-        await client.patch_merge(f"{path}/{secret.name}", body, manager=_MANAGER)
-    else:
-        message = f"the Secret {secret.name} is not of type {CONFIG_SECRET_TYPE}"
-        raise Refused(message, code=ErrorCode.USAGE, hint="recreate it with that type, or refer to another Secret")

@@ -11,7 +11,7 @@ from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.commands.trust_test import test
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
-from gitops_ctl.cli.policy_template import NamedKey, read_git_signing_key, read_keys, render_initial_policy
+from gitops_ctl.cli.setup.signing_key import read_keys
 from gitops_ctl.cli.setup.trust_edit import add, add_key, add_person, add_rule
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -21,6 +21,8 @@ from gitops_ctl.trust.checkout import find_checkout_root, open_checkout
 from gitops_ctl.trust.policy import shadowed_rules
 from gitops_ctl.trust.policy.lockout import HINT, find_lockout
 from gitops_ctl.trust.policy.parser import TrustPolicy, load_policy
+from gitops_ctl.trust.policy.public_keys import NamedKey, read_git_signing_key
+from gitops_ctl.trust.policy.template import render_initial_policy
 
 
 @click.group()

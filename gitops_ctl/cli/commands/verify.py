@@ -13,7 +13,6 @@ from pathlib import Path
 import click
 
 from gitops_ctl.app.projects.stale import StaleDirectory, find_stale_in_commit
-from gitops_ctl.cli.authority import list_held_documents
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
@@ -23,6 +22,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.trust.authority.held import list_held_documents
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import CommitReport, find_range_start, report_history, report_newly_revoked

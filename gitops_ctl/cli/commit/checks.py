@@ -8,41 +8,27 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.app.changes.cluster_view import get_accepted_commit, get_followed_branch
+from gitops_ctl.app.changes.draft import Draft
+from gitops_ctl.app.changes.shared_data import require_authorized_data
 from gitops_ctl.app.checkout.sources import reads_checkout
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
-from gitops_ctl.cli.authority import list_held_documents
-from gitops_ctl.cli.commit.branches import get_branch
-from gitops_ctl.cli.commit.draft import Draft
-from gitops_ctl.cli.commit.shared_data import require_authorized_data
-from gitops_ctl.cli.commit.signing import find_draft_refusal, find_local_signer, find_signed_refusal
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_first_parents
 from gitops_ctl.core.repository.tree import PathChange, find_entry
 from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY
-from gitops_ctl.documents.loader import load
-from gitops_ctl.documents.nac.export import is_edited_by_hand
-from gitops_ctl.documents.nac.files import ProjectFiles
+from gitops_ctl.trust.authority.held import list_held_documents
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.trust.committing import find_draft_refusal, find_local_signer, find_signed_refusal
 from gitops_ctl.trust.history_report import report_history
+from gitops_ctl.trust.review_branches import get_branch
 from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused
-
-
-def require_no_lost_edits(files: ProjectFiles, updates: Sequence[DirectoryUpdate], draft: Draft) -> None:
-    """Refuse to overwrite configuration that was typed into a resolved file and is in no commit."""
-    for path in (path for update in updates for path in update.plan.changed if path in draft.edited):
-        if any(is_edited_by_hand(document.tree) for document in load(files.read_file(path), file=path).documents):
-            raise Refused(
-                "the configuration in this resolved file was edited by hand, and resolving would discard that",
-                code=ErrorCode.NAC_RESOLVED_STALE,
-                subject=path,
-                hint="make the change in the data instead, and restore this file with `git restore`",
-            )
 
 
 def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonObject]) -> None:
@@ -51,8 +37,8 @@ def require_no_rewrite(checkout: Checkout, parent: str, sources: Sequence[JsonOb
     The controller would accept nothing from that branch. A branch that is merely behind its remote can still be merged.
     """
     branch = get_branch(checkout)
-    for source in (source for source in sources if branch and get_str(source, "spec", "ref", "branch") == branch):
-        accepted = get_str(source, "status", "accepted", "revision")
+    for source in (source for source in sources if branch and get_followed_branch(source) == branch):
+        accepted = get_accepted_commit(source)
         if not accepted or not checkout.store.contains(accepted) or is_ancestor(checkout.store, accepted, parent):
             continue
         earlier_tips = run_git("reflog", "--format=%H", f"refs/heads/{branch}", "--", directory=checkout.path).split()

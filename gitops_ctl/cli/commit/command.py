@@ -1,14 +1,12 @@
 """`gitops-ctl commit`: from edited data to a reviewed, signed commit."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import click
 
-from gitops_ctl.app.projects.trees import RepositoryTree, open_work_tree
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
-from gitops_ctl.cli.commit.draft import require_plain_head
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
 from gitops_ctl.cli.connection import cluster_options
 from gitops_ctl.core.system.gc_pause import pause_gc
@@ -51,15 +49,5 @@ def commit(
     if devices and not enforce:
         raise click.UsageError("DEVICE needs --enforce; the commit always has the edits of all devices")
     with open_checkout(directory) as checkout, pause_gc():
-        require_plain_head(checkout)
-        tree = open_work_tree(checkout.path)
-        edits, enforced = _plan_opt_ins(tree, unconfirmed), devices if enforce else None
-        commit_change(checkout, tree, CommitRequest(**options), edits=edits, enforced=enforced)
-
-
-def _plan_opt_ins(tree: RepositoryTree, devices: Sequence[str]) -> dict[str, bytes]:
-    if not devices:
-        return {}
-    from gitops_ctl.cli.commit.opt_in import plan_opt_ins  # noqa: PLC0415 - few commits need the YAML editor
-
-    return plan_opt_ins(tree, devices)
+        enforced = devices if enforce else None
+        commit_change(checkout, CommitRequest(**options), edits={}, enforced=enforced, unconfirmed=unconfirmed)

@@ -1,46 +1,71 @@
-"""Takes a change from the working tree to a reviewed, signed commit, for every command that changes devices."""
+"""Takes a change from the working tree to a reviewed, signed commit, for every command that changes devices.
 
+1. Resolve the data, and build a draft: an unsigned commit, made with a copy of the index.
+2. Check the files of the draft, and show what it changes on each device.
+3. Try the draft against the trust policy, so that nobody is asked to sign what would be rejected.
+4. Ask, sign the tree that was shown, and verify the signature.
+5. Move HEAD and write the files. With review on, put the commit on a branch `review/NAME` instead.
+
+Only step 5 changes the checkout, so a refusal or an interruption before it leaves nothing to clean up. An edit that is
+made while the question is open is not signed, and step 5 fails if another commit has moved HEAD in the meantime.
+"""
+
+import asyncio
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Final
 
-from gitops_ctl.app.projects.resolve import DirectoryUpdate, open_resolve_cache, plan_update
-from gitops_ctl.app.projects.stale import check_controllers, is_in_repository
-from gitops_ctl.app.projects.trees import RepositoryTree, ResolvedFiles, apply_edits, find_resolved_files
-from gitops_ctl.cli.commit.branches import ReviewBranches
-from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, require_no_lost_edits, require_no_rewrite
-from gitops_ctl.cli.commit.cluster import ClusterView, read_cluster
-from gitops_ctl.cli.commit.draft import Draft, build_draft, require_plain_head
-from gitops_ctl.cli.commit.proposing import check_proposal, hand_over, list_approvers, store_proposal
-from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_arguments, move_head, push_head
-from gitops_ctl.cli.commit.review import (
+from gitops_ctl.app.changes.cluster_view import ClusterView, fetch_cluster_view, find_branches, get_accepted_commit
+from gitops_ctl.app.changes.draft import (
+    Draft,
+    build_draft,
+    move_head,
+    plan_resolved_files,
+    require_no_lost_edits,
+    require_plain_head,
+)
+from gitops_ctl.app.changes.forecast import (
     add_released_writes,
     build_diffs,
+    forecast_waves,
     list_enforced,
     list_opt_ins,
     list_replaced,
     list_secret_keys,
-    print_left_out,
-    print_review,
 )
-from gitops_ctl.cli.commit.signing import sign_tree
-from gitops_ctl.cli.commit.waves import describe_waves
-from gitops_ctl.cli.connection import ClusterTarget
+from gitops_ctl.app.projects.resolve import DirectoryUpdate
+from gitops_ctl.app.projects.stale import check_controllers
+from gitops_ctl.app.projects.trees import (
+    RepositoryTree,
+    ResolvedFiles,
+    apply_edits,
+    find_resolved_files,
+    open_work_tree,
+)
+from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, require_no_rewrite
+from gitops_ctl.cli.commit.preview import describe_waves, print_left_out, print_review
+from gitops_ctl.cli.commit.proposing import check_proposal, hand_over, store_proposal
+from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_arguments, push_head
+from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.repository.git_cli import SIGNING_HINT, read_git_config
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff
 from gitops_ctl.documents.nac.device import build_object_name
-from gitops_ctl.documents.nac.export import ExportOptions
+from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.trust.committing import sign_tree
+from gitops_ctl.trust.review_branches import ReviewBranches
 
 _CONFIRM_HINT: Final = "review the change above, then pass --yes"
+_CLUSTER_TIMEOUT_S: Final = 20.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,44 +81,47 @@ class CommitRequest:
 
 def commit_change(
     checkout: Checkout,
-    tree: RepositoryTree,
     request: CommitRequest,
     *,
     edits: Mapping[str, bytes | None],
     enforced: Collection[str] | None = None,
+    unconfirmed: Collection[str] = (),
+    tree: RepositoryTree | None = None,
 ) -> str:
     """Resolve, check and show a change, ask, and sign it. Return the commit, or "" if nothing changes.
 
-    No file changes before the commit is made. If `branches.requires_review`, the commit is only proposed: it is on
-    another branch, and has no effect until a colleague approves it.
+    The uncommitted edits of the working tree are part of the change. With review on, the commit is only proposed: it is
+    on another branch, and has no effect until a colleague approves it.
 
     Args:
-        tree: the working tree, whose uncommitted edits are part of the change.
         edits: the command's own edits, as new content by path. None deletes the file.
         enforced: the devices to write to from now on. Empty means all, and None means no further device.
+        unconfirmed: the devices that from now on take writes which they cannot roll back.
+        tree: the working tree, if the caller has read it already to plan its edits.
     """
     parent = require_plain_head(checkout)
+    tree = tree or open_work_tree(checkout.path)
+    if unconfirmed:
+        from gitops_ctl.app.changes.device_files import plan_opt_ins  # noqa: PLC0415 - few commits need the YAML editor
+
+        edits = {**edits, **plan_opt_ins(apply_edits(tree, edits), unconfirmed)}
     tree = apply_edits(tree, edits)
     resolved = find_resolved_files(tree)
-    updates = plan_resolved_files(checkout, tree, resolved, enforced=enforced)
+    updates = resolve_data(checkout, tree, resolved, enforced=enforced)
     paths = [path for update in updates for path in resolved.devices[update.target]]
     with build_draft(checkout, parent, updates, resolved=paths, rewritten=edits) as draft:
         require_no_lost_edits(tree.files, updates, draft)
         return _commit_draft(checkout, draft, updates, request)
 
 
-def plan_resolved_files(
+def resolve_data(
     checkout: Checkout, tree: RepositoryTree, resolved: ResolvedFiles, *, enforced: Collection[str] | None
 ) -> list[DirectoryUpdate]:
-    """Plan the resolved files. `enforced` is empty for all devices, and None for none."""
-    names = {build_object_name(name): name for name in enforced or ()}
+    """Return the result of `plan_resolved_files`, and print its problems.
 
-    def enforces(name: str, policy: str) -> bool:
-        return enforced is not None and (name in names if names else policy == "report")
-
-    with open_resolve_cache(checkout.path) as cache:
-        targets = [target for target in sorted(resolved.devices) if is_in_repository(target.root)]
-        updates = [plan_update(tree.files, target, cache, ExportOptions(enforces=enforces)) for target in targets]
+    The command ends if the data has an error, a controller's resolved file is stale, or `enforced` names no known device.
+    """
+    updates = plan_resolved_files(checkout, tree, resolved, enforced=enforced)
     report_problems(dict.fromkeys(problem for update in updates for problem in update.problems), checkout.path)
     for stale in check_controllers(tree.files, resolved.controllers):
         raise Refused(stale.message, code=ErrorCode.NAC_RESOLVED_STALE, hint="then run this command again")
@@ -101,12 +129,14 @@ def plan_resolved_files(
     if enforced is not None and not known:
         hint = "start with `gitops-ctl onboard`, or run `gitops-ctl nac resolve PATH --write DIR` once"
         raise NotFound("there is no device with a resolved file to enforce", hint=hint)
+    names = {build_object_name(name): name for name in enforced or ()}
     if unknown := [given for name, given in names.items() if name not in known]:
         raise NotFound(f"the data has no device {format_list(unknown)}", hint=f"the devices are {format_list(known)}")
     return updates
 
 
 def _commit_draft(checkout: Checkout, draft: Draft, updates: Sequence[DirectoryUpdate], request: CommitRequest) -> str:
+    """Run steps 2 to 5 on a draft. Return the signed commit, or "" if the draft changes nothing."""
     changed = load_changed_specs(checkout.store, draft.parent, draft.commit, cache=checkout.documents)
     if not changed.files:
         echo("Nothing to commit: the data and its resolved files are as in HEAD.")
@@ -115,7 +145,7 @@ def _commit_draft(checkout: Checkout, draft: Draft, updates: Sequence[DirectoryU
     check_draft(draft, updates, changed.files)
     diffs, view = show_change(checkout, draft, changed, updates, request.target)
     request = replace(request, message=request.message.strip() or _build_message(changed, diffs))
-    branches = ReviewBranches.find(checkout, view.sources)
+    branches = find_branches(checkout, view.sources)
     if branches.requires_review(request.policy_path):
         return _propose(branches, draft, updates, request, view)
     trust = TrustCheck.build(checkout, draft.parent, policy_path=request.policy_path)
@@ -126,7 +156,6 @@ def _commit_draft(checkout: Checkout, draft: Draft, updates: Sequence[DirectoryU
     push = find_push_arguments(checkout, view.sources) if request.push else ()
     if not request.yes:
         confirm("Sign and commit this?", hint=_CONFIRM_HINT)
-    # Nothing in the checkout changes before the signature has been verified.
     signed = sign_tree(checkout, draft.tree, parents=[draft.parent], message=request.message)
     trust.require_accepted(signed)
     move_head(checkout, signed, draft, updates)
@@ -173,14 +202,36 @@ def show_change(
     require_no_rewrite(checkout, draft.parent, view.sources)
     diffs = add_released_writes(build_diffs(checkout.store, changed, view, namespace, updates), changed, opt_ins, view)
     print_review(draft, changed, diffs, view)
-    echo(*describe_waves(checkout.store, changed, enforced, diffs, view))
+    if waves := forecast_waves(checkout.store, changed, enforced, diffs, view):
+        echo(*describe_waves(waves))
     return diffs, view
+
+
+def read_cluster(
+    target: ClusterTarget,
+    checkout: Checkout,
+    wanted: Collection[tuple[NamespacedName, str]],
+    secrets: Collection[NamespacedName],
+) -> ClusterView:
+    """Connect, and return `fetch_cluster_view`. A commit needs no cluster, so a failure only sets the view's `error`."""
+
+    async def read() -> ClusterView:
+        async with connect(target) as client:
+            warn = partial(echo, err=True)
+            return await fetch_cluster_view(client, checkout, wanted, secrets, namespace=target.namespace, warn=warn)
+
+    try:
+        return run_async(asyncio.wait_for(read(), _CLUSTER_TIMEOUT_S + len(wanted) / 20))
+    except GitopsError as error:
+        return ClusterView(error=f"the controller cannot be asked; `gitops-ctl status` explains {error.code.label}")
+    except TimeoutError:
+        return ClusterView(error="the controller did not answer in time")
 
 
 def _find_accepted(checkout: Checkout, view: ClusterView) -> str:
     """Return the last commit that the controller accepted, else the last one that was pushed; empty if unknown."""
     if len(view.sources) == 1:
-        return get_str(view.sources[0], "status", "accepted", "revision")
+        return get_accepted_commit(view.sources[0])
     with suppress(NotFound):
         return checkout.commit("@{upstream}")
     return ""

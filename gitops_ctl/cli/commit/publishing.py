@@ -1,28 +1,16 @@
-"""Sign a draft, make it the checkout's commit, and get it to where the controller reads it."""
+"""Push a signed commit, and tell the user what is left to get it to the controller."""
 
 from collections.abc import Sequence
 
+from gitops_ctl.app.changes.cluster_view import get_followed_branch
 from gitops_ctl.app.checkout.sources import describe_ref, reads_checkout
-from gitops_ctl.app.projects.on_disk import write_plan
-from gitops_ctl.app.projects.resolve import DirectoryUpdate
-from gitops_ctl.cli.commit.branches import ReviewBranches, find_remote, get_branch
-from gitops_ctl.cli.commit.draft import Draft
-from gitops_ctl.cli.commit.signing import advance_head, write_files
+from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.trust.checkout import Checkout
-
-
-def move_head(checkout: Checkout, commit: str, draft: Draft, updates: Sequence[DirectoryUpdate]) -> None:
-    """Make the signed commit of a draft the checkout's own, and write the files that the command has planned."""
-    path = checkout.path
-    advance_head(checkout, commit, parent=draft.parent, message=checkout.store.commit(commit).subject)
-    write_files(path, draft.rewritten)  # first, since resolving may have changed one of these files further
-    for update in updates:
-        write_plan(update.plan, path, path / update.target.directory)
-    run_git("reset", "--quiet", directory=path, hint="the commit is made; run `git reset` to update the index")
+from gitops_ctl.trust.review_branches import ReviewBranches, find_remote, get_branch
 
 
 def push_head(checkout: Checkout, arguments: Sequence[str], *, policy_path: str) -> None:
@@ -31,7 +19,7 @@ def push_head(checkout: Checkout, arguments: Sequence[str], *, policy_path: str)
         run_git("push", "--quiet", *arguments, directory=checkout.path)
     except Refused as error:
         branches = ReviewBranches.find(checkout)
-        branches.fetch_or_warn()
+        fetch_or_warn(branches)
         error.hint = "the commit is made; run `git pull --rebase` and `git push`, or open a pull request"
         if branches.requires_review(policy_path):
             shared = f"{branches.remote}/{branches.main}"
@@ -39,6 +27,14 @@ def push_head(checkout: Checkout, arguments: Sequence[str], *, policy_path: str)
                 f"review is on now; run `git rebase {shared}`, `git reset --soft {shared}` and `gitops-ctl commit`"
             )
         raise
+
+
+def fetch_or_warn(branches: ReviewBranches) -> None:
+    """Fetch the main branch and the proposals. A failure is only a warning, so that the work can go on offline."""
+    try:
+        branches.fetch()
+    except Refused as error:
+        echo(f"warning: {error.message}", err=True)
 
 
 def find_push_arguments(checkout: Checkout, sources: Sequence[JsonObject]) -> tuple[str, ...]:
@@ -60,7 +56,7 @@ def find_push_arguments(checkout: Checkout, sources: Sequence[JsonObject]) -> tu
 def describe_next_step(checkout: Checkout, sources: Sequence[JsonObject], *, is_pushed: bool) -> str:
     """Say whether the commit still has to be pushed or merged."""
     branch = get_branch(checkout)
-    own = [source for source in sources if get_str(source, "spec", "ref", "branch") == branch]
+    own = [source for source in sources if get_followed_branch(source) == branch]
     if sources and not own:
         return f"The controller follows {describe_ref(sources[0])}. Get the commit there, then run `gitops-ctl follow`."
     if is_pushed:

@@ -9,13 +9,14 @@ import os
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import partial
 from typing import Any
 
 import click
 
 from gitops_ctl.api.base import digest_spec
 from gitops_ctl.api.cisco.config_kinds import CONFIG_SPECS
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
     ANNOTATION_MODEL,
@@ -24,24 +25,25 @@ from gitops_ctl.api.names import (
     CLI_MANAGER,
     CONSENT_ANNOTATIONS,
 )
+from gitops_ctl.api.view import get_json, view_as
 from gitops_ctl.app.bootstrap.install import TENANT_MANAGER
-from gitops_ctl.app.projects.resolve import open_resolve_cache, plan_update
-from gitops_ctl.app.projects.trees import apply_edits, find_resolved_files
-from gitops_ctl.cli.commands.secret import store_value
-from gitops_ctl.cli.connection import run_async, run_with_client
-from gitops_ctl.cli.device.change import DeclaredDevice, DeviceChange, device_command
-from gitops_ctl.cli.device.live import LiveDevice, fetch_live_devices, list_unused_logins, tie_logins
+from gitops_ctl.app.changes.device_files import DeclaredDevice
+from gitops_ctl.app.changes.draft import plan_resolved_files
+from gitops_ctl.app.changes.live_devices import LiveDevice, get_login_name, list_unused_logins, tie_logins
+from gitops_ctl.app.changes.secret_values import store_value
+from gitops_ctl.app.projects.trees import apply_edits
+from gitops_ctl.cli.connection import run_async
+from gitops_ctl.cli.device.change import DeviceEdit, device_command
 from gitops_ctl.cli.nac.history_source import location_option, open_history
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.onboard.access import login_options, prepare_access, read_access_options
 from gitops_ctl.cli.output import Table, echo, format_table
-from gitops_ctl.cli.prepare_change import list_documents
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.host_key import find_pinned_keys
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.progress import open_progress
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.devices.access.credentials import NETCONF_PORT, SshEndpoint
@@ -62,7 +64,7 @@ from gitops_ctl.devices.onboarding.replacement import (
     sets_password,
 )
 from gitops_ctl.devices.yang.data.tree import build_data_tree, format_key
-from gitops_ctl.documents.nac.export import ExportOptions
+from gitops_ctl.documents.edit.location import list_documents
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import SECRET
 
@@ -86,7 +88,7 @@ class ReplaceRequest:
 @login_options
 @location_option
 @device_command
-def replace_device(change: DeviceChange, name: str, **options: Any) -> None:
+def replace_device(change: DeviceEdit, name: str, **options: Any) -> None:
     """Put a new chassis in the place of a switch, and give it the whole configuration.
 
     The new chassis needs only an address, a login and NETCONF. It gets the stored login of the old one, unless you
@@ -100,20 +102,25 @@ def replace_device(change: DeviceChange, name: str, **options: Any) -> None:
         options["address"], access, options["enforce"], options["allow_unconfirmed"], options["location"]
     )
     device = change.require_device(name)
-    (live,) = run_with_client(change.request.target, partial(fetch_live_devices, devices=[device]))
-    Replacement(change, device, live, request).run()
+    (live,) = change.fetch_live([device])
+    ChassisReplacement(change, device, live, request).run()
 
 
-class Replacement:
+class ChassisReplacement:
     """One run. Creating it reads the new chassis, and changes nothing."""
 
-    def __init__(self, change: DeviceChange, device: DeclaredDevice, live: LiveDevice, request: ReplaceRequest) -> None:
+    def __init__(self, change: DeviceEdit, device: DeclaredDevice, live: LiveDevice, request: ReplaceRequest) -> None:
         self._change, self._device, self._live, self._request = change, device, live, request
         self._name, self._target = device.name, change.request.target
         self._inventory, self._data = device.require_whole()
-        self._spec = get_object(self._inventory.obj, "spec")
+        self._old = view_as(CiscoDevice, self._inventory.obj)
+        self._old_login, self._old_address = get_login_name(self._inventory.obj), get_address(get_json(self._old.spec))
+        self._old_serial = self._old.spec.physical_identity or ""
         self._resolved = self._data.resolve_device(device.entry)
-        self._was_enforced = any(get_str(item.obj, "spec", "driftPolicy") == "revert" for item in device.configs)
+        self._was_enforced = any(
+            view_as(IOSXEConfig, item.obj).spec.drift_policy == "revert" for item in device.configs
+        )
+        self._enforced = [device.entry] if request.enforce else None
         self._is_written = self._was_enforced or request.enforce
         self._stored = {name: decode_secret(secret) for name, secret in live.secrets.items()}
         self._new, self._facts, self._endpoint = self._read_chassis()
@@ -141,9 +148,11 @@ class Replacement:
         self._store_and_commit(login, NamespacedName(self._device.key.namespace, values_secret), values)
 
     def _read_chassis(self) -> tuple[OnboardedDevice, DeviceFacts, SshEndpoint]:
-        host, port = get_address(self._spec)
+        host, port = self._old_address
         listed = build_device(self._name, self._request.address or (f"[{host}]" if ":" in host else host), "--address")
-        new = OnboardedDevice(replace(listed, port=listed.port or port), self._spec, data_driver=self._resolved.driver)
+        new = OnboardedDevice(
+            replace(listed, port=listed.port or port), get_json(self._old.spec), data_driver=self._resolved.driver
+        )
         prepare_access([new], self._request.access, self._stored)
         try:
             with open_progress(sys.stderr) as progress:
@@ -169,9 +178,9 @@ class Replacement:
             raise Refused(message, code=ErrorCode.PHYSICAL_IDENTITY_INVALID, hint=hint)
         for text in dict.fromkeys((serial, serial.lower(), self._endpoint.address)):
             for other in self._change.list_documents(text):
-                spec = get_object(other.obj, "spec")
-                is_same = get_str(spec, "physicalIdentity").lower() == serial.lower()
-                is_same |= get_address(spec) == (self._endpoint.address, self._endpoint.port)
+                spec = view_as(CiscoDevice, other.obj).spec
+                is_same = (spec.physical_identity or "").lower() == serial.lower()
+                is_same |= get_address(get_json(spec)) == (self._endpoint.address, self._endpoint.port)
                 if is_same and other.id.kind == "CiscoDevice" and other.id != self._inventory.id:
                     message = f"the chassis {serial} at {self._new.address} is {other.id.name}; nothing was changed"
                     hint = (
@@ -181,22 +190,22 @@ class Replacement:
 
     @property
     def _has_same_serial(self) -> bool:
-        return get_str(self._spec, "physicalIdentity").lower() == self._facts.serial.lower()
+        return self._old_serial.lower() == self._facts.serial.lower()
 
     def _find_old_key(self) -> str:
-        stored = self._stored.get(get_str(self._spec, "credentialSecretRef", "name"), {})
-        (host, port), text = get_address(self._spec), stored.get("known_hosts", b"").decode(errors="replace")
+        stored = self._stored.get(self._old_login, {})
+        (host, port), text = self._old_address, stored.get("known_hosts", b"").decode(errors="replace")
         return next((key.fingerprint for key in find_pinned_keys(text, host=host, port=port, required=False)), "")
 
     def _is_done(self, needed: Sequence[KeptSecret]) -> bool:
         """Return True if an earlier run has made this replacement."""
         is_same = self._has_same_serial and self._find_old_key() == self._endpoint.host_keys[0].fingerprint
-        is_same = is_same and get_address(self._spec) == (self._endpoint.address, self._endpoint.port)
+        is_same = is_same and self._old_address == (self._endpoint.address, self._endpoint.port)
         return is_same and not needed and self._is_written == self._was_enforced and not self._lacks_opt_in()
 
     def _lacks_opt_in(self) -> bool:
         can_roll_back = self._facts.mode.has_rollback_timer and not self._resolved.cli
-        return self._is_written and not can_roll_back and not get_bool(self._spec, "allowUnconfirmedWrites")
+        return self._is_written and not can_roll_back and not self._old.spec.allow_unconfirmed_writes
 
     def _require_rollback(self) -> None:
         if self._lacks_opt_in() and not self._request.allow_unconfirmed:
@@ -210,7 +219,7 @@ class Replacement:
 
     def _require_lasting_login(self) -> None:
         """Refuse a password that the first write would change: the worker would be locked out, and roll back."""
-        login, stored = self._endpoint.login, self._stored.get(get_str(self._spec, "credentialSecretRef", "name"), {})
+        login, stored = self._endpoint.login, self._stored.get(self._old_login, {})
         is_other = login.password and stored.get("password", b"") not in (b"", login.password.encode())
         if self._is_written and is_other and sets_password(self._resolved, login.username):
             message = f"the data sets the password of {login.username}, and the new switch has another one"
@@ -218,12 +227,12 @@ class Replacement:
             raise Refused(f"{message}; nothing was changed", code=ErrorCode.USAGE, subject=self._name, hint=hint)
 
     def _compare_chassis(self) -> list[str]:
-        facts, (host, port) = self._facts, get_address(self._spec)
-        old_model = get_str(self._inventory.obj, "metadata", "annotations", ANNOTATION_MODEL)
+        facts, (host, port) = self._facts, self._old_address
+        old_model = self._old.metadata.annotations.get(ANNOTATION_MODEL, "")
         rows = (
             ("address", f"{host} port {port}", f"{self._endpoint.address} port {self._endpoint.port}"),
             ("host key", self._find_old_key(), self._endpoint.host_keys[0].fingerprint),
-            ("serial number", get_str(self._spec, "physicalIdentity"), facts.serial),
+            ("serial number", self._old_serial, facts.serial),
             ("model", old_model, facts.model),
             ("release", self._resolved.declared_profile.get("release", ""), facts.profile.release),
         )
@@ -280,17 +289,18 @@ class Replacement:
             yield f"{self._name} is not enforced, so nothing is written to it. To configure it, add --enforce."
 
     def _resolve_configs(self) -> list[JsonObject]:
-        """Return the configurations of the device as the commit will have them."""
-        tree = apply_edits(self._change.tree, self._change.edits)
-        options = ExportOptions(enforces=lambda name, _policy: self._request.enforce and name == self._device.entry)
-        with open_resolve_cache(self._change.checkout.path) as cache:
-            updates = [plan_update(tree.files, target, cache, options) for target in find_resolved_files(tree).devices]
-        report_problems(
-            [item for update in updates for item in update.problems if item.is_error], self._change.checkout.path
-        )
+        """Return the configurations of the device with the edits so far. An error in the data ends the command.
+
+        It resolves as `commit` will, so a consent for the result holds for the commit. Only edited devices are resolved
+        again.
+        """
+        change = self._change
+        tree = apply_edits(change.tree, change.edits)
+        updates = plan_resolved_files(change.checkout, tree, change.resolved, enforced=self._enforced)
+        report_problems([item for update in updates for item in update.problems if item.is_error], change.checkout.path)
         written = {path: data for update in updates for path, data in update.plan.changed.items()}
         return [
-            list_documents(item.file, written.get(item.file.as_posix()) or self._change.read(item))[item.index].obj
+            list_documents(item.file, written.get(item.file.as_posix()) or change.read(item))[item.index].obj
             for item in self._device.configs
         ]
 
@@ -300,10 +310,10 @@ class Replacement:
             return "", {}
         for secret in needed:
             self._data.set_secret(self._resolved, secret.pointer, secret.key)
-        references = (item for config in self._resolve_configs() for item in get_objects(config, "spec", "secretRefs"))
-        name = next(get_str(item, "name") for item in references if item.get("key") == needed[0].key)
+        specs = (view_as(IOSXEConfig, config).spec for config in self._resolve_configs())
+        name = next(item.name for spec in specs for item in spec.secret_refs if item.key == needed[0].key)
         path = SECRET.path(self._device.key.namespace, name)
-        found: JsonObject | None = run_with_client(self._target, lambda client: client.find(path))
+        found: JsonObject | None = self._change.cluster.run(lambda client: client.find(path))
         stored = decode_secret(found or EMPTY)
         if known := [secret.key for secret in needed if secret.key in stored]:
             echo(f"The stored value of {', '.join(known)} is used; `gitops-ctl secret` changes one.")
@@ -337,13 +347,13 @@ class Replacement:
         """Have each configuration made anew, and consent to the first write of exactly its content."""
         change = self._change
         for config in self._device.configs:
-            live = self._live.configs.get(config.id.name, EMPTY)
-            count = max(get_int(obj, "spec", "deviceRef", "replacement") for obj in (config.obj, live))
+            declared, live = (view_as(IOSXEConfig, obj) for obj in (config.obj, self._live.configs.get(config.id.name)))
+            count = max(item.spec.device_ref.replacement or 0 for item in (declared, live))
             change.set_field(config, ("spec", "deviceRef", "replacement"), count + 1)
             for name in (ANNOTATION_TAKES_OVER, *CONSENT_ANNOTATIONS):
                 if name in get_object(config.obj, "metadata", "annotations"):
                     change.annotate(config, name, None)
-            change.annotate(config, ANNOTATION_RECREATE, get_str(live, "metadata", "uid") or None)
+            change.annotate(config, ANNOTATION_RECREATE, live.metadata.uid or None)
         for config, final in zip(self._device.configs, self._resolve_configs(), strict=True):
             if self._is_written:
                 digest = digest_spec(CONFIG_SPECS[config.id.kind], final)
@@ -351,14 +361,14 @@ class Replacement:
 
     def _store_and_commit(self, login: JsonObject, values_secret: NamespacedName, values: Mapping[str, str]) -> None:
         path = SECRET.path(*NamespacedName.from_object(login))
-        old_name = get_str(self._spec, "credentialSecretRef", "name")
-        old = {name: users for name, users in list_unused_logins([self._live]).items() if name == old_name}
+        old = {name: users for name, users in list_unused_logins([self._live]).items() if name == self._old_login}
         # A replacement that waits for its approval has stored a login under the same name.
-        earlier: JsonObject | None = run_with_client(self._target, lambda client: client.find(path))
+        earlier: JsonObject | None = self._change.cluster.run(lambda client: client.find(path))
 
         async def store(client: KubeClient) -> None:
             await client.apply(path, login, manager=TENANT_MANAGER, force=True)
-            await tie_logins(client, {get_str(login, "metadata", "name"): [self._live]}, is_tied=False)  # a reused name
+            # An earlier run may have tied a login of this name to the device, which is about to be deleted.
+            await tie_logins(client, {get_str(login, "metadata", "name"): [self._live]}, is_tied=False)
             for key, value in values.items():
                 await store_value(client, values_secret, key, os.fsencode(value))
             await tie_logins(client, old, is_tied=True)
@@ -374,10 +384,9 @@ class Replacement:
                     SECRET.path(*values_secret), {"data": dict.fromkeys(values)}, manager=CLI_MANAGER
                 )
 
-        with self._change.undo_unless_signed(lambda: run_with_client(self._target, undo)):
-            run_with_client(self._target, store)
-            enforced = [self._device.entry] if self._request.enforce else None
-            self._change.commit(f"Replace {self._name} with the chassis {self._facts.serial}", enforced=enforced)
+        with self._change.undo_unless_signed(undo):
+            self._change.cluster.run(store)
+            self._change.commit(f"Replace {self._name} with the chassis {self._facts.serial}", enforced=self._enforced)
 
 
 def _ask_values(secrets: Sequence[KeptSecret]) -> dict[str, str]:

@@ -12,11 +12,11 @@ from gitops_ctl.app.projects.trees import find_resolved_files, open_work_tree
 from gitops_ctl.cli.nac.history_source import history_options
 from gitops_ctl.cli.nac.options import report_problems, select_device, show_path
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.prepare_change import replace_file
 from gitops_ctl.devices.config.history.data_edit import DataEdit, DataEditor, Files
 from gitops_ctl.devices.config.history.states import StoredState
 from gitops_ctl.devices.config.validation.project import validate_project
 from gitops_ctl.devices.yang.data.diff import format_data_changes
+from gitops_ctl.documents.edit.location import replace_file
 from gitops_ctl.documents.nac.device import build_object_name
 from gitops_ctl.documents.nac.files import DirectoryFiles, RecordingFiles
 from gitops_ctl.documents.nac.model import ResolvedDevice, ResolvedProject

@@ -9,10 +9,8 @@ from gitops_ctl.app.onboarding.layout import RepositoryLayout
 from gitops_ctl.app.onboarding.repository import DraftRepository
 from gitops_ctl.app.projects.on_disk import write_resolved_files
 from gitops_ctl.app.projects.resolve import resolve_files
-from gitops_ctl.cli.commit.signing import write_files
 from gitops_ctl.cli.nac.options import report_problems
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.prepare_change import find_document
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
@@ -25,6 +23,7 @@ from gitops_ctl.devices.onboarding.data_edit import FileEdits, ProjectEditor, bu
 from gitops_ctl.devices.onboarding.model import OnboardedDevice
 from gitops_ctl.devices.yang.data.diff import diff_data, format_data_changes
 from gitops_ctl.documents.edit.editor import YamlEdit, splice
+from gitops_ctl.documents.edit.location import find_document
 from gitops_ctl.documents.files.ignore import IGNORE_FILE
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.loader import Document
@@ -34,6 +33,7 @@ from gitops_ctl.documents.nac.files import DirectoryFiles
 from gitops_ctl.documents.nac.layout.files import GroupMisfit, ImportedDevice, plan_data_files
 from gitops_ctl.documents.nac.model import NacError
 from gitops_ctl.documents.nac.writer import format_yaml
+from gitops_ctl.trust.committing import write_files
 
 
 def list_data_devices(repository: DraftRepository) -> dict[str, str]:

@@ -12,9 +12,9 @@ from gitops_ctl.app.bootstrap.install import (
     plan_change,
 )
 from gitops_ctl.app.bootstrap.manifests import force_apply
+from gitops_ctl.app.bootstrap.permissions import build_permissions, list_resources
 from gitops_ctl.app.bootstrap.rbac import Resources
 from gitops_ctl.app.bootstrap.update import ExistingObjects, build_desired_objects
-from gitops_ctl.cli.setup.permissions import build_permissions, list_resources
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube.client import KubeClient

@@ -9,18 +9,14 @@ import click
 
 from gitops_ctl.api.names import CONFIG_GROUP, DRIVER_BY_CONFIG_KIND, POLICY_PATH
 from gitops_ctl.app.onboarding.repository import DraftRepository
-from gitops_ctl.app.projects.trees import open_work_tree
-from gitops_ctl.cli.commit.branches import requires_review
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
-from gitops_ctl.cli.commit.signing import commit_files
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.policy_template import DEVICE_RULES, read_keys, render_initial_policy
-from gitops_ctl.cli.setup.policy_edits import add_kind, add_rule
 from gitops_ctl.cli.setup.signing_key import (
     configure_signing,
     get_own_key_path,
     has_signing_key,
+    read_keys,
     require_ssh_signing,
 )
 from gitops_ctl.core.codes import ErrorCode
@@ -30,8 +26,12 @@ from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.trust.changes.config_verbs import IOSXE_CONFIG
 from gitops_ctl.trust.checkout import open_checkout
+from gitops_ctl.trust.committing import commit_files
+from gitops_ctl.trust.policy.editing import add_kind, add_rule
 from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, POLICY_KIND, PolicyRule, TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
+from gitops_ctl.trust.policy.template import DEVICE_RULES, render_initial_policy
+from gitops_ctl.trust.review_branches import requires_review
 
 
 class CommitPlan:
@@ -135,7 +135,7 @@ def _commit_or_propose(directory: Path, files: Mapping[str, bytes], message: str
     if _is_review_on(directory):
         with open_checkout(directory) as checkout:
             request = CommitRequest(message, yes=True, push=False, policy_path=POLICY_PATH, target=target)
-            commit_change(checkout, open_work_tree(checkout.path), request, edits=files)
+            commit_change(checkout, request, edits=files)
             echo("Then run this `onboard` command again. It stores the logins, and compares the devices.")
             raise click.exceptions.Exit(1)
     commit_files(directory, files, message=message)

@@ -11,7 +11,6 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.cli.authority import find_fork
 from gitops_ctl.cli.render.audit import CheckoutAudit
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
@@ -27,6 +26,7 @@ from gitops_ctl.sync.render.accepted import AuditedRender
 from gitops_ctl.sync.render.checkout import CheckoutRenderer
 from gitops_ctl.sync.render.checks import SyncOutput
 from gitops_ctl.sync.render.declared import DeclaredSync
+from gitops_ctl.trust.authority.held import find_fork
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 
 _ANY_KIND: Final = GroupKind("", "")

@@ -13,14 +13,11 @@ from typing import Final
 
 from pygit2.enums import DiffOption, MergeFlag
 
+from gitops_ctl.app.changes.draft import Draft, DraftIndex
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
 from gitops_ctl.app.projects.trees import find_resolved_files, open_commit_tree
-from gitops_ctl.cli.commit.branches import ProposedChange, ReviewBranches
 from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, warn_of_held_documents
-from gitops_ctl.cli.commit.draft import Draft, DraftIndex
-from gitops_ctl.cli.commit.flow import plan_resolved_files, require_signing_key, show_change
-from gitops_ctl.cli.commit.proposing import list_approvers, verify_approval
-from gitops_ctl.cli.commit.signing import find_local_signer, sign_tree
+from gitops_ctl.cli.commit.flow import require_signing_key, resolve_data, show_change
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.prepare_change import print_file_lines
@@ -34,13 +31,16 @@ from gitops_ctl.core.repository.history import list_commits_between
 from gitops_ctl.core.repository.tree import PathChange
 from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_changed_specs
 from gitops_ctl.documents.nac.export import SOURCE_ANNOTATION
+from gitops_ctl.trust.approvers import list_approvers, verify_approval
 from gitops_ctl.trust.chain import RangeRequest, build_verifier
 from gitops_ctl.trust.changes.classify import BlobDocuments
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.trust.committing import find_local_signer, sign_tree
 from gitops_ctl.trust.policy.lockout import find_lockout
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.recovery.declaration import find_recovery
 from gitops_ctl.trust.recovery.history import follow_recoveries
+from gitops_ctl.trust.review_branches import ProposedChange, ReviewBranches
 from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.trust.verify.approval import format_approval_message
@@ -123,7 +123,7 @@ def format_turn_on(policy: TrustPolicy) -> str:
 def _require_resolved(checkout: Checkout, commit: str, *, hint: str) -> list[DirectoryUpdate]:
     """Refuse a commit whose resolved files are stale or were edited by hand. Only they reach the devices."""
     tree = open_commit_tree(checkout.store, commit)
-    updates = plan_resolved_files(checkout, tree, find_resolved_files(tree), enforced=None)
+    updates = resolve_data(checkout, tree, find_resolved_files(tree), enforced=None)
     if stale := [path for item in updates for path in (*item.plan.created, *item.plan.changed, *item.plan.removed)]:
         message = f"these files would not be what the data resolves to: {format_list(sorted(stale))}"
         raise Refused(message, code=ErrorCode.NAC_RESOLVED_STALE, hint=hint)
@@ -194,7 +194,8 @@ def sign_approval(branches: ReviewBranches, planned: PlannedApproval, *, is_conf
     parents = (planned.request.tip, proposal.head)
     merge = sign_tree(checkout, planned.draft.tree, parents=parents, message=planned.message)
     _verify(checkout, planned, merge, drafts={})
-    branches.land(merge)
+    if problem := branches.land(merge):
+        echo(f"warning: the approval is pushed, but this checkout is behind: {problem}", err=True)
     try:
         branches.delete(proposal)
     except Refused as error:

@@ -11,18 +11,15 @@ from typing import Any
 
 import click
 
-from gitops_ctl.app.projects.trees import open_work_tree
+from gitops_ctl.app.changes.cluster_view import find_branches, get_accepted_commit
+from gitops_ctl.app.changes.draft import require_plain_head
+from gitops_ctl.app.projects.trees import find_resolved_files, open_commit_tree
 from gitops_ctl.cli.checkout_options import checkout_option, policy_path_option
-from gitops_ctl.cli.commit.branches import PREFIX, ProposedChange, ReviewBranches, get_branch
-from gitops_ctl.cli.commit.cluster import read_cluster
-from gitops_ctl.cli.commit.draft import require_plain_head
-from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
+from gitops_ctl.cli.commit.flow import CommitRequest, commit_change, read_cluster
 from gitops_ctl.cli.commit.proposing import hand_over
-from gitops_ctl.cli.commit.signing import find_local_signer
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
-from gitops_ctl.cli.policy_template import NamedKey, read_keys
-from gitops_ctl.cli.prepare_change import print_change, read_regular_file
+from gitops_ctl.cli.prepare_change import print_change
 from gitops_ctl.cli.review.approving import (
     format_turn_on,
     plan_approval,
@@ -31,21 +28,25 @@ from gitops_ctl.cli.review.approving import (
     show_proposal,
     sign_approval,
 )
-from gitops_ctl.cli.review.renewing import plan_renewal, update_main
-from gitops_ctl.cli.setup import policy_edits
+from gitops_ctl.cli.setup.signing_key import read_keys
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import read_git_config, run_git
 from gitops_ctl.core.repository.history import is_ancestor, list_commits_between
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.documents.edit.location import read_regular_file
 from gitops_ctl.trust.checkout import Checkout, open_checkout
+from gitops_ctl.trust.committing import find_local_signer
+from gitops_ctl.trust.policy import editing
 from gitops_ctl.trust.policy.lockout import find_lockout
 from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
+from gitops_ctl.trust.policy.public_keys import NamedKey
+from gitops_ctl.trust.review_branches import PREFIX, ProposedChange, ReviewBranches, get_branch
 
 _name = click.argument("name", default="")
 _yes = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
@@ -76,7 +77,7 @@ class _ReviewContext:
 
     def commit(self, edits: dict[str, bytes | None], *, message: str, yes: bool) -> str:
         request = CommitRequest(message, yes, bool(self.branches.remote), self.policy_path, self.target)
-        return commit_change(self.checkout, open_work_tree(self.checkout.path), request, edits=edits)
+        return commit_change(self.checkout, request, edits=edits)
 
 
 def _pass_context(function: Callable[..., None]) -> Callable[..., None]:
@@ -90,8 +91,8 @@ def _pass_context(function: Callable[..., None]) -> Callable[..., None]:
         with open_checkout(directory) as checkout, pause_gc():
             require_plain_head(checkout)
             sources = read_cluster(target, checkout, (), ()).sources
-            branches = ReviewBranches.find(checkout, sources)
-            accepted = get_str(sources[0], "status", "accepted", "revision") if len(sources) == 1 else ""
+            branches = find_branches(checkout, sources)
+            accepted = get_accepted_commit(sources[0]) if len(sources) == 1 else ""
             accepted = accepted or branches.find_tip()
             branches.fetch()
             function(_ReviewContext(checkout, branches, accepted, policy_path, target), **options)
@@ -123,7 +124,7 @@ def on(context: _ReviewContext, *, colleague: str, keys: Sequence[str], yes: boo
     checkout, path = context.checkout, context.policy_path
     before = _read_policy(context)
     text = _add_colleague(context, before, colleague, keys) if colleague else before
-    text = policy_edits.set_review(text, is_required=True)
+    text = editing.set_review(text, is_required=True)
     if lockout := find_lockout(load_policy(text, path=path), now=SystemClock().wall()):
         hint = "add a colleague with their public key: `gitops-ctl review on NAME --key FILE`"
         raise Refused(f"nobody could approve a change: {lockout}", code=ErrorCode.USAGE, hint=hint)
@@ -142,7 +143,7 @@ def on(context: _ReviewContext, *, colleague: str, keys: Sequence[str], yes: boo
 @_pass_context
 def off(context: _ReviewContext, *, yes: bool) -> None:
     """Propose to turn review off. Like any change, that needs an approval."""
-    text = policy_edits.set_review(_read_policy(context), is_required=False)
+    text = editing.set_review(_read_policy(context), is_required=False)
     _commit_policy(context, text, message="Turn review off", yes=yes)
 
 
@@ -163,7 +164,7 @@ def _add_colleague(context: _ReviewContext, text: bytes, name: str, keys: Sequen
         hint = "add them with `gitops-ctl trust add-person`, and then run `gitops-ctl review on`"
         raise Refused("your roles cannot be told from the key that Git signs with", code=ErrorCode.USAGE, hint=hint)
     entries = [entry for source in keys for entry in read_keys(NamedKey(name, source))]
-    return policy_edits.add_person(text, name, keys=entries, roles=policy.list_roles(signer.key.owner.name))
+    return editing.add_person(text, name, keys=entries, roles=policy.list_roles(signer.key.owner.name))
 
 
 def _commit_policy(context: _ReviewContext, text: bytes, *, message: str, yes: bool) -> str:
@@ -203,12 +204,15 @@ def propose(context: _ReviewContext, *, name: str, again: bool, yes: bool) -> No
 
 
 def _propose_again(context: _ReviewContext, old: ProposedChange, *, yes: bool) -> None:
+    """Propose the edits of an old proposal as one commit on the newest main branch, and then delete the old one."""
     store, branches = context.checkout.store, context.branches
     require_review(context.policy)
-    update_main(branches)
-    first = list_commits_between(store, branches.find_tip(), old.head)[0]
-    # Only the subject: a trailer of someone else would count as a statement of whoever signs now.
-    if context.commit(plan_renewal(branches, old), message=store.commit(first).subject, yes=yes):
+    branches.update_main()
+    tip = branches.find_tip()
+    first = list_commits_between(store, tip, old.head)[0]
+    resolved = {path for paths in find_resolved_files(open_commit_tree(store, tip)).devices.values() for path in paths}
+    # Only the subject is kept: a trailer of someone else would count as a statement of whoever signs now.
+    if context.commit(branches.plan_renewal(old, resolved=resolved), message=store.commit(first).subject, yes=yes):
         branches.delete(old)
     else:
         echo(f"The proposal is kept. To delete it, run `gitops-ctl review withdraw {old.argument}`.")

@@ -13,17 +13,10 @@ import click
 
 from gitops_ctl.api.object_names import validate_name, validate_namespace
 from gitops_ctl.app.checkout.files import require_checkout
-from gitops_ctl.cli.commands.consent import compute_blob_id, write_consent
+from gitops_ctl.cli.commands.consent import write_consent
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.prepare_change import (
-    EXIT_UNCHANGED,
-    DocumentLocation,
-    list_documents,
-    scan_documents,
-    shorten_path,
-    write_document,
-)
+from gitops_ctl.cli.prepare_change import EXIT_UNCHANGED, shorten_path, write_document
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
@@ -44,11 +37,13 @@ from gitops_ctl.devices.upgrades.explain.spec_blocks import (
     build_resume,
 )
 from gitops_ctl.documents.edit.editor import ABSENT, YamlEdit, read_documents, splice
+from gitops_ctl.documents.edit.location import DocumentLocation, list_documents, scan_documents
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
 from gitops_ctl.documents.rules.holds import HoldInputs, find_hold
 from gitops_ctl.documents.single_upgrade import convert_upgrade
 from gitops_ctl.kube.resources import ROLLOUT, UPGRADE
+from gitops_ctl.trust.consent_files import compute_blob_id
 
 _MAX_REASON_LENGTH: Final = 256
 _OUTCOMES: Final = click.Choice(("DeviceRetired", "OutcomeVerifiedByHand"))

@@ -12,15 +12,15 @@ import yaml
 from gitops_ctl.api import patterns
 from gitops_ctl.api.names import API_VERSION, POLICY_PATH
 from gitops_ctl.api.object_names import validate_namespace
-from gitops_ctl.cli.commit.signing import commit_files
 from gitops_ctl.cli.connection import require_namespace
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.policy_template import read_keys, render_initial_policy
-from gitops_ctl.cli.setup.signing_key import configure_signing
+from gitops_ctl.cli.setup.signing_key import configure_signing, read_keys
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.git_cli import run_git
+from gitops_ctl.trust.committing import commit_files
 from gitops_ctl.trust.policy.parser import load_policy
+from gitops_ctl.trust.policy.template import render_initial_policy
 
 
 @click.command()

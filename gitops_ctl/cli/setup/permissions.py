@@ -10,7 +10,8 @@ import yaml
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, RBAC_GROUP
 from gitops_ctl.app.bootstrap.install import Tenant, build_sync
-from gitops_ctl.app.bootstrap.rbac import RbacOptions, Resources, ServiceAccountRef, build_rbac
+from gitops_ctl.app.bootstrap.permissions import build_permissions, index_resources
+from gitops_ctl.app.bootstrap.rbac import Resources
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.errors import GitopsError
@@ -19,18 +20,11 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
-from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
-from gitops_ctl.kube.resources import Resource
 from gitops_ctl.sync.render.declared import list_declared_syncs
 from gitops_ctl.sync.render.trees import GitTree
 
 _MAX_SYNCS: Final = 5000
 """A chart can render a Sync with new values each time."""
-
-
-def list_resources(store: ObjectStore, tree: str, *, path: str, target_namespace: str) -> Resources:
-    """Return the objects that the tree of a commit declares, each with its resource."""
-    return _index_resources([(load_set(store, tree=tree, path=path, cache=DocumentCache()), target_namespace)])
 
 
 def list_account_resources(directory: Path, tree: str, first: Sync) -> Resources:
@@ -50,7 +44,7 @@ def list_account_resources(directory: Path, tree: str, first: Sync) -> Resources
                 if key not in seen and _shares_account(item.sync, first, namespace=sets[-1][1]):
                     pending.append(item.sync)
                 seen.add(key)
-    return _index_resources(sets)
+    return index_resources(sets)
 
 
 def _shares_account(sync: Sync, first: Sync, *, namespace: str) -> bool:
@@ -83,24 +77,6 @@ def _load_documents(store: ObjectStore, tree: str, cache: DocumentCache, sync: S
 
 def _warn(sync: Sync, text: str) -> None:
     echo(f"warning: Sync {sync.metadata.name}: {text}", err=True)
-
-
-def _index_resources(sets: Sequence[tuple[DocumentSet, str]]) -> Resources:
-    """Each set comes with its target namespace. One Sync may apply the CRDs for the objects of another."""
-    documents = [(document, namespace) for found, namespace in sets for document in found.documents]
-    catalog = SchemaCatalog(crds={document.id: document for document, _ in documents if is_crd(document)}.values())
-    resources = {}
-    for document, target_namespace in documents:
-        item, known = document.id, catalog.is_namespaced(document.gvk)
-        namespace = item.namespace or target_namespace
-        resource = Resource(document.gvk, catalog.get_plural(document.gvk), bool(namespace) if known is None else known)
-        resources[ObjectId(item.group, item.kind, namespace if resource.namespaced else "", item.name)] = resource
-    return resources
-
-
-def build_permissions(tenant: Tenant, resources: Resources) -> list[JsonObject]:
-    """Return the roles and bindings for the Sync's account."""
-    return build_rbac(ServiceAccountRef(tenant.namespace, tenant.service_account), resources, RbacOptions())
 
 
 def format_objects(objects: Sequence[JsonObject]) -> list[str]:

@@ -9,11 +9,17 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.policy_template import NamedKey, read_git_signing_key, read_keys
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.repository.git_cli import read_git_config, run_git
 from gitops_ctl.core.system.private_file import write_private
+from gitops_ctl.trust.policy.public_keys import NamedKey, read_git_signing_key, read_key_entries
+
+
+def read_keys(person: NamedKey) -> list[JsonObject]:
+    """Return the policy's entries for a person's key file, and print the warnings; raises Refused if none is usable."""
+    return read_key_entries(person, warn=lambda text: echo(f"warning: {text}", err=True))
 
 
 def get_own_key_path() -> Path:

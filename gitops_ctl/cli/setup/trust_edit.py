@@ -16,24 +16,19 @@ from gitops_ctl.api.schemas.crd import get_custom_kind
 from gitops_ctl.app.checkout.files import normalize_repository_path
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.policy_template import NamedKey, read_keys
-from gitops_ctl.cli.prepare_change import (
-    EXIT_CHANGED,
-    EXIT_UNCHANGED,
-    print_change,
-    print_signing_steps,
-    read_regular_file,
-    replace_file,
-)
-from gitops_ctl.cli.setup import policy_edits
+from gitops_ctl.cli.prepare_change import EXIT_CHANGED, EXIT_UNCHANGED, print_change, print_signing_steps
+from gitops_ctl.cli.setup.signing_key import read_keys
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.documents.edit.location import read_regular_file, replace_file
 from gitops_ctl.trust.checkout import find_checkout_root, open_checkout
+from gitops_ctl.trust.policy import editing
 from gitops_ctl.trust.policy.lockout import HINT, find_lockout
 from gitops_ctl.trust.policy.model import ANY_DEVICE_CONFIG, POLICY_KIND, TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
+from gitops_ctl.trust.policy.public_keys import NamedKey
 from gitops_ctl.trust.policy.shadowed_rules import list_wider_rules
 
 _EPILOG: Final = (
@@ -172,7 +167,7 @@ def add_rule(  # noqa: PLR0913 - one parameter per option
     text = file.text
     for name in members:
         _require_person(file.policy, name)
-        text = policy_edits.add_person(text, name, roles=roles)
+        text = editing.add_person(text, name, roles=roles)
     if not members:
         _require_roles(file.policy, roles, advice="; --member NAME creates one")
     fields: dict[str, JsonValue] = {
@@ -184,7 +179,7 @@ def add_rule(  # noqa: PLR0913 - one parameter per option
         "distinctFromAuthor": distinct_from_author,
     }
     rule: JsonObject = {name: value for name, value in fields.items() if value}
-    return policy_edits.add_rule(text, rule, policy_path=file.path)
+    return editing.add_rule(text, rule, policy_path=file.path)
 
 
 def _extend_person(
@@ -200,7 +195,7 @@ def _extend_person(
     if name not in file.policy.people and not (keys and roles):
         raise Refused(f"{name} is new, and needs --key and --role", code=ErrorCode.USAGE, hint=_list_roles(file.policy))
     entries = [entry for source in keys for entry in read_keys(NamedKey(name, source))]
-    return policy_edits.add_person(file.text, name, keys=entries, roles=roles, emails=emails, accounts=accounts)
+    return editing.add_person(file.text, name, keys=entries, roles=roles, emails=emails, accounts=accounts)
 
 
 def _require_person(policy: TrustPolicy, name: str) -> None:

@@ -2,6 +2,9 @@
 
 from typing import Final
 
+from gitops_ctl.api.gitops.git_source import GitSource
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.view import view_as
 from gitops_ctl.app.bootstrap.install import Tenant
 from gitops_ctl.app.status.manager import fetch_manager_hint
 from gitops_ctl.app.status.objects import summarize_object
@@ -41,7 +44,8 @@ async def wait_until_ready(client: KubeClient, tenant: Tenant, *, deadline_s: fl
     while True:
         source = await client.get(GIT_SOURCE.path(tenant.namespace, tenant.source))
         sync = await client.get(SYNC.path(tenant.namespace, tenant.sync))
-        is_applied = get_str(sync, "status", "lastAppliedRevision") == get_str(source, "status", "accepted", "revision")
+        accepted, applied = view_as(GitSource, source).status.accepted, view_as(Sync, sync).status.last_applied_revision
+        is_applied = (applied or "") == (accepted.revision if accepted else "")
         is_ready = is_applied and _is_ready(source) and _is_ready(sync)
         end_s = min(end_s, clock.boot_s() + _SETTLE_S) if _is_stalled(source) or _is_stalled(sync) else deadline_s
         if is_ready or clock.boot_s() >= end_s:

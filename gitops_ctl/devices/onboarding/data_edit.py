@@ -16,6 +16,7 @@ from gitops_ctl.devices.config.driver import build_profile
 from gitops_ctl.devices.config.validation.products import load_product_model
 from gitops_ctl.devices.yang.data.tree import DataNode, build_data_tree
 from gitops_ctl.documents.edit.editor import SpliceRefused, YamlEdit, YamlReader, is_equivalent, splice
+from gitops_ctl.documents.edit.env_tags import build_env_placeholder, restore_env_tags
 from gitops_ctl.documents.edit.flow import splice_addition, splice_removal
 from gitops_ctl.documents.files.nac_data import KIND_BY_PRODUCT
 from gitops_ctl.documents.nac.device import build_object_name
@@ -33,8 +34,6 @@ FileEdits: TypeAlias = dict[str, bytes | None]
 _Step: TypeAlias = str | int | Mapping[str, Any]
 """A key, a position in a list, or the fields that name a list item."""
 
-_ENV_MARK: Final = "gitops-ctl-env."
-"""Stands in for the tag `!env`, which the YAML editor cannot write."""
 _FIX_BY_REASON: Final = {
     **dict.fromkeys(("Anchored", "Aliased", "MergeKey"), "write out the values that the anchor shares"),
     **dict.fromkeys(("NotUtf8", "MixedNewlines"), "save the file as UTF-8, with one kind of line ending"),
@@ -138,11 +137,8 @@ class ProjectEditor:
 
     def set_secret(self, device: ResolvedDevice, pointer: str, key: str) -> None:
         """Make a value of the resolved configuration `!env KEY`, for this device alone."""
-        self.set_value(device, pointer, _ENV_MARK + key)
-        mark = re.compile(rb"""(["']?)%b\1""" % re.escape(_ENV_MARK + key).encode())
-        self._edits.update(
-            {file: mark.sub(b"!env " + key.encode(), text) for file, text in self._edits.items() if text}
-        )
+        self.set_value(device, pointer, build_env_placeholder(key))
+        self._edits.update({file: restore_env_tags(text) for file, text in self._edits.items() if text})
 
     def find_group(self, device: ResolvedDevice, group: str) -> str:
         """Return the name of a group as the data spells it; raises NotFound."""

@@ -9,7 +9,7 @@ from gitops_ctl.api import names
 from gitops_ctl.api.base import digest_spec
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.write_holds import Pause, encode_pauses, parse_pauses
-from gitops_ctl.cli.device import entries
+from gitops_ctl.cli.device import command
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.devices.onboarding.cluster_objects import decode_secret
 from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, SECRET, SYNC
@@ -196,7 +196,7 @@ def test_a_renamed_switch_keeps_its_settings_its_login_and_its_pause(network, mo
     network.run("commit", "--yes", "--allow-unconfirmed", "access-2")
     pause = encode_pauses([Pause(by="operator", names=frozenset({"access-2"}))])
     patch(SYNC, "main", {"metadata": {"annotations": {names.ANNOTATION_PAUSES: pause}}})
-    monkeypatch.setattr(entries, "wait_for_removal", remove)
+    monkeypatch.setattr(command, "wait_for_removal", remove)
     old, before = network.read(f"{INVENTORY}/access-2.yaml"), read_configuration(network, "access-2")
     clash = network.checkout.run("onboard", "--yes", f"floor-2={network.addresses['access-2']}")
     network.follow_hint(clash, "device rename", "--yes")

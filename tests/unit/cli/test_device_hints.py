@@ -7,11 +7,11 @@ import pytest
 
 from gitops_ctl.api import names
 from gitops_ctl.api.write_holds import Pause, encode_pauses, parse_pauses
+from gitops_ctl.app.changes import live_devices
 from gitops_ctl.app.pause import preview
 from gitops_ctl.cli import connection
 from gitops_ctl.cli.commands import doctor
-from gitops_ctl.cli.device import live, replace
-from gitops_ctl.cli.device.login import rotation
+from gitops_ctl.cli.device import replace, rotation
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound
@@ -232,7 +232,7 @@ def test_a_refused_rename_leads_to_the_revert_and_then_succeeds(network):
 
 def test_the_pause_of_a_former_name_is_ended_and_that_of_the_new_one_stays(network, monkeypatch):
     pause_device("access-2")
-    monkeypatch.setattr(live, "_REMOVAL_WAIT_S", -1)
+    monkeypatch.setattr(live_devices, "_REMOVAL_WAIT_S", -1)
     done = network.run("device", "rename", "access-2", "floor-2", "--yes")
     sync(network)
     for resource in (IOSXE_CONFIG, DEVICE):

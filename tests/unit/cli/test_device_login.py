@@ -10,14 +10,14 @@ from unittest.mock import AsyncMock
 
 import pytest
 
+from gitops_ctl.app.logins import planner as planning
+from gitops_ctl.app.logins.data_edit import resolve_devices
+from gitops_ctl.app.logins.planner import NewLogin, RotationPlan, RotationPlanner
+from gitops_ctl.app.logins.progress import LiveConfig, LoginResult, LoginState, judge_write
+from gitops_ctl.app.logins.stored import LoginStore, StoredLogin
 from gitops_ctl.app.projects.trees import apply_edits, open_work_tree
-from gitops_ctl.cli.device.login import planner as planning
-from gitops_ctl.cli.device.login import rotation
-from gitops_ctl.cli.device.login.command import list_next_steps, login
-from gitops_ctl.cli.device.login.data_edit import resolve_devices
-from gitops_ctl.cli.device.login.planner import NewLogin, RotationPlan, RotationPlanner
-from gitops_ctl.cli.device.login.progress import LiveConfig, LoginResult, LoginState, judge_write
-from gitops_ctl.cli.device.login.stored import LoginStore, StoredLogin
+from gitops_ctl.cli.device import rotation
+from gitops_ctl.cli.device.login import list_next_steps, login
 from gitops_ctl.core.errors import Refused, Unavailable
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.devices.access.credentials import Login, LoginRejected, SshEndpoint
@@ -305,8 +305,10 @@ def test_the_next_password_of_an_earlier_run_is_replaced_only_if_no_device_needs
     monkeypatch.setattr(
         rotation, "RotationPlanner", lambda *_: AsyncMock(**{"plan.return_value": RotationPlan({"sw1": "NEW"})})
     )
-    monkeypatch.setattr(rotation.Rotation, "_retry_stopped", AsyncMock())
-    run = rotation.Rotation(SimpleNamespace(path=tmp_path), store, [device], SimpleNamespace(new=NewLogin("", "tulip")))
+    monkeypatch.setattr(rotation.LoginRotation, "_retry_stopped", AsyncMock())
+    run = rotation.LoginRotation(
+        SimpleNamespace(path=tmp_path), store, [device], SimpleNamespace(new=NewLogin("", "tulip"))
+    )
 
     with nullcontext() if stored else pytest.raises(Refused):
         asyncio.run(run._prepare(SimpleNamespace(patch_merge=patch)))

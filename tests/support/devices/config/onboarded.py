@@ -11,10 +11,10 @@ from gitops_ctl.api.cisco.iosxr_config import IOSXRConfig
 from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.schemas.crd import build_crd
-from gitops_ctl.cli import connection
-from gitops_ctl.cli.commands import control, explain, secret, status
+from gitops_ctl.app.changes.cluster_view import ClusterView
+from gitops_ctl.cli import connection, session
+from gitops_ctl.cli.commands import control, explain, status
 from gitops_ctl.cli.commit import flow
-from gitops_ctl.cli.commit.cluster import ClusterView
 from gitops_ctl.cli.nac import observed
 from gitops_ctl.cli.onboard.installation import LiveState
 from gitops_ctl.cli.onboard.onboarding import Onboarding
@@ -96,7 +96,7 @@ def run_onboarded(tmp_path, monkeypatch, capsys):
             for item in secrets:
                 await client.apply(SECRET.path("network", item["metadata"]["name"]), item, manager="test", force=True)
 
-    for module in (connection, secret, explain, status, control, observed):
+    for module in (connection, session, explain, status, control, observed):
         monkeypatch.setattr(module, "connect", connect)
     monkeypatch.setattr(flow, "read_cluster", lambda *_, **__: ClusterView())
     monkeypatch.setattr(TargetSystem, "start", skip)

@@ -10,7 +10,7 @@ import pytest
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_PAUSES
 from gitops_ctl.api.write_holds import Pause, encode_pauses
-from gitops_ctl.cli.commands import secret
+from gitops_ctl.cli import session
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.devices.config.explain.secret_progress import has_secret_request
@@ -38,7 +38,7 @@ def client(monkeypatch, tmp_path):
         items=[keep(item) for item in configs if path == IOSXE_CONFIG.path("campus")]
     )
     client.find.return_value = None
-    monkeypatch.setattr(secret, "connect", lambda _target: nullcontext(client))
+    monkeypatch.setattr(session, "connect", lambda _target: nullcontext(client))
     monkeypatch.chdir(tmp_path)
     (tmp_path / "value").write_bytes(f"{VALUE}\r\n".encode("utf-8-sig"))
     (tmp_path / "empty").write_text("\n")

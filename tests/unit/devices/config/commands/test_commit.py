@@ -11,9 +11,10 @@ from unittest.mock import AsyncMock
 import pytest
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.app.changes import cluster_view
+from gitops_ctl.app.changes.cluster_view import ClusterView
 from gitops_ctl.app.projects.stale import find_stale_in_commit
-from gitops_ctl.cli.commit import cluster, flow, publishing
-from gitops_ctl.cli.commit.cluster import ClusterView
+from gitops_ctl.cli.commit import flow, publishing
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
@@ -189,9 +190,9 @@ def test_a_commit_names_a_suspended_sync_and_a_secret_without_a_value(repo, monk
         return found
 
     client = AsyncMock(clock=SystemClock(), **{"find.side_effect": find})
-    monkeypatch.setattr(cluster, "connect", lambda _target: nullcontext(client))
-    monkeypatch.setattr(cluster, "list_checkout_sources", AsyncMock(return_value=[{}]))
-    monkeypatch.setattr(cluster, "fetch_paced_fleet", AsyncMock(return_value=None))
+    monkeypatch.setattr(flow, "connect", lambda _target: nullcontext(client))
+    monkeypatch.setattr(cluster_view, "list_checkout_sources", AsyncMock(return_value=[{}]))
+    monkeypatch.setattr(cluster_view, "fetch_paced_fleet", AsyncMock(return_value=None))
     shown = repo.refuse("--enforce").out
     assert shown.count("gitops-ctl resume gsync/site -n net") == 1
     assert ("gitops-ctl secret OPERATOR_SECRET --secret nac-secrets -n net" in shown) == is_named
@@ -319,8 +320,8 @@ def test_a_commit_for_several_devices_reads_each_once_and_needs_no_word_of_kuber
         return SimpleNamespace(items=[keep(device) for device in devices])
 
     client = AsyncMock(clock=SystemClock(), **{"find.side_effect": objects.get, "collect.side_effect": collect})
-    monkeypatch.setattr(cluster, "connect", lambda _target: nullcontext(client))
-    monkeypatch.setattr(cluster, "list_checkout_sources", AsyncMock(return_value=[{}]))
+    monkeypatch.setattr(flow, "connect", lambda _target: nullcontext(client))
+    monkeypatch.setattr(cluster_view, "list_checkout_sources", AsyncMock(return_value=[{}]))
     shown = repo.commit("--enforce").out
     assert [call for call in client.find.call_args_list if call.args[0].startswith(DEVICE.path("net"))] == []
     assert not re.findall("DeviceNotFound|cluster|IOSXEConfig|CiscoDevice|namespace", shown)

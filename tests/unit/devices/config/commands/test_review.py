@@ -10,8 +10,9 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.cli.commands import follow as follow_command
-from gitops_ctl.cli.policy_template import DEVICE_RULES, NamedKey, render_initial_policy
 from gitops_ctl.cli.review import approving
+from gitops_ctl.trust.policy.public_keys import NamedKey
+from gitops_ctl.trust.policy.template import DEVICE_RULES, render_initial_policy
 from tests.support.devices.config.nac_checkout import DEVICES, GROUP, NacCheckout
 from tests.support.trust.scenario import POLICY_PATH, ssh_line, usual_team
 

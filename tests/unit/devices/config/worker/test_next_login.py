@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from gitops_ctl.cli.device.login.progress import LiveConfig, judge_write
+from gitops_ctl.app.logins.progress import LiveConfig, judge_write
 from gitops_ctl.devices.access.credentials import LoginRejected
 from gitops_ctl.devices.access.netconf.client import open_with_either_login
 from gitops_ctl.devices.access.passwords import encode_password

@@ -5,12 +5,12 @@ from dataclasses import dataclass, field
 from itertools import count
 from typing import Final
 
+from gitops_ctl.app.logins.data_edit import PasswordEdit, find_password_key, plan_password_edits, resolve_devices
+from gitops_ctl.app.logins.probe import read_data, try_logins
+from gitops_ctl.app.logins.progress import LiveConfig, LoginResult, LoginState
+from gitops_ctl.app.logins.stored import LoginStore, StoredLogin
+from gitops_ctl.app.logins.users import LocalUser, asks_server_first, find_user
 from gitops_ctl.app.projects.trees import RepositoryTree
-from gitops_ctl.cli.device.login.data_edit import PasswordEdit, find_password_key, plan_password_edits, resolve_devices
-from gitops_ctl.cli.device.login.probe import read_data, try_logins
-from gitops_ctl.cli.device.login.progress import LiveConfig, LoginResult, LoginState
-from gitops_ctl.cli.device.login.stored import LoginStore, StoredLogin
-from gitops_ctl.cli.device.login.users import LocalUser, asks_server_first, find_user
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, Refused, TransientError

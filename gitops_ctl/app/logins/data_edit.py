@@ -4,25 +4,22 @@ The password becomes `!env KEY` in the place where the data declares the user, w
 that the data lacks is added to the device's own entry.
 """
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import reduce
-from typing import Any, Final, cast
+from typing import Any, cast
 
+from gitops_ctl.app.logins.users import LocalUser, find_user
 from gitops_ctl.app.projects.resolve import resolve_files
 from gitops_ctl.app.projects.trees import RepositoryTree, apply_edits, find_resolved_files
-from gitops_ctl.cli.device.login.users import LocalUser, find_user
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import get_objects
 from gitops_ctl.devices.config.explain.raw_data import build_raw_value
 from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, YamlReader, splice
+from gitops_ctl.documents.edit.env_tags import build_env_placeholder, hide_env_tags, restore_env_tags
 from gitops_ctl.documents.nac.model import Origin, ResolvedDevice
 from gitops_ctl.documents.pointer import format_pointer, parse_pointer
-
-_TAG_MARK: Final = "gitops-ctl-env-"
-"""Stands for `!env ` while a file is edited, because the editor changes no value that has a tag."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +40,10 @@ class PasswordEdit:
 
     @property
     def fields(self) -> dict[str, str]:
-        return {self.model.type_key: self.model.new_encryption, self.model.password_key: _TAG_MARK + self.key}
+        return {
+            self.model.type_key: self.model.new_encryption,
+            self.model.password_key: build_env_placeholder(self.key),
+        }
 
 
 def resolve_devices(tree: RepositoryTree) -> dict[str, ResolvedDevice]:
@@ -93,7 +93,7 @@ def _edit_file(path: str, text: bytes, by_line: Mapping[int, PasswordEdit]) -> b
     edit = next(iter(by_line.values()))
     lines = text.split(b"\n")
     for line in (line for line in by_line if 0 < line <= len(lines)):
-        lines[line - 1] = re.sub(rb"!env +(?=\w)", _TAG_MARK.encode(), lines[line - 1])
+        lines[line - 1] = hide_env_tags(lines[line - 1])
     text = b"\n".join(lines)
     try:
         reader, changes = YamlReader(text), list[YamlEdit]()
@@ -105,7 +105,7 @@ def _edit_file(path: str, text: bytes, by_line: Mapping[int, PasswordEdit]) -> b
         text = splice(text, changes)
     except SpliceRefused as error:
         raise _build_refusal(edit, error.message) from None
-    return re.sub(rf"""(["']?){_TAG_MARK}(\w+)\1""".encode(), rb"!env \2", text)
+    return restore_env_tags(text)
 
 
 def _list_places(reader: YamlReader) -> Iterator[tuple[int, tuple[int, str]]]:

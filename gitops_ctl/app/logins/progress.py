@@ -6,13 +6,16 @@ from enum import StrEnum
 from typing import Final, NamedTuple
 
 from gitops_ctl.api.base import parse
-from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING, IOSXEConfigStatus
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
 from gitops_ctl.api.predicates import get_reconcile_request
+from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import get_owning_sync
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.config.model import UNDO_REASONS, GrantReason
+from gitops_ctl.devices.config.reasons import ConfigReason, TransactionReason
 
 
 class LoginResult(StrEnum):
@@ -45,7 +48,13 @@ class LoginState(NamedTuple):
 
 
 _HOLD_REASONS: Final = (GrantReason.WRITES_PAUSED, GrantReason.SUSPENDED)
-_PASSING_BLOCKS: Final = ("SecretForbidden", "Interrupted", "LockHeld", "DeviceSyncing", "ConsentRequired")
+_PASSING_BLOCKS: Final = (
+    ConfigReason.SECRET_FORBIDDEN,
+    ConfigReason.CONSENT_REQUIRED,
+    TransactionReason.INTERRUPTED,
+    TransactionReason.LOCK_HELD,
+    TransactionReason.SYNCING,
+)
 """The worker gets over these by itself, within seconds."""
 
 
@@ -67,17 +76,18 @@ class LiveConfig:
 
     @classmethod
     def from_object(cls, obj: JsonObject) -> "LiveConfig":
-        spec, refs = get_object(obj, "spec"), get_objects(obj, "spec", "secretRefs")
+        config = view_as(IOSXEConfig, obj)
+        spec, refs = config.spec, config.spec.secret_refs
         status = {key: value for key, value in get_object(obj, "status").items() if key != "ownership"}
         return cls(
-            name=get_str(obj, "metadata", "name"),
-            kind=get_str(obj, "kind"),
-            device=get_str(spec, "deviceRef", "name"),
-            generation=get_int(obj, "metadata", "generation"),
-            drift_policy=get_str(spec, "driftPolicy", default="report"),
-            writes_startup=get_bool(spec, "writeStartup", default=True),
-            keys=frozenset(get_str(ref, "key") for ref in refs),
-            secret=get_str(refs[0], "name") if refs else "",
+            name=config.metadata.name,
+            kind=config.kind,
+            device=spec.device_ref.name,
+            generation=config.metadata.generation,
+            drift_policy=spec.drift_policy,
+            writes_startup=spec.write_startup,
+            keys=frozenset(ref.key for ref in refs),
+            secret=refs[0].name if refs else "",
             sync=get_owning_sync(obj),
             request=get_reconcile_request(obj),
             status=parse(IOSXEConfigStatus, status),
@@ -119,21 +129,22 @@ def judge_write(
         return LoginState(LoginResult.PLANNING, "the controller has not taken up the commit yet")
     if status.attempt or config.is_being_undone:
         return LoginState(LoginResult.WRITING, "it is being written")
-    if config.is_settled and not config.writes_startup:
-        return LoginState(LoginResult.UNSAVED, "a reload would bring the old password back")
     if config.is_settled:
-        return (
-            LoginState(LoginResult.WRITING, "it is not saved yet")
-            if status.unsaved
-            else LoginState(LoginResult.WRITTEN)
-        )
-    if config.request != (status.last_handled_reconcile_at or "") and not config.request.startswith(
-        REQUEST_WITHOUT_RETRY
-    ):
+        return _judge_save(config)
+    is_request_open = config.request != (status.last_handled_reconcile_at or "")
+    if is_request_open and not config.request.startswith(REQUEST_WITHOUT_RETRY):
         return LoginState(LoginResult.PLANNING, "the worker has not read it again yet")
-    return _find_obstacle(config, is_opted_in=is_opted_in) or _judge_plan(
-        config, user, consented, is_new_user=is_new_user
-    )
+    obstacle = _find_obstacle(config, is_opted_in=is_opted_in)
+    return obstacle or _judge_plan(config, user, consented, is_new_user=is_new_user)
+
+
+def _judge_save(config: LiveConfig) -> LoginState:
+    """Return the state of a device that has the new password. It is done only if a reload would keep that."""
+    if not config.writes_startup:
+        return LoginState(LoginResult.UNSAVED, "a reload would bring the old password back")
+    if config.status.unsaved:
+        return LoginState(LoginResult.WRITING, "it is not saved yet")
+    return LoginState(LoginResult.WRITTEN)
 
 
 def _find_obstacle(config: LiveConfig, *, is_opted_in: bool) -> LoginState | None:
@@ -144,11 +155,11 @@ def _find_obstacle(config: LiveConfig, *, is_opted_in: bool) -> LoginState | Non
     if outcome is not None and outcome.generation == config.generation:
         if status.phase == "Failed":
             return LoginState(LoginResult.FAILED, outcome.message)
-        if outcome.reason == REASON_OPT_IN_MISSING:
+        if outcome.reason == ConfigReason.OPT_IN_MISSING:
             result = LoginResult.PLANNING if is_opted_in else LoginResult.NO_ROLLBACK
             return LoginState(result, "it cannot roll back a change that cuts it off")
         if outcome.result == "Blocked" and outcome.reason not in _PASSING_BLOCKS:
-            result = LoginResult.UNREACHABLE if outcome.reason == "DeviceUnreachable" else LoginResult.BLOCKED
+            result = LoginResult.UNREACHABLE if outcome.reason == TransactionReason.UNREACHABLE else LoginResult.BLOCKED
             return LoginState(result, outcome.message)
     if grant.reason in (GrantReason.COMMIT_FAILED, GrantReason.RESTORED):
         return LoginState(LoginResult.BLOCKED, grant.message)

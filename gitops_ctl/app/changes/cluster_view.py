@@ -1,18 +1,17 @@
-"""Read what the cluster knows about a draft. A commit needs no cluster, so a failure only leaves that unknown."""
+"""Read what the cluster knows about a draft: the GitSources of its repository, and the state of the devices that it changes."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from functools import partial
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.object_names import validate_name, validate_namespace
+from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import WriteHold, get_owning_sync
-from gitops_ctl.app.checkout.sources import list_checkout_sources
-from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
-from gitops_ctl.cli.output import echo
-from gitops_ctl.core.errors import Forbidden, GitopsError
+from gitops_ctl.app.checkout.sources import list_checkout_sources, reads_checkout
+from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 from gitops_ctl.devices.config.explain.waves import PacedFleet, fetch_paced_fleet
@@ -20,11 +19,11 @@ from gitops_ctl.devices.config.objects import fetch_config
 from gitops_ctl.kube.resources import DEVICE, SECRET
 from gitops_ctl.kube.write_holds import fetch_holds
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.trust.review_branches import ReviewBranches
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
-_TIMEOUT_S: Final = 20.0
 _CONCURRENT_READS: Final = 8
 
 
@@ -47,48 +46,42 @@ class ClusterView:
     error: str = ""
 
 
-def read_cluster(
-    target: ClusterTarget,
+async def fetch_cluster_view(
+    client: "KubeClient",
     checkout: Checkout,
     wanted: Collection[tuple[NamespacedName, str]],
     secrets: Collection[NamespacedName],
+    *,
+    namespace: str,
+    warn: Callable[[str], None],
 ) -> ClusterView:
-    """Return the view. `wanted` has the key of each IOSXEConfig with the name of its CiscoDevice."""
-    try:
-        return run_async(asyncio.wait_for(_read(target, checkout, wanted, secrets), _TIMEOUT_S + len(wanted) / 20))
-    except GitopsError as error:
-        return ClusterView(error=f"the controller cannot be asked; `gitops-ctl status` explains {error.code.label}")
-    except TimeoutError:
-        return ClusterView(error="the controller did not answer in time")
+    """Read the GitSources of a checkout and, if there are any, the wanted devices and the keys of `secrets`.
 
-
-async def _read(
-    target: ClusterTarget,
-    checkout: Checkout,
-    wanted: Collection[tuple[NamespacedName, str]],
-    secrets: Collection[NamespacedName],
-) -> ClusterView:
-    async with connect(target) as client:
-        view = ClusterView(tuple(await list_checkout_sources(client, checkout, namespace=target.namespace)))
-        if not view.sources:
-            return ClusterView(error="the controller does not follow this repository")
-        view = await _read_devices(client, view, [item for item in wanted if item[0].namespace])
-        owners = {
-            NamespacedName(key.namespace, device): [
-                get_owning_sync(found.get(key, EMPTY)) for found in (view.configs, view.devices)
-            ]
-            for key, device in wanted
-        }
-        view.holds.update(await fetch_holds(client, owners))
-        for namespace, name in (secret for secret in secrets if secret.namespace):
-            with suppress(Forbidden):  # an author need not have this right
-                stored = await client.find(SECRET.path(validate_namespace(namespace), validate_name(name))) or EMPTY
-                view.secret_keys[NamespacedName(namespace, name)] = frozenset(get_object(stored, "data"))
-        return view
+    Args:
+        wanted: the key of each configuration, with the name of its CiscoDevice.
+        namespace: where to look for the GitSources; empty for everywhere.
+        warn: is told why the waves cannot be forecast, or not exactly.
+    """
+    view = ClusterView(tuple(await list_checkout_sources(client, checkout, namespace=namespace)))
+    if not view.sources:
+        return ClusterView(error="the controller does not follow this repository")
+    view = await _read_devices(client, view, [item for item in wanted if item[0].namespace], warn)
+    owners = {
+        NamespacedName(key.namespace, device): [
+            get_owning_sync(found.get(key, EMPTY)) for found in (view.configs, view.devices)
+        ]
+        for key, device in wanted
+    }
+    view.holds.update(await fetch_holds(client, owners))
+    for secret in (secret for secret in secrets if secret.namespace):
+        with suppress(Forbidden):  # an author need not have this right
+            stored = await client.find(SECRET.path(validate_namespace(secret.namespace), validate_name(secret.name)))
+            view.secret_keys[secret] = frozenset(get_object(stored or EMPTY, "data"))
+    return view
 
 
 async def _read_devices(
-    client: "KubeClient", view: ClusterView, wanted: Sequence[tuple[NamespacedName, str]]
+    client: "KubeClient", view: ClusterView, wanted: Sequence[tuple[NamespacedName, str]], warn: Callable[[str], None]
 ) -> ClusterView:
     """Add the configurations, their devices and the fleet. A device that the fleet's list has is not read again."""
     devices = {key: NamespacedName(validate_namespace(key.namespace), validate_name(name)) for key, name in wanted}
@@ -108,7 +101,6 @@ async def _read_devices(
 
     await _read_each(read_config, devices)
     configs = [*view.configs.values()]
-    warn = partial(echo, err=True)
     fleet = await fetch_paced_fleet(client, configs, warn=warn, on_device=keep_device) if len(devices) > 1 else None
     await _read_each(read_device, devices)
     return replace(view, fleet=fleet)
@@ -122,3 +114,21 @@ async def _read_each(read: Callable[[NamespacedName], Awaitable[None]], keys: It
             await read(key)
 
     await asyncio.gather(*(read_pending() for _ in range(_CONCURRENT_READS)))
+
+
+def get_followed_branch(source: JsonObject) -> str:
+    """Return the branch that a GitSource follows; empty if it follows a tag."""
+    return view_as(GitSource, source).spec.ref.branch or ""
+
+
+def get_accepted_commit(source: JsonObject) -> str:
+    """Return the last commit that a GitSource has accepted; empty if there is none yet."""
+    accepted = view_as(GitSource, source).status.accepted
+    return accepted.revision if accepted else ""
+
+
+def find_branches(checkout: Checkout, sources: Sequence[JsonObject]) -> ReviewBranches:
+    """Find the main branch and the remote, with the help of the GitSources that read the repository, if any are known."""
+    followed = [branch for source in sources if (branch := get_followed_branch(source))]
+    is_local = bool(sources) and all(reads_checkout(source, checkout) for source in sources)
+    return ReviewBranches.find(checkout, followed=followed, is_local=is_local)

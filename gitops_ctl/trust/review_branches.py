@@ -3,20 +3,21 @@
 import re
 import shlex
 import unicodedata
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import count
 from typing import Final
 
+from pygit2.enums import MergeFavor, MergeFlag
+
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.app.checkout.sources import reads_checkout
-from gitops_ctl.cli.output import echo
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound, Refused
-from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.repository.git_cli import read_git_config, run_git
 from gitops_ctl.core.repository.history import is_ancestor
+from gitops_ctl.core.repository.tree import diff_trees
 from gitops_ctl.trust.checkout import Checkout
 
 PREFIX: Final = "review/"
@@ -55,10 +56,14 @@ class ReviewBranches:
     remote: str
 
     @classmethod
-    def find(cls, checkout: Checkout, sources: Sequence[JsonObject] = ()) -> "ReviewBranches":
-        """Return the branches. `sources` are those that read the repository, if they are known."""
-        main = _find_main(checkout, sources)
-        is_local = bool(sources) and all(reads_checkout(source, checkout) for source in sources)
+    def find(cls, checkout: Checkout, *, followed: Sequence[str] = (), is_local: bool = False) -> "ReviewBranches":
+        """Find the main branch and the remote of a checkout.
+
+        Args:
+            followed: the branches that the controller follows, if they are known.
+            is_local: the controller reads the checkout itself, so no remote is used.
+        """
+        main = _find_main(checkout, followed)
         return cls(checkout, main, "" if is_local else find_remote(checkout, main))
 
     @property
@@ -84,13 +89,6 @@ class ReviewBranches:
             specs = [f"+refs/heads/{name}:refs/remotes/{self.remote}/{name}" for name in (self.main, f"{PREFIX}*")]
             self._run("fetch", "--quiet", "--prune", "--", self.remote, *specs, hint="check your access to the remote")
 
-    def fetch_or_warn(self) -> None:
-        """Like `fetch`, for work that can go on offline."""
-        try:
-            self.fetch()
-        except Refused as error:
-            echo(f"warning: {error.message}", err=True)
-
     def list_proposals(self) -> list[ProposedChange]:
         """Return the proposals that are not approved yet, by name."""
         tip, store = self.find_tip(), self.checkout.store
@@ -112,8 +110,7 @@ class ReviewBranches:
         raise NotFound(message, hint=f"name one of {format_list([item.argument for item in proposals])}")
 
     def choose_name(self, subject: str) -> str:
-        """Return a free name for a proposal with this subject."""
-        self.fetch_or_warn()
+        """Return a name for a proposal with this subject, which no branch had at the last `fetch`."""
         letters = (letter for letter in unicodedata.normalize("NFKD", subject) if not unicodedata.combining(letter))
         name = re.sub(r"[^a-z0-9]+", "-", "".join(letters).casefold())[:_NAME_LENGTH].strip("-") or "change"
         taken = self._list_heads()
@@ -131,8 +128,15 @@ class ReviewBranches:
             if not is_current:
                 self._run("update-ref", "-d", ref, proposal.head)
 
-    def land(self, approval: str) -> None:
-        """Move the main branch to an approval. If it has moved in the meantime, nothing changes."""
+    def land(self, approval: str) -> str:
+        """Move the main branch to an approval, first on the remote and then in the checkout.
+
+        Returns:
+            Why the checkout stays behind although the remote has the approval; empty if both have it.
+
+        Raises:
+            Refused: nothing is approved, for example because the branch has moved in the meantime.
+        """
         ref = f"refs/heads/{self.main}"
         if self.remote:
             hint = (
@@ -151,7 +155,8 @@ class ReviewBranches:
             if not self.remote:
                 error.hint = "nothing is approved; run `git stash`, then this command again, then `git stash pop`"
                 raise
-            echo(f"warning: the approval is pushed, but this checkout is behind: {error.message}", err=True)
+            return error.message
+        return ""
 
     def delete(self, proposal: ProposedChange) -> None:
         """Delete the branch of a proposal, unless it has got further commits."""
@@ -160,6 +165,36 @@ class ReviewBranches:
             self._run("push", "--quiet", f"--force-with-lease={ref}:{proposal.head}", "--", self.remote, f":{ref}")
         if (local := self._read(ref)) and is_ancestor(self.checkout.store, local, proposal.head):
             self._run("branch", "--quiet", "-D", proposal.branch, hint=f"run `git switch {self.main}` first")
+
+    def update_main(self) -> None:
+        """Check out the newest commit of the main branch; raises Refused if there are uncommitted edits."""
+        if run_git("status", "--porcelain", "--untracked-files=no", directory=self.checkout.path):
+            raise Refused("the checkout has uncommitted edits", code=ErrorCode.USAGE, hint="run `git stash` first")
+        tip = self.find_tip()
+        self._run("switch", "--quiet", self.main)
+        self._run("merge", "--quiet", "--ff-only", tip, hint="run `git pull --rebase` first")
+
+    def plan_renewal(self, proposal: ProposedChange, *, resolved: Collection[str]) -> dict[str, bytes | None]:
+        """Return the edits that carry a proposal over to the newest main branch, by path. None deletes the file.
+
+        Two changes to one device always conflict in its resolved file. The caller resolves the data again, so in the
+        files `resolved` the main branch wins. A conflict in any other file needs a person, and raises Refused.
+        """
+        store, repository, tip = self.checkout.store, self.checkout.repository, self.find_tip()
+        conflicts = repository.merge_commits(tip, proposal.head, flags=MergeFlag(0)).conflicts or ()
+        index = repository.merge_commits(tip, proposal.head, favor=MergeFavor.OURS, flags=MergeFlag(0))
+        # A file that one side has deleted stays in conflict, whichever side is favored.
+        in_conflict, remaining = (
+            {side.path for sides in found for side in sides if side} for found in (conflicts, index.conflicts or ())
+        )
+        if paths := in_conflict.difference(resolved) | remaining:
+            raise Refused(
+                f"{self.main} has changed the same lines, in {format_list(sorted(paths))}",
+                code=ErrorCode.USAGE,
+                hint=f"run `gitops-ctl review withdraw {proposal.argument}`, make the edit again, and run `gitops-ctl commit`",
+            )
+        changes = diff_trees(store, store.links(tip).tree, str(index.write_tree(repository)))
+        return {change.path: store.blob(change.new.id) if change.new else None for change in changes}
 
     def _list_heads(self) -> dict[str, str]:
         """Return the commit of each proposal by its name. The remote's branch goes before a local one."""
@@ -210,10 +245,9 @@ def find_remote(checkout: Checkout, branch: str) -> str:
     return remote if remote in names else ""
 
 
-def _find_main(checkout: Checkout, sources: Sequence[JsonObject]) -> str:
+def _find_main(checkout: Checkout, followed: Sequence[str]) -> str:
     """Return the branch that a source follows. If that is not known, take the user's own branch for it."""
     current = get_branch(checkout)
-    followed = [branch for source in sources if (branch := get_str(source, "spec", "ref", "branch"))]
     if followed:
         return current if current in followed else followed[0]
     if current and not current.startswith(PREFIX):

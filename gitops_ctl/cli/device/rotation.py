@@ -14,29 +14,30 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE
+from gitops_ctl.api.view import view_as
+from gitops_ctl.app.changes.device_files import plan_opt_ins
+from gitops_ctl.app.changes.secret_values import store_value
 from gitops_ctl.app.checkout.sources import list_checkout_sources, reads_checkout
+from gitops_ctl.app.logins.planner import NewLogin, RotationPlan, RotationPlanner
+from gitops_ctl.app.logins.probe import confirm_access, try_logins
+from gitops_ctl.app.logins.progress import LiveConfig, LoginResult, LoginState, judge_write
+from gitops_ctl.app.logins.stored import LoginStore, StoredLogin
 from gitops_ctl.app.pause.scope import list_owners
 from gitops_ctl.app.projects.trees import find_resolved_files, open_work_tree
-from gitops_ctl.cli.commands.secret import store_value
 from gitops_ctl.cli.commit.flow import CommitRequest, commit_change
-from gitops_ctl.cli.commit.opt_in import plan_opt_ins
 from gitops_ctl.cli.connection import run_with_client
-from gitops_ctl.cli.device.login.planner import NewLogin, RotationPlan, RotationPlanner
-from gitops_ctl.cli.device.login.probe import confirm_access, try_logins
-from gitops_ctl.cli.device.login.progress import LiveConfig, LoginResult, LoginState, judge_write
-from gitops_ctl.cli.device.login.stored import LoginStore, StoredLogin
 from gitops_ctl.cli.output import echo
-from gitops_ctl.cli.prepare_change import DocumentLocation, build_annotation_edits, list_documents
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import get_str
 from gitops_ctl.devices.access.credentials import LoginRejected
 from gitops_ctl.devices.access.passwords import is_form_of
 from gitops_ctl.devices.config.objects import list_configs
 from gitops_ctl.documents.edit.editor import splice
+from gitops_ctl.documents.edit.location import DocumentLocation, build_annotation_edits, list_documents
 from gitops_ctl.kube.reconcile_requests import make_request_token, request_comparisons
 from gitops_ctl.kube.resources import DEVICE, DEVICE_CONFIGS
 from gitops_ctl.kube.write_holds import fetch_holds
@@ -61,7 +62,7 @@ class RotationOptions:
     timeout_s: float
 
 
-class Rotation:
+class LoginRotation:
     """One run for the selected devices, all of which log in with a password."""
 
     def __init__(
@@ -81,7 +82,7 @@ class Rotation:
         if self._plan.written and self._commit_password():
             run_with_client(target, self._await_writes)
             for _ in range(_MAX_CONSENT_ROUNDS):
-                if not self._list(LoginResult.NEEDS_CONSENT) or not self._commit_consents():
+                if not self._list_devices(LoginResult.NEEDS_CONSENT) or not self._commit_consents():
                     break
                 run_with_client(target, self._await_writes)
         run_with_client(target, self._finish)
@@ -100,7 +101,7 @@ class Rotation:
         for stored in self._selected.values():
             # On a server, the next login of an earlier run may be the one that works. It stays until this one does.
             is_due = stored.login.next is None if stored.device in elsewhere else bool(plan.written)
-            if is_due and not self._has_new(stored):
+            if is_due and stored.login != self._new.apply_to(stored):
                 await self._store.stage(client, stored.secret, username=self._new.username, password=self._new.password)
         for name in sorted(plan.value_secrets):
             known = self._store.secrets[name].data if name in self._store.secrets else {}
@@ -130,7 +131,7 @@ class Rotation:
             )
         for item in moved.values():
             if item.login.next:
-                await self._replace(client, item, item.login.next.username, item.login.next.password)
+                await self._replace_login(client, item, item.login.next.username, item.login.next.password)
 
     def _may_get_next(self, stored: StoredLogin) -> bool:
         config, earlier = self._configs.get(stored.device), stored.login.next
@@ -167,7 +168,7 @@ class Rotation:
 
     def _commit_consents(self) -> bool:
         """Commit a consent for each plan that changes only the password."""
-        names, files, edits = self._list(LoginResult.NEEDS_CONSENT), self._read_resolved_files(), {}
+        names, files, edits = self._list_devices(LoginResult.NEEDS_CONSENT), self._read_resolved_files(), {}
         for name in names:
             document, plan = files[name], self._configs[name].status.plan
             assert plan is not None
@@ -180,7 +181,7 @@ class Rotation:
         self, message: str, edits: Mapping[str, bytes], enforced: Sequence[str], *, waiting: Collection[str]
     ) -> bool:
         checkout, request = self._checkout, replace(self._options.commit, message=message)
-        signed = commit_change(checkout, open_work_tree(checkout.path), request, edits=edits, enforced=enforced or None)
+        signed = commit_change(checkout, request, edits=edits, enforced=enforced or None)
         if signed and signed != checkout.commit("HEAD"):
             detail = "a colleague has to approve the change"
         elif signed and not request.push and not run_with_client(request.target, self._is_read_here):
@@ -201,17 +202,20 @@ class Rotation:
         while clock.boot_s() - progress_s <= self._options.timeout_s:
             await self._read_configs(client)
             for name in self._plan.written:
-                before, state = self._states.get(name), self._judge(name, consents.get(name, ""))
+                before, state = self._states.get(name), self._judge_device(name, consents.get(name, ""))
                 self._states[name] = state
                 if before is None or before.result != state.result:
                     progress_s = clock.boot_s()
-                    echo(*([f"{name} has the new password"] * (state.result is LoginResult.WRITTEN)), err=True)
-            is_planned = not self._list(LoginResult.PLANNING)
-            if is_planned and (self._list(LoginResult.NEEDS_CONSENT) or not self._list(LoginResult.WRITING)):
+                    if state.result is LoginResult.WRITTEN:
+                        echo(f"{name} has the new password", err=True)
+            is_planned = not self._list_devices(LoginResult.PLANNING)
+            if is_planned and (
+                self._list_devices(LoginResult.NEEDS_CONSENT) or not self._list_devices(LoginResult.WRITING)
+            ):
                 return
             await clock.sleep(_POLL_S + _POLL_PER_DEVICE_S * len(self._configs))
 
-    def _judge(self, name: str, consented: str) -> LoginState:
+    def _judge_device(self, name: str, consented: str) -> LoginState:
         config, stored = self._configs[name], self._selected[name]
         user = self._new.apply_to(stored).username
         state = judge_write(
@@ -225,22 +229,26 @@ class Rotation:
         return state if state.result is LoginResult.WRITTEN or config.status.attempt else self._held.get(name, state)
 
     def _read_consents(self) -> dict[str, str]:
-        path = ("metadata", "annotations", ANNOTATION_ALLOW_MANAGEMENT_CHANGE)
-        return {name: get_str(document.obj, *path) for name, document in self._read_resolved_files().items()}
+        """Return, by device, the digest of the plan that its resolved file consents to; empty if there is none."""
+        configs = {name: view_as(IOSXEConfig, document.obj) for name, document in self._read_resolved_files().items()}
+        return {
+            name: item.metadata.annotations.get(ANNOTATION_ALLOW_MANAGEMENT_CHANGE, "")
+            for name, item in configs.items()
+        }
 
     def _read_resolved_files(self) -> dict[str, DocumentLocation]:
         """Return the resolved files by the name of their device."""
         tree = open_work_tree(self._checkout.path)
         paths = (path for paths in find_resolved_files(tree).devices.values() for path in paths)
         documents = (item for path in paths for item in list_documents(Path(path), tree.files.read_file(path)))
-        return {get_str(item.obj, "spec", "deviceRef", "name"): item for item in documents}
+        return {view_as(IOSXEConfig, item.obj).spec.device_ref.name: item for item in documents}
 
     # Step 4
 
     async def _finish(self, client: "KubeClient") -> None:
         """Drop the old login where the new one works, and can no longer be rolled back or undone."""
         # A write that still goes wrong would be undone on the other devices too.
-        written = [] if self._list(LoginResult.WRITING) else self._list(LoginResult.WRITTEN)
+        written = [] if self._list_devices(LoginResult.WRITING) else self._list_devices(LoginResult.WRITTEN)
         names = [*written, *self._plan.elsewhere]
         await self._read_configs(client)
         before = {name: self._get_last_write(name) for name in names}
@@ -258,14 +266,16 @@ class Rotation:
             item.secret for name, item in self._store.logins.items() if name in left or name not in self._selected
         }
         for item in (item for item in logins if item.secret not in unfinished):
-            await self._replace(client, item, self._new.apply_to(item).username, self._new.password)
+            await self._replace_login(client, item, self._new.apply_to(item).username, self._new.password)
 
     def _get_last_write(self, name: str) -> object:
         """Return what changes with each write to a device, or None during one."""
         config = self._configs.get(name)
-        return () if config is None else None if config.status.attempt else config.status.history[:1]
+        if config is None:
+            return ()
+        return None if config.status.attempt else config.status.history[:1]
 
-    async def _replace(self, client: "KubeClient", stored: StoredLogin, username: str, password: str) -> None:
+    async def _replace_login(self, client: "KubeClient", stored: StoredLogin, username: str, password: str) -> None:
         new_name = "" if username == stored.login.username else username
         await self._store.replace(client, stored.secret, username=new_name, password=password)
 
@@ -274,10 +284,7 @@ class Rotation:
         listed = await list_configs(client, self._store.namespace, keep=LiveConfig.from_object)
         self._configs |= {item.device: item for item in sorted(listed, key=lambda item: item.name == item.device)}
 
-    def _has_new(self, stored: StoredLogin) -> bool:
-        return stored.login == self._new.apply_to(stored)
-
-    def _list(self, result: LoginResult) -> list[str]:
+    def _list_devices(self, result: LoginResult) -> list[str]:
         return [name for name, state in self._states.items() if state.result is result]
 
 

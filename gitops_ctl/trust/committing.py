@@ -1,6 +1,6 @@
 """The steps with which every command makes a signed commit.
 
-1. The command builds a tree: `draft.build_draft` from the working tree, or `draft_files` from a few files.
+1. The command builds a tree: `build_draft` from the working tree, or `draft_files` from a few files.
 2. `find_draft_refusal` tries it against the trust policy, so that nobody signs what would be rejected.
 3. `sign_tree` makes the commit object, and `find_signed_refusal` verifies the real signature.
 4. `advance_head` and `write_files` change the checkout. Nothing in it changes before this step.
@@ -14,7 +14,6 @@ from datetime import datetime
 from pathlib import Path
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.cli.policy_template import NamedKey, read_keys
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -27,6 +26,7 @@ from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.checkout import Checkout, open_checkout
 from gitops_ctl.trust.history_report import report_history
 from gitops_ctl.trust.policy.model import TrustPolicy
+from gitops_ctl.trust.policy.public_keys import NamedKey, read_key_entries
 from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.signatures.ssh_key import parse_key_line
 from gitops_ctl.trust.verdict import CommitRefused
@@ -111,7 +111,8 @@ def find_local_signer(checkout: Checkout, policy: TrustPolicy) -> Signer | None:
             return None
         return Signer(known[0].trusted, "openpgp", known[0].fingerprint.upper(), (known[0].fingerprint,))
     try:
-        key = parse_key_line(get_str(read_keys(NamedKey("", setting))[0], "ssh"))
+        entries = read_key_entries(NamedKey("", setting), warn=lambda _text: None)  # only OpenPGP keys have warnings
+        key = parse_key_line(get_str(entries[0], "ssh"))
     except (Refused, ValueError):
         return None
     if key.blob not in policy.keys.ssh:

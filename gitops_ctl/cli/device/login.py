@@ -10,13 +10,13 @@ from typing import Any, BinaryIO, Final
 import click
 
 from gitops_ctl.app.checkout.cluster import require_no_rehearsal
+from gitops_ctl.app.logins.planner import NewLogin
+from gitops_ctl.app.logins.progress import LoginResult, LoginState
+from gitops_ctl.app.logins.stored import LoginStore, StoredLogin, fetch_logins
 from gitops_ctl.cli.commit.command import commit_options, unconfirmed_option
 from gitops_ctl.cli.commit.flow import CommitRequest
 from gitops_ctl.cli.connection import ClusterTarget, require_namespace, run_with_client
-from gitops_ctl.cli.device.login.planner import NewLogin
-from gitops_ctl.cli.device.login.progress import LoginResult, LoginState
-from gitops_ctl.cli.device.login.rotation import Rotation, RotationOptions
-from gitops_ctl.cli.device.login.stored import LoginStore, StoredLogin, fetch_logins
+from gitops_ctl.cli.device.rotation import LoginRotation, RotationOptions
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -67,9 +67,10 @@ def login(devices: tuple[str, ...], *, directory: Path, target: ClusterTarget, *
     request = CommitRequest(options["message"], options["yes"], options["push"], options["policy_path"], target)
     unconfirmed = tuple(map(build_object_name, options["unconfirmed"]))
     with open_checkout(directory) as checkout:
-        states |= Rotation(
+        rotation = LoginRotation(
             checkout, store, selected, RotationOptions(new, request, unconfirmed, options["timeout"])
-        ).run()
+        )
+        states |= rotation.run()
     kept = [*(("--username", username) if username else ()), *(("--push",) if request.push else ())]
     if options["password_file"] and not any(NEXT_PASSWORD_KEY in store.secrets[item.secret].data for item in selected):
         kept += ["--password-file", _name_file(options["password_file"])]  # nothing remembers the password yet

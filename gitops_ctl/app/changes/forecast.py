@@ -1,31 +1,51 @@
-"""Show what a draft changes on each device, and what its write will wait for."""
+"""Forecast what a draft does: its change on each device, what each write will wait for, and the waves of the writes.
 
-from collections.abc import Iterator, Sequence
-from dataclasses import replace
+The forecast combines the draft with a `ClusterView`. If the cluster could not be read, it has only what Git shows.
+"""
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.api.cisco.config_kinds import parse_config
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING
+from gitops_ctl.api.view import view_as
+from gitops_ctl.app.changes.cluster_view import ClusterView
 from gitops_ctl.app.projects.resolve import DirectoryUpdate
-from gitops_ctl.cli.commit.cluster import ClusterView
-from gitops_ctl.cli.commit.draft import Draft
-from gitops_ctl.cli.nac.diff_output import print_diffs
-from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list
 from gitops_ctl.core.repository.store import ObjectStore
-from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_devices
+from gitops_ctl.devices.config.driver import load_driver
+from gitops_ctl.devices.config.explain.commit_specs import ChangedSpecs, load_devices, load_syncs
 from gitops_ctl.devices.config.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.devices.config.explain.device_spec import DeviceSpec
 from gitops_ctl.devices.config.explain.forecast import PlannedWrite, forecast_obstacles
 from gitops_ctl.devices.config.explain.observation import SAVE_NOTE, add_comparison, read_observation
+from gitops_ctl.devices.config.explain.waves import PacedFleet, PendingChange
+from gitops_ctl.devices.config.model import read_hostname
+from gitops_ctl.devices.config.plan.pace import read_devices_at_once
+from gitops_ctl.devices.config.worker.network.compare import LINK_SETTLE_S
 
 _OPT_IN_NOTE: Final = (
     "allowUnconfirmedWrites: from now on the device is written to without a rollback; a change that cuts it off "
     "has to be undone at its console"
 )
+_WRITE_S: Final = 5
+"""The seconds that one write takes, with its second login and its save."""
+
+
+@dataclass(frozen=True, slots=True)
+class WaveForecast:
+    """The waves in which several devices will be written, and about how many seconds all of them take."""
+
+    fleet: PacedFleet
+    changes: Sequence[PendingChange]
+    waves: Sequence[Sequence[NamespacedName]]
+    total_s: int
 
 
 def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, DeviceSpec]:
@@ -97,7 +117,7 @@ def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
     for note in notes:
         if REASON_OPT_IN_MISSING not in note:
             yield note
-        elif not get_bool(write.device, "spec", "allowUnconfirmedWrites"):
+        elif not _is_opted_in(write.device):
             yield f"{note}; the option `--allow-unconfirmed {write.new.device}` sets that"
     old_cli = write.old.cli if write.old else {}
     is_written = write.diff.changes or any(old_cli.get(name) != text for name, text in write.new.cli.items())
@@ -119,8 +139,12 @@ def _load_changed_devices(
 def list_opt_ins(store: ObjectStore, changed: ChangedSpecs, namespace: str) -> list[NamespacedName]:
     """Return the existing CiscoDevices that the commit lets take writes without a rollback."""
     before, after = (_load_changed_devices(store, changed, namespace, old=old) for old in (True, False))
-    field = ("spec", "allowUnconfirmedWrites")
-    return [key for key in sorted(before) if get_bool(after.get(key, EMPTY), *field) > get_bool(before[key], *field)]
+    return [key for key in sorted(before) if _is_opted_in(after.get(key)) and not _is_opted_in(before[key])]
+
+
+def _is_opted_in(device: JsonObject | None) -> bool:
+    """Return True if a CiscoDevice allows writes that it cannot roll back."""
+    return bool(view_as(CiscoDevice, device).spec.allow_unconfirmed_writes)
 
 
 def add_released_writes(
@@ -130,11 +154,12 @@ def add_released_writes(
     by_key = {NamespacedName(diff.namespace, diff.name): diff for diff in diffs}
     consents = [NamespacedName(spec.namespace, spec.name) for spec in changed.after if spec.id in changed.kept]
     enforced = list_enforced(changed, "")
-    behind = [key for key in enforced if get_int(view.configs.get(key, EMPTY), "status", "drift", "total")]
+    drifts = {key: view_as(IOSXEConfig, view.configs.get(key)).status.drift for key in enforced}
+    behind = [key for key, drift in drifts.items() if drift and drift.total]
     for key in dict.fromkeys((*opt_ins, *(key for key in (*consents, *behind) if key in by_key))):
         diff, live = by_key.get(key, DeviceDiff(*key, key.name)), view.configs.get(key, EMPTY)
         notes = [_OPT_IN_NOTE] if key in opt_ins else []
-        is_enforced = get_str(live, "spec", "driftPolicy") == "revert"
+        is_enforced = view_as(IOSXEConfig, live).spec.drift_policy == "revert"
         waiting = read_observation(parse_config(live)) if is_enforced else None
         if waiting and waiting.changes:
             notes.append("the write that is waiting on this device is listed here")
@@ -146,23 +171,53 @@ def add_released_writes(
     return [by_key[key] for key in sorted(by_key)]
 
 
-def print_review(draft: Draft, changed: ChangedSpecs, diffs: Sequence[DeviceDiff], view: ClusterView) -> None:
-    """Print the diffs, the files, and what is not known or will not be written."""
-    print_diffs(diffs)
-    policies = {(spec.namespace, spec.name): spec.settings["driftPolicy"] for spec in changed.after}
-    edited = [(diff.name, policies.get((diff.namespace, diff.name))) for diff in diffs if diff.changes]
-    if unwritten := [name for name, policy in edited if policy in ("report", "pause")]:
-        echo(f"Not enforced, so nothing is written to {format_list(unwritten)}. To write it, add --enforce.")
-    if view.error and "revert" in policies.values():
-        echo(f"Not known: whether the devices can roll back, or need a consent or an opt-in ({view.error}).")
-    configs = {spec.file for spec in (*changed.before, *changed.after)}
-    others = [file.path + ("" if file.new else " (deleted)") for file in changed.files if file.path not in configs]
-    counted = [f"{len(configs)} configuration {'file' if len(configs) == 1 else 'files'}"] if configs else []
-    echo("", "The commit changes:", *(f"  {line}" for line in (*others, *counted)))
-    print_left_out(draft)
+def forecast_waves(
+    store: ObjectStore,
+    changed: ChangedSpecs,
+    enforced: Mapping[NamespacedName, DeviceSpec],
+    diffs: Sequence[DeviceDiff],
+    view: ClusterView,
+) -> WaveForecast | None:
+    """Return the waves of the draft; None if at most one device will be written, or the fleet is not known."""
+    if view.fleet is None:
+        return None
+    by_name = {(diff.namespace, diff.name): diff for diff in diffs}
+    before = {spec.id: spec.cli for spec in changed.before}
+    changes, seconds = [], {}
+    for key, spec in enforced.items():
+        diff, has_cli = by_name.get((spec.namespace, spec.name)), spec.cli != before.get(spec.id, {})
+        if diff and (change := _build_change(key.namespace, spec, diff, has_cli=has_cli)):
+            changes.append(change)
+            seconds[change.device] = _estimate_write_s(change, spec, view.configs.get(key, EMPTY))
+    if len(changes) <= 1:
+        return None
+    changes.sort(key=lambda change: change.device)
+    fleet = _apply_draft(view.fleet, store, changed)
+    waves = fleet.forecast(changes)
+    return WaveForecast(fleet, changes, waves, sum(max(seconds[device] for device in wave) for wave in waves))
 
 
-def print_left_out(draft: Draft) -> None:
-    """Name the untracked files that are not committed."""
-    if draft.left_out:
-        echo(f"Untracked files that are not included (`git add` includes one): {format_list(draft.left_out)}")
+def _build_change(namespace: str, spec: DeviceSpec, diff: DeviceDiff, *, has_cli: bool) -> PendingChange | None:
+    changes = (*diff.changes, *(diff.pending.changes if diff.pending else ()))
+    if not changes and not has_cli:
+        return None
+    is_harmless = not has_cli and load_driver(spec.driver).assess_impact(changes).is_harmless
+    group = tuple(map(str, get_list(json.loads(spec.settings.get("checks.group", "{}")), "members")))
+    return PendingChange(NamespacedName(namespace, spec.device), is_harmless, read_hostname(spec.configuration), group)
+
+
+def _estimate_write_s(change: PendingChange, spec: DeviceSpec, live: JsonObject) -> int:
+    """The check waits for the timers of the device's protocols, which only its last check has shown."""
+    if change.is_harmless or spec.settings.get("checks.mode") not in ("undo", "undo-fleet"):
+        return _WRITE_S
+    declared = int(spec.settings.get("checks.settleSeconds", 0))
+    last_check = view_as(IOSXEConfig, live).status.network_check
+    return _WRITE_S + (declared or (last_check.settle_seconds if last_check else 0) or LINK_SETTLE_S)
+
+
+def _apply_draft(fleet: PacedFleet, store: ObjectStore, changed: ChangedSpecs) -> PacedFleet:
+    """Take the setting from the draft, if that changes the Sync."""
+    for document in (document for file in changed.files for document in load_syncs(store, file.path, file.new)):
+        if document.id.name == fleet.sync.name:
+            return replace(fleet, setting=read_devices_at_once(document.tree))
+    return fleet

@@ -7,21 +7,23 @@ from typing import Final
 
 import msgspec
 
+from gitops_ctl.api.cisco.device import CiscoDevice
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import CLI_MANAGER
 from gitops_ctl.api.object_names import validate_name
+from gitops_ctl.api.view import view_as
 from gitops_ctl.api.write_holds import Pause, get_owning_sync, parse_pauses
-from gitops_ctl.cli.connection import require_namespace
-from gitops_ctl.cli.device.change import DeclaredDevice
-from gitops_ctl.cli.kinds import SYNC
+from gitops_ctl.app.changes.device_files import DeclaredDevice
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
 from gitops_ctl.devices.config.objects import fetch_config
 from gitops_ctl.devices.model.jump_host import list_secret_names
 from gitops_ctl.devices.onboarding.cluster_objects import is_own_secret
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import DEVICE, SECRET
+from gitops_ctl.kube.resources import DEVICE, SECRET, SYNC
 
 _REMOVAL_WAIT_S: Final = 30.0
 _POLL_S: Final = 0.5
@@ -49,24 +51,28 @@ class LiveDevice:
 
     @property
     def uid(self) -> str:
-        return get_str(self.device, "metadata", "uid")
+        return view_as(CiscoDevice, self.device).metadata.uid
 
     def is_named_by_pause(self) -> bool:
+        """Return True if a pause lists the device by name, as paused or as resumed."""
         return any(self.key.name in pause.names | pause.resumed for pause in parse_pauses(self.sync))
 
     def describe_open_change(self) -> str:
-        """Say which change of the device has not ended well; "" if there is none."""
-        for config in self.configs.values():
-            status, generation = get_object(config, "status"), get_object(config, "metadata").get("generation")
-            commit, outcome = get_str(status, "grant", "commit")[:12], get_object(status, "outcome")
-            change = f"the change {commit}" if commit else "the last change"
-            if get_str(status, "attempt"):
+        """Say which change of the device is being written, has failed or is held; "" if there is none."""
+        for config in (view_as(IOSXEConfig, obj) for obj in self.configs.values()):
+            grant, outcome = config.status.grant, config.status.outcome
+            change = f"the change {grant.commit[:12]}" if grant and grant.commit else "the last change"
+            if config.status.attempt:
                 return f"{change} is being written to {self.key.name}, and its result is not known"
-            if outcome.get("generation") == generation and outcome.get("result") in ("Failed", "RolledBack"):
-                return f"{change} failed on {self.key.name} ({get_str(outcome, 'reason')})"
-            if get_str(status, "grant", "state") == "Halted":
+            if (
+                outcome
+                and outcome.generation == config.metadata.generation
+                and outcome.result in ("Failed", "RolledBack")
+            ):
+                return f"{change} failed on {self.key.name} ({outcome.reason})"
+            if grant and grant.state == "Halted":
                 return f"{change} is halted for {self.key.name}, because it failed on another device"
-            if get_str(status, "grant", "restore") == "Held":
+            if grant and grant.restore == "Held":
                 return f"{change} waits for a consent after a restore"
         return ""
 
@@ -77,7 +83,6 @@ async def fetch_live_devices(client: KubeClient, devices: Sequence[DeclaredDevic
     found = []
     for device in devices:
         namespace = device.key.namespace
-        require_namespace(namespace, subject=device.name)
         if namespace not in users:
             users[namespace] = await _fetch_secret_users(client, namespace)
         obj = await client.find(DEVICE.path(*device.key)) or EMPTY
@@ -108,9 +113,9 @@ async def _fetch_secret_users(client: KubeClient, namespace: str) -> dict[str, f
 def _list_waits(client: KubeClient, device: JsonObject, sync: JsonObject) -> Iterator[str]:
     if closed := evaluate_windows(get_objects(sync, "spec", "windows"), now=client.clock.wall()).closed:
         yield f"The commit takes effect in the next maintenance window: {closed}."
-    if rollout := get_str(device, "status", "topologyLock", "campaignName"):
-        yield f"The commit takes effect once the software rollout {rollout} has ended or is cancelled."
-    if sync and not get_bool(sync, "spec", "prune", "enabled"):
+    if (lock := view_as(CiscoDevice, device).status.topology_lock) and lock.campaign_name:
+        yield f"The commit takes effect once the software rollout {lock.campaign_name} has ended or is cancelled."
+    if sync and not view_as(Sync, sync).spec.prune.enabled:
         yield "The controller forgets a name only with `prune: {enabled: true}` in sync.yaml."
 
 
@@ -166,3 +171,9 @@ async def wait_for_removal(client: KubeClient, device: LiveDevice) -> bool:
             return False
         await client.clock.sleep(_POLL_S)
     return True
+
+
+def get_login_name(device: JsonObject) -> str:
+    """Return the name of the Secret with the login of a CiscoDevice; empty if it names none."""
+    reference = view_as(CiscoDevice, device).spec.credential_secret_ref
+    return reference.name if reference else ""

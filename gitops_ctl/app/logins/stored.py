@@ -5,11 +5,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
+from gitops_ctl.api.cisco.device import CiscoDevice
 from gitops_ctl.api.names import CLI_MANAGER
-from gitops_ctl.cli.device.login.users import LocalUser
+from gitops_ctl.api.view import view_as
+from gitops_ctl.app.logins.users import LocalUser
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.devices.access.credentials import (
     NEXT_PASSWORD_KEY,
     NEXT_USERNAME_KEY,
@@ -96,7 +98,8 @@ async def fetch_logins(client: "KubeClient", namespace: str) -> LoginStore:
 
 def _read_login(device: JsonObject, secrets: Mapping[str, ObservedSecret]) -> StoredLogin:
     name, spec = NamespacedName.from_object(device).name, get_object(device, "spec")
-    secret = get_str(spec, "credentialSecretRef", "name")
+    declared = view_as(CiscoDevice, device).spec
+    secret = declared.credential_secret_ref.name if declared.credential_secret_ref else ""
     if secret not in secrets:
         return StoredLogin(name, secret, None, "no login is stored for it")
     jump = secrets.get(get_jump_secret(spec))
@@ -104,4 +107,4 @@ def _read_login(device: JsonObject, secrets: Mapping[str, ObservedSecret]) -> St
         endpoint = parse_device_endpoint(spec, secrets[secret].data, jump.data if jump else {}, name=name)
     except GitopsError as error:
         return StoredLogin(name, secret, None, error.message)
-    return StoredLogin(name, secret, endpoint, has_fixed_username=bool(get_str(spec, "username")))
+    return StoredLogin(name, secret, endpoint, has_fixed_username=bool(declared.username))

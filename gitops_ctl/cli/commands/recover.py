@@ -13,22 +13,24 @@ from pygit2.enums import DiffOption
 
 from gitops_ctl.app.checkout.cluster import read_checkout_cluster
 from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
-from gitops_ctl.cli.commit.branches import ProposedChange, ReviewBranches
-from gitops_ctl.cli.commit.proposing import hand_over, list_approvers
-from gitops_ctl.cli.commit.signing import find_draft_refusal, sign_tree
+from gitops_ctl.cli.commit.proposing import hand_over
+from gitops_ctl.cli.commit.publishing import fetch_or_warn
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.prepare_change import print_file_lines
-from gitops_ctl.cli.recover.stall import Stall, find_stall
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.repository.git_cli import run_git
 from gitops_ctl.core.repository.store import ObjectStore
 from gitops_ctl.core.repository.tree import diff_trees
+from gitops_ctl.trust.approvers import list_approvers
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.checkout import Checkout, open_checkout
+from gitops_ctl.trust.committing import find_draft_refusal, sign_tree
 from gitops_ctl.trust.history_report import get_subject, report_history
 from gitops_ctl.trust.recovery.declaration import format_trailer
 from gitops_ctl.trust.recovery.revert import RevertPlan, plan_revert
+from gitops_ctl.trust.recovery.stall import Stall, find_stall
+from gitops_ctl.trust.review_branches import ProposedChange, ReviewBranches
 from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
@@ -144,6 +146,7 @@ def _commit(checkout: Checkout, stall: Stall, plan: RevertPlan, *, action: str, 
     if needs_approval and plan.tree != store.links(stall.base).tree:
         approvers = list_approvers(checkout, stall.request, commit, tree=plan.tree, drafts={})
         branches = ReviewBranches.find(checkout)
+        fetch_or_warn(branches)
         hand_over(branches, ProposedChange(branches.choose_name(f"{action} {tip[:7]}"), commit), approvers)
     else:
         _land(checkout, stall, plan, commit=commit, trailer=trailer)

@@ -1,4 +1,7 @@
-"""Build the commit that the working tree and its resolved files would make, without touching the index or a file."""
+"""Build a draft: the commit that the working tree and its resolved files would make.
+
+A draft is built with a copy of the index, so no file changes. Only `move_head` changes the checkout, once it is signed.
+"""
 
 import os
 import shutil
@@ -8,12 +11,20 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from gitops_ctl.app.projects.resolve import DirectoryUpdate
+from gitops_ctl.app.projects.on_disk import write_plan
+from gitops_ctl.app.projects.resolve import DirectoryUpdate, open_resolve_cache, plan_update
+from gitops_ctl.app.projects.stale import is_in_repository
+from gitops_ctl.app.projects.trees import RepositoryTree, ResolvedFiles
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.repository.git_cli import run_git_on_index
+from gitops_ctl.core.repository.git_cli import run_git, run_git_on_index
+from gitops_ctl.documents.loader import load
+from gitops_ctl.documents.nac.device import build_object_name
+from gitops_ctl.documents.nac.export import ExportOptions, is_edited_by_hand
+from gitops_ctl.documents.nac.files import ProjectFiles
 from gitops_ctl.trust.checkout import Checkout
+from gitops_ctl.trust.committing import advance_head, write_files
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +74,25 @@ def require_plain_head(checkout: Checkout) -> str:
     return checkout.commit("HEAD")
 
 
+def plan_resolved_files(
+    checkout: Checkout, tree: RepositoryTree, resolved: ResolvedFiles, *, enforced: Collection[str] | None
+) -> list[DirectoryUpdate]:
+    """Resolve the data of a tree, and return how each directory of resolved files changes, with its problems.
+
+    Args:
+        resolved: the resolved files that the tree has now.
+        enforced: the devices to write to from now on. Empty means all that are only compared, and None means none.
+    """
+    names = {build_object_name(name) for name in enforced or ()}
+
+    def enforces(name: str, policy: str) -> bool:
+        return enforced is not None and (name in names if names else policy == "report")
+
+    with open_resolve_cache(checkout.path) as cache:
+        targets = [target for target in sorted(resolved.devices) if is_in_repository(target.root)]
+        return [plan_update(tree.files, target, cache, ExportOptions(enforces=enforces)) for target in targets]
+
+
 @contextmanager
 def build_draft(
     checkout: Checkout,
@@ -105,7 +135,27 @@ def build_draft(
         yield Draft(parent, tree, commit, edited, tuple(sorted(untracked.difference(needed, rewritten))), own, index)
 
 
+def _stage(checkout: Checkout, index: DraftIndex, contents: Mapping[str, bytes], removed: Sequence[str]) -> None:
+    entries = [f"100644 {checkout.repository.create_blob(data)}\t{path}" for path, data in contents.items()]
+    entries += [f"0 {'0' * 40}\t{path}" for path in removed]
+    if entries:
+        index.run("update-index", "-z", "--index-info", lines=entries)
+
+
+def require_no_lost_edits(files: ProjectFiles, updates: Sequence[DirectoryUpdate], draft: Draft) -> None:
+    """Refuse to overwrite configuration that was typed into a resolved file and is in no commit."""
+    for path in (path for update in updates for path in update.plan.changed if path in draft.edited):
+        if any(is_edited_by_hand(document.tree) for document in load(files.read_file(path), file=path).documents):
+            raise Refused(
+                "the configuration in this resolved file was edited by hand, and resolving would discard that",
+                code=ErrorCode.NAC_RESOLVED_STALE,
+                subject=path,
+                hint="make the change in the data instead, and restore this file with `git restore`",
+            )
+
+
 def _require_tracked(missing: Collection[str]) -> None:
+    """Refuse if data or resolved files are missing from the draft, which happens when Git ignores them."""
     if missing:
         raise Refused(
             "the configuration depends on files that Git ignores, so the commit would be stale",
@@ -115,8 +165,11 @@ def _require_tracked(missing: Collection[str]) -> None:
         )
 
 
-def _stage(checkout: Checkout, index: DraftIndex, contents: Mapping[str, bytes], removed: Sequence[str]) -> None:
-    entries = [f"100644 {checkout.repository.create_blob(data)}\t{path}" for path, data in contents.items()]
-    entries += [f"0 {'0' * 40}\t{path}" for path in removed]
-    if entries:
-        index.run("update-index", "-z", "--index-info", lines=entries)
+def move_head(checkout: Checkout, commit: str, draft: Draft, updates: Sequence[DirectoryUpdate]) -> None:
+    """Make the signed commit of a draft the checkout's own, and write the files that the command has planned."""
+    path = checkout.path
+    advance_head(checkout, commit, parent=draft.parent, message=checkout.store.commit(commit).subject)
+    write_files(path, draft.rewritten)  # first, since resolving may have changed one of these files further
+    for update in updates:
+        write_plan(update.plan, path, path / update.target.directory)
+    run_git("reset", "--quiet", directory=path, hint="the commit is made; run `git reset` to update the index")

@@ -1,1 +1,0 @@
-"""`gitops-ctl recover`: clear rejected commits with one signed commit on top."""

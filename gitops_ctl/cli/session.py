@@ -1,0 +1,49 @@
+"""One connection to the cluster for a command that asks the user between its requests."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import AsyncExitStack, contextmanager
+from typing import TYPE_CHECKING, TypeVar
+
+from gitops_ctl.cli.connection import ClusterTarget, connect
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+T = TypeVar("T")
+
+
+class ClusterSession:
+    """Runs several jobs with one client, which the first job connects.
+
+    No event loop runs between the jobs, because a question inside one could not be interrupted with Ctrl-C.
+    """
+
+    def __init__(self, target: ClusterTarget, runner: asyncio.Runner, stack: AsyncExitStack) -> None:
+        self._target, self._runner, self._stack = target, runner, stack
+        self._client: KubeClient | None = None
+
+    def run(self, job: Callable[["KubeClient"], Awaitable[T]]) -> T:
+        """Run a job with the client, and return its result. A job that fails closes the connection."""
+        return self._runner.run(self._run(job))
+
+    async def _run(self, job: Callable[["KubeClient"], Awaitable[T]]) -> T:
+        if self._client is None:
+            self._client = await self._stack.enter_async_context(connect(self._target))
+        try:
+            return await job(self._client)
+        except BaseException:
+            self._client = None
+            async with self._stack:  # `connect` sees the error, and explains a cluster that does not respond
+                raise
+
+
+@contextmanager
+def open_cluster_session(target: ClusterTarget) -> Iterator[ClusterSession]:
+    """Yield a session, and close its connection afterwards."""
+    stack = AsyncExitStack()
+    with asyncio.Runner() as runner:
+        try:
+            yield ClusterSession(target, runner, stack)
+        finally:
+            runner.run(stack.aclose())
