@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 from gitops_ctl.api.summary import ObjectSummary, summarize
 from gitops_ctl.app.controllers import Controllers
 from gitops_ctl.app.metrics import HoldsSource
-from gitops_ctl.app.notify.model import Subject
+from gitops_ctl.app.notify.model import NotificationSubject
 from gitops_ctl.app.notify.plan import list_problems
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
@@ -79,9 +79,9 @@ class _WatchedKind(Generic[T]):
                 notifier.observe_kind(self.informer.resource.gvk.kind, objects)
             await clock.sleep(SWEEP_S)
 
-    def _describe(self, key: NamespacedName, value: T) -> tuple[Subject, ObjectSummary]:
+    def _describe(self, key: NamespacedName, value: T) -> tuple[NotificationSubject, ObjectSummary]:
         gvk, summary = self.informer.resource.gvk, self.get_summary(value)
-        return Subject(gvk.api_version, gvk.kind, key, summary.uid), summary
+        return NotificationSubject(gvk.api_version, gvk.kind, key, summary.uid), summary
 
 
 class ResourceMonitor:

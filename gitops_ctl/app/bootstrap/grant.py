@@ -12,7 +12,7 @@ from gitops_ctl.kube.resources import NAMESPACE
 
 
 @dataclass(frozen=True, slots=True)
-class Grant:
+class RbacGrant:
     """The objects to apply, and the namespaces that get no Role because they neither exist nor are declared."""
 
     objects: tuple[JsonObject, ...]
@@ -21,7 +21,7 @@ class Grant:
 
 async def plan_grant(
     client: KubeClient, rbac: Sequence[JsonObject], *, declared: Collection[ObjectId], created: str
-) -> Grant:
+) -> RbacGrant:
     """Return the objects that grant `rbac`: first the missing namespaces that Git declares, then roles and bindings.
 
     Existing rules are kept, because other Syncs may share the account. The caller creates the namespace `created`.
@@ -36,7 +36,7 @@ async def plan_grant(
         else:
             missing.append(name)
     granted = [await _keep_rules(client, obj) for obj in rbac if ObjectId.from_object(obj).namespace not in missing]
-    return Grant((*namespaces, *granted), tuple(missing))
+    return RbacGrant((*namespaces, *granted), tuple(missing))
 
 
 async def _keep_rules(client: KubeClient, obj: JsonObject) -> JsonObject:

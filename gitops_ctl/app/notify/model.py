@@ -19,7 +19,7 @@ class Topic(enum.StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Problem:
+class NotifiedProblem:
     """Something about one object that needs a person.
 
     Attributes:
@@ -50,7 +50,7 @@ class Problem:
 
 
 @dataclass(frozen=True, slots=True)
-class Subject:
+class NotificationSubject:
     """The object that has a problem."""
 
     api_version: str
@@ -63,8 +63,8 @@ class Subject:
 class Notification:
     """A problem, and when it was noticed."""
 
-    subject: Subject
-    problem: Problem
+    subject: NotificationSubject
+    problem: NotifiedProblem
     time: datetime
 
     @property

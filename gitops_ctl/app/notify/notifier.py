@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api.summary import ObjectSummary
-from gitops_ctl.app.notify.model import Notification, Problem, Subject
+from gitops_ctl.app.notify.model import Notification, NotificationSubject, NotifiedProblem
 from gitops_ctl.app.notify.options import NotificationSettings, load_settings
 from gitops_ctl.app.notify.outbox import NotifyDependencies, Outbox
 from gitops_ctl.app.notify.plan import list_problems, plan_for_event, plan_notifications
@@ -59,7 +59,7 @@ class Notifier:
         await loading.run()
         self._store = store
 
-    def observe_change(self, subject: Subject, old: ObjectSummary | None, new: ObjectSummary) -> None:
+    def observe_change(self, subject: NotificationSubject, old: ObjectSummary | None, new: ObjectSummary) -> None:
         """Announce the new problems of an object. `old` is None if this manager has not seen it before."""
         if old is None and subject.kind in self._known:
             problems = list(list_problems(subject.kind, new))
@@ -68,7 +68,7 @@ class Notifier:
         for problem in problems:
             self._announce(subject, problem)
 
-    def observe_kind(self, kind: str, objects: Iterable[tuple[Subject, ObjectSummary]]) -> None:
+    def observe_kind(self, kind: str, objects: Iterable[tuple[NotificationSubject, ObjectSummary]]) -> None:
         """Given all objects of a kind, announce the problems that are not known, and forget those that have cleared."""
         current, known, now = set(), self._known.get(kind), self._deps.clock.wall()
         for subject, summary in objects:
@@ -85,7 +85,7 @@ class Notifier:
         kind = get_str(obj, "kind")
         if (problem := plan_for_event(kind, reason=reason, note=note)) is not None:
             key, uid = NamespacedName.from_object(obj), get_str(obj, "metadata", "uid")
-            self._announce(Subject(get_str(obj, "apiVersion"), kind, key, uid), problem)
+            self._announce(NotificationSubject(get_str(obj, "apiVersion"), kind, key, uid), problem)
 
     async def run(self) -> None:
         """Send notifications, write the record and follow the settings file until cancelled."""
@@ -101,7 +101,7 @@ class Notifier:
                 await self._deps.clock.sleep(RELOAD_S)
                 self._reload()
 
-    def _announce(self, subject: Subject, problem: Problem) -> None:
+    def _announce(self, subject: NotificationSubject, problem: NotifiedProblem) -> None:
         notification, now_s = Notification(subject, problem, self._deps.clock.wall()), self._deps.clock.boot_s()
         announced, fingerprint = self._announced, notification.fingerprint
         while announced and (len(announced) >= MAX_REMEMBERED or next(iter(announced.values())) <= now_s - REPEAT_S):

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Final
 
-from gitops_ctl.app.notify.model import Notification, Subject
+from gitops_ctl.app.notify.model import Notification, NotificationSubject
 from gitops_ctl.app.notify.options import Endpoint
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import TransientError
@@ -131,7 +131,7 @@ class Outbox:
         self._metrics.failures.inc()
         self._metrics.up.set(0)
 
-    def _report(self, error: TransientError, subject: Subject) -> None:
+    def _report(self, error: TransientError, subject: NotificationSubject) -> None:
         """Log a failed send and record an Event on `subject`, unless the previous failure had the same message."""
         if error.message == self._last_failure:
             return

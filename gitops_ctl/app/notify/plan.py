@@ -6,7 +6,7 @@ from typing import Final
 
 from gitops_ctl.api.names import DRIVER_BY_CONFIG_KIND
 from gitops_ctl.api.summary import ObjectSummary
-from gitops_ctl.app.notify.model import Problem, Topic
+from gitops_ctl.app.notify.model import NotifiedProblem, Topic
 from gitops_ctl.core.conditions import format_causes
 from gitops_ctl.core.timestamps import to_rfc3339
 
@@ -16,12 +16,14 @@ FAILURE_CATCH_UP: Final = timedelta(days=1)
 """The same for a failure, for which a repeat is better than a loss."""
 
 
-def list_problems(kind: str, summary: ObjectSummary) -> tuple[Problem, ...]:
+def list_problems(kind: str, summary: ObjectSummary) -> tuple[NotifiedProblem, ...]:
     """Return what needs a person now. A suspended object needs nobody."""
     return () if summary.is_suspended else tuple(_RULES[kind](summary))
 
 
-def plan_notifications(kind: str, old: ObjectSummary | None, new: ObjectSummary, *, now: datetime) -> list[Problem]:
+def plan_notifications(
+    kind: str, old: ObjectSummary | None, new: ObjectSummary, *, now: datetime
+) -> list[NotifiedProblem]:
     """Return the problems to announce after a change. `old` is None if nothing is known of the object's past."""
     if old is None:
         return [
@@ -32,64 +34,66 @@ def plan_notifications(kind: str, old: ObjectSummary | None, new: ObjectSummary,
     known = {problem.identity for problem in list_problems(kind, old)}
     problems = [problem for problem in list_problems(kind, new) if problem.identity not in known]
     if new.repaired_at > old.repaired_at:
-        problems.append(Problem(Topic.DRIFT, "DriftRepaired", "the device differed from Git and was repaired"))
+        problems.append(NotifiedProblem(Topic.DRIFT, "DriftRepaired", "the device differed from Git and was repaired"))
     return problems
 
 
-def plan_for_event(kind: str, *, reason: str, note: str) -> Problem | None:
+def plan_for_event(kind: str, *, reason: str, note: str) -> NotifiedProblem | None:
     """Return the problem that a Sync's Event `Drifted` reports, or None for any other Event.
 
     Drift that a Sync repairs at once never shows in its status.
     """
-    return Problem(Topic.DRIFT, "DriftRepaired", note, note) if (kind, reason) == ("Sync", "Drifted") else None
+    return NotifiedProblem(Topic.DRIFT, "DriftRepaired", note, note) if (kind, reason) == ("Sync", "Drifted") else None
 
 
-def _check_source(source: ObjectSummary) -> Iterator[Problem]:
+def _check_source(source: ObjectSummary) -> Iterator[NotifiedProblem]:
     verified = source.get_condition("Verified")
     if verified.status == "False":
-        yield Problem(Topic.COMMIT_REFUSED, verified.reason, verified.message, source.refused_commit)
+        yield NotifiedProblem(Topic.COMMIT_REFUSED, verified.reason, verified.message, source.refused_commit)
 
 
-def _check_sync(sync: ObjectSummary) -> Iterator[Problem]:
+def _check_sync(sync: ObjectSummary) -> Iterator[NotifiedProblem]:
     for kind, topic in (("PruneBlocked", Topic.APPROVAL_WAITING), ("Drifted", Topic.DRIFT)):
         if (condition := sync.get_condition(kind)).status == "True":
             # The message names the objects, and for a prune their digest.
-            yield Problem(topic, condition.reason, condition.message, condition.message)
+            yield NotifiedProblem(topic, condition.reason, condition.message, condition.message)
     if sync.consent_holds:
         message = format_causes(sync.consent_holds)
-        yield Problem(Topic.APPROVAL_WAITING, "ConsentMissing", message, " ".join(dict(sync.consent_holds)))
+        yield NotifiedProblem(Topic.APPROVAL_WAITING, "ConsentMissing", message, " ".join(dict(sync.consent_holds)))
 
 
-def _check_proposal(proposal: ObjectSummary) -> Iterator[Problem]:
+def _check_proposal(proposal: ObjectSummary) -> Iterator[NotifiedProblem]:
     if proposal.phase == "Open":
-        yield Problem(Topic.APPROVAL_WAITING, "ProposalOpen", proposal.ready.message, proposal.url, proposal.url)
+        yield NotifiedProblem(
+            Topic.APPROVAL_WAITING, "ProposalOpen", proposal.ready.message, proposal.url, proposal.url
+        )
 
 
-def _check_config(config: ObjectSummary) -> Iterator[Problem]:
+def _check_config(config: ObjectSummary) -> Iterator[NotifiedProblem]:
     ready = config.ready
     if config.halt is not None:
         digest, message = config.halt
-        yield Problem(Topic.ROLLOUT_FAILED, "CommitFailed", message, digest, is_shared=True)
+        yield NotifiedProblem(Topic.ROLLOUT_FAILED, "CommitFailed", message, digest, is_shared=True)
     if config.phase == "Drifted":
-        yield Problem(Topic.DRIFT, ready.reason, ready.message)
+        yield NotifiedProblem(Topic.DRIFT, ready.reason, ready.message)
     elif ready.reason in ("ConsentRequired", "Restored"):
         # Each plan needs its own signature, so a wait for another plan is another problem.
-        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, config.plan_digest)
+        yield NotifiedProblem(Topic.APPROVAL_WAITING, ready.reason, ready.message, config.plan_digest)
     elif ready.reason in ("ApplyFailed", "TaskTimeout") or (
         config.phase == "Failed" and config.get_condition("Stalled").status == "True"
     ):
         # A correction that fails for the same reason is another failure.
-        yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message, config.attempted)
+        yield NotifiedProblem(Topic.ROLLOUT_FAILED, ready.reason, ready.message, config.attempted)
 
 
-def _check_rollout(rollout: ObjectSummary) -> Iterator[Problem]:
+def _check_rollout(rollout: ObjectSummary) -> Iterator[NotifiedProblem]:
     ready, resume = rollout.ready, rollout.get_condition("CanaryResumeRequired")
     if rollout.phase == "Failed" or _is_halted(rollout):
-        yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
+        yield NotifiedProblem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
     if rollout.phase == "AwaitingApproval":
-        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, rollout.plan_digest)
+        yield NotifiedProblem(Topic.APPROVAL_WAITING, ready.reason, ready.message, rollout.plan_digest)
     elif rollout.phase == "Paused" and resume.status == "True":
-        yield Problem(Topic.APPROVAL_WAITING, resume.type, ready.message)
+        yield NotifiedProblem(Topic.APPROVAL_WAITING, resume.type, ready.message)
 
 
 def _is_halted(rollout: ObjectSummary) -> bool:
@@ -98,7 +102,7 @@ def _is_halted(rollout: ObjectSummary) -> bool:
     return rollout.ready.reason in ("RevisionRefused", "ApproverRevoked") or (is_fenced and rollout.phase == "Paused")
 
 
-_RULES: Final[Mapping[str, Callable[[ObjectSummary], Iterator[Problem]]]] = {
+_RULES: Final[Mapping[str, Callable[[ObjectSummary], Iterator[NotifiedProblem]]]] = {
     "GitSource": _check_source,
     "Sync": _check_sync,
     "Proposal": _check_proposal,

@@ -6,7 +6,7 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.names import API_VERSION
-from gitops_ctl.app.notify.model import Notification, Problem, Subject, Topic
+from gitops_ctl.app.notify.model import Notification, NotificationSubject, NotifiedProblem, Topic
 from gitops_ctl.app.notify.options import load_settings
 from gitops_ctl.app.notify.sender import ChildSender
 from gitops_ctl.cli.output import echo, report_error
@@ -27,8 +27,8 @@ def notify_test(file: Path, names: tuple[str, ...]) -> int:
     known = [endpoint.name for endpoint in settings.endpoints]
     if unknown := [name for name in names if name not in known]:
         raise click.UsageError(f"{file} has no endpoint {unknown[0]!r}, only: {', '.join(known)}")
-    subject = Subject(API_VERSION, "Sync", NamespacedName("example", "example"), "")
-    problem = Problem(Topic.TEST, "Test", "notifications reach this endpoint")
+    subject = NotificationSubject(API_VERSION, "Sync", NamespacedName("example", "example"), "")
+    problem = NotifiedProblem(Topic.TEST, "Test", "notifications reach this endpoint")
     code = 0
     for endpoint in settings.endpoints:
         if names and endpoint.name not in names:

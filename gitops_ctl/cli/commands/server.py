@@ -27,8 +27,14 @@ from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.server.certificates import MAX_ACCESS_DAYS, build_kubeconfig
 from gitops_ctl.server.cluster.control_plane import build_client_context
 from gitops_ctl.server.options import SystemOptions
-from gitops_ctl.server.service.installation import Step, plan_install, plan_uninstall, require_installable, require_root
-from gitops_ctl.server.service.people import Person, Role, grant_access, list_people, revoke_access
+from gitops_ctl.server.service.installation import (
+    InstallationStep,
+    plan_install,
+    plan_uninstall,
+    require_installable,
+    require_root,
+)
+from gitops_ctl.server.service.people import PersonWithAccess, Role, grant_access, list_people, revoke_access
 from gitops_ctl.server.state import SERVER_DIRECTORY, SystemDirectory, SystemState, find_system
 
 _DEFAULTS: Final = {"devices": DEFAULT_NAMESPACE, "controllers": DEFAULT_NAMESPACE, "port": DEFAULT_PORT}
@@ -141,14 +147,14 @@ def uninstall(*, purge: bool, dry_run: bool, yes: bool) -> None:
         echo(f"The server is removed.{f' Its data is kept in {SERVER_DIRECTORY}.' * SERVER_DIRECTORY.exists()}")
 
 
-def _show_steps(steps: Sequence[Step], *, with_content: bool) -> None:
+def _show_steps(steps: Sequence[InstallationStep], *, with_content: bool) -> None:
     echo("This will:")
     for step in steps:
         echo(f"  - {step.text}", *(textwrap.indent(step.content, " " * 6).splitlines() if with_content else ()))
     echo("")
 
 
-def _run_steps(steps: Sequence[Step], *, confirmed: bool) -> None:
+def _run_steps(steps: Sequence[InstallationStep], *, confirmed: bool) -> None:
     if not confirmed:
         confirm("Go on?", hint="in a script, pass --yes")
     for step in steps:
@@ -203,7 +209,7 @@ def grant(*, name: str, role: str, file: Path | None, days: int, system: SystemD
 def people(*, system: SystemDirectory, output: OutputFormat) -> None:
     """List the people who were given access."""
 
-    async def fetch() -> list[Person]:
+    async def fetch() -> list[PersonWithAccess]:
         async with _connect(system) as client:
             return await list_people(client)
 

@@ -10,7 +10,7 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get
 from gitops_ctl.lab.demo.driver import DemoDriver, poll_until, require
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_secret
 from gitops_ctl.lab.demo.repository import DemoRepository, Team
-from gitops_ctl.lab.git.checkout import DemoCheckout, Person
+from gitops_ctl.lab.git.checkout import DemoCheckout, DemoSigner
 from gitops_ctl.lab.git.server import GitLogin
 from gitops_ctl.server.forge.gitea import BOT, DOMAIN, OWNER, GiteaDirectory
 from gitops_ctl.server.forge.gitea_client import GiteaClient
@@ -20,7 +20,7 @@ _COMMENT: Final = re.compile(r"<!--.*?-->\n?")
 """HTML comments, which the forge does not display."""
 
 
-class ForgeRepository(DemoRepository):
+class DemoForgeRepository(DemoRepository):
     """A repository on the local Gitea. Its GitSource has a forge and a proposer."""
 
     def __init__(self, env: DemoEnvironment, cluster: DemoCluster, team: Team, api: GiteaClient) -> None:
@@ -31,7 +31,7 @@ class ForgeRepository(DemoRepository):
             DemoCheckout(env.home, self._directory.ca_file, GitLogin(OWNER, self._directory.password(OWNER))),
             url=f"{self._forge_url}/{self._project}.git",
             reader=GitLogin(BOT, self._directory.token(BOT)),
-            proposer_key=Person(BOT, self._directory.bot_key).public_key,
+            proposer_key=DemoSigner(BOT, self._directory.bot_key).public_key,
         )
 
     async def get_pull_request(self, proposal: JsonObject) -> JsonObject:
@@ -75,18 +75,18 @@ class ForgeRepository(DemoRepository):
                 yield obj
 
 
-async def create_forge_repository(env: DemoEnvironment, cluster: DemoCluster, team: Team) -> ForgeRepository:
+async def create_forge_repository(env: DemoEnvironment, cluster: DemoCluster, team: Team) -> DemoForgeRepository:
     """Return the team's repository on the Gitea of `cluster`."""
     directory = GiteaDirectory(cluster.directory.forge)
     login = (OWNER, directory.password(OWNER))
     api = GiteaClient(cluster.state.forge, login=login, ca=directory.ca_file.read_bytes(), clock=env.clock)
-    return ForgeRepository(env, cluster, team, await env.stack.enter_async_context(api))
+    return DemoForgeRepository(env, cluster, team, await env.stack.enter_async_context(api))
 
 
 class ForgeDriver(DemoDriver):
     """Drives a demo with pull requests."""
 
-    repository: ForgeRepository
+    repository: DemoForgeRepository
 
     async def list_proposals(self) -> Sequence[JsonObject]:
         """Return all Proposals, including finished ones."""

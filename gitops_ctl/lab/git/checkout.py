@@ -19,7 +19,7 @@ from gitops_ctl.trust.signatures.signing import load_signer
 
 
 @dataclass(frozen=True, slots=True)
-class Person:
+class DemoSigner:
     """A signer, with the path of their private key."""
 
     name: str
@@ -48,7 +48,7 @@ class DemoCheckout:
     directory: Path
     ca_file: Path
     login: GitLogin
-    _people: dict[str, Person] = field(default_factory=dict)
+    _people: dict[str, DemoSigner] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         # Remove the history and keys of an earlier run that was killed.
@@ -59,12 +59,12 @@ class DemoCheckout:
     def checkout(self) -> Path:
         return self.directory / "checkout"
 
-    def person(self, name: str) -> Person:
+    def person(self, name: str) -> DemoSigner:
         """Return the person with this name, generating a key on first use."""
         if name not in self._people:
             key = self.directory / "keys" / name
             write_ssh_key(key)
-            self._people[name] = Person(name, key)
+            self._people[name] = DemoSigner(name, key)
         return self._people[name]
 
     def start(self, url: str) -> None:

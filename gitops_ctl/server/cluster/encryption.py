@@ -15,7 +15,7 @@ from gitops_ctl.core.errors import BlockedError, Conflict, NotFound, TransientEr
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.system.private_file import write_private
 from gitops_ctl.kube.resources import SECRET
-from gitops_ctl.server.cluster.store import Store
+from gitops_ctl.server.cluster.store import EtcdStore
 from gitops_ctl.server.state import SystemDirectory
 
 if TYPE_CHECKING:
@@ -50,7 +50,7 @@ def ensure_encryption_config(directory: SystemDirectory) -> None:
         write_private(directory.encryption_marker, b"", durable=True)
 
 
-async def encrypt_stored_secrets(directory: SystemDirectory, client: "KubeClient", store: Store) -> None:
+async def encrypt_stored_secrets(directory: SystemDirectory, client: "KubeClient", store: EtcdStore) -> None:
     """Rewrite each Secret, and remove its plain text from etcd's history, free pages and write-ahead log.
 
     It can be interrupted and repeated.

@@ -56,7 +56,7 @@ class StoreStatus:
         return self.is_full or (self.is_fragmented and is_quiet)
 
 
-class Store:
+class EtcdStore:
     """A running etcd. Each method raises TransientError if etcd does not do what is asked."""
 
     def __init__(self, directory: SystemDirectory, session: "aiohttp.ClientSession") -> None:
@@ -110,7 +110,7 @@ class Store:
 
 
 @asynccontextmanager
-async def open_store(directory: SystemDirectory, *, timeout_s: float = 300.0) -> AsyncIterator[Store]:
+async def open_store(directory: SystemDirectory, *, timeout_s: float = 300.0) -> AsyncIterator[EtcdStore]:
     """Connect to the etcd of a running system, with the certificate of the API server."""
     import aiohttp  # noqa: PLC0415 - keeps --help fast
 
@@ -121,7 +121,7 @@ async def open_store(directory: SystemDirectory, *, timeout_s: float = 300.0) ->
     url = format_url(LOOPBACK, ports[0 if directory.old_etcd_marker.exists() else 3])
     connector, timeout = aiohttp.TCPConnector(ssl=context), aiohttp.ClientTimeout(total=timeout_s)
     async with aiohttp.ClientSession(url, connector=connector, timeout=timeout) as session:
-        yield Store(directory, session)
+        yield EtcdStore(directory, session)
 
 
 def _build_error(method: str, cause: str) -> TransientError:

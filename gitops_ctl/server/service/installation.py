@@ -38,7 +38,7 @@ _INSTALL_HINT: Final = (
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class InstallationStep:
     """One change to the machine: its description, its function, and the content of a file that it writes."""
 
     text: str
@@ -52,15 +52,17 @@ def render_unit(python: str) -> str:
     return template.format(python=python, directory=SERVER_DIRECTORY, programs=PROGRAM_DIRECTORY)
 
 
-def plan_install(options: SystemOptions) -> list[Step]:
+def plan_install(options: SystemOptions) -> list[InstallationStep]:
     """Return the steps of an installation. They also upgrade one, or complete one that was interrupted."""
     directory = SystemDirectory(SERVER_DIRECTORY)
     source = f"{ASSETS_VARIABLE}, or a download into {get_programs_cache()}"
     return [
-        Step(f"copy {', '.join(PROGRAMS)} to {PROGRAM_DIRECTORY}, from {source}", partial(_copy_programs, directory)),
+        InstallationStep(
+            f"copy {', '.join(PROGRAMS)} to {PROGRAM_DIRECTORY}, from {source}", partial(_copy_programs, directory)
+        ),
         _plan_file(_USER_FILE, f'u {USER} - "gitops-ctl server" {SERVER_DIRECTORY}\n'),
         _plan_command("systemd-sysusers", str(_USER_FILE), why=f"create the user and group {USER} if they are missing"),
-        Step(
+        InstallationStep(
             f"write {directory.options}, for that user only",
             partial(_save_options, directory, options),
             options.to_json(),
@@ -68,7 +70,7 @@ def plan_install(options: SystemOptions) -> list[Step]:
         _plan_file(SERVER_UNIT, render_unit(sys.executable)),
         _plan_command("systemctl", "daemon-reload", why="load the unit"),
         _plan_command("systemctl", "enable", SERVICE, why="start it at each boot"),
-        Step(
+        InstallationStep(
             f"start or restart the service, which listens on {format_url(options.address, options.port)} and writes to "
             f"{SERVER_DIRECTORY}, {_CACHE} and /run/gitops-ctl",
             partial(_restart, directory),
@@ -76,10 +78,10 @@ def plan_install(options: SystemOptions) -> list[Step]:
     ]
 
 
-def plan_uninstall(*, purge: bool) -> list[Step]:
+def plan_uninstall(*, purge: bool) -> list[InstallationStep]:
     """Return the steps that remove what is there. The user stays, since other files may belong to it."""
     paths = [SERVER_UNIT, _USER_FILE, PROGRAM_DIRECTORY, _CACHE]
-    steps = [Step(f"delete {path}", partial(_delete, path)) for path in paths if path.exists()]
+    steps = [InstallationStep(f"delete {path}", partial(_delete, path)) for path in paths if path.exists()]
     if SERVER_UNIT.exists():
         stop = _plan_command("systemctl", "disable", "--now", SERVICE, why="stop the service")
         steps = [stop, *steps, _plan_command("systemctl", "daemon-reload", why="forget the unit")]
@@ -87,7 +89,7 @@ def plan_uninstall(*, purge: bool) -> list[Step]:
         text = (
             f"delete {SERVER_DIRECTORY}, with all Secrets, keys, journals and records of what Git owns on each device"
         )
-        steps.append(Step(text, partial(_delete, SERVER_DIRECTORY)))
+        steps.append(InstallationStep(text, partial(_delete, SERVER_DIRECTORY)))
     return steps
 
 
@@ -123,17 +125,17 @@ def require_readable(files: Iterable[Path]) -> None:
             raise Refused(message, code=ErrorCode.USAGE, subject=str(file), hint=_INSTALL_HINT)
 
 
-def _plan_file(path: Path, content: str) -> Step:
+def _plan_file(path: Path, content: str) -> InstallationStep:
     def write() -> None:
         path.parent.mkdir(mode=0o755, exist_ok=True)
         write_private(path, content.encode(), durable=True)
         path.chmod(0o644)
 
-    return Step(f"write {path}", write, content)
+    return InstallationStep(f"write {path}", write, content)
 
 
-def _plan_command(*argv: str, why: str) -> Step:
-    return Step(f"{why}: {' '.join(argv)}", partial(run_command, *argv))
+def _plan_command(*argv: str, why: str) -> InstallationStep:
+    return InstallationStep(f"{why}: {' '.join(argv)}", partial(run_command, *argv))
 
 
 def _copy_programs(directory: SystemDirectory) -> None:

@@ -43,7 +43,7 @@ _CLUSTER_ROLES: Final = {
 
 
 @dataclass(frozen=True, slots=True)
-class Person:
+class PersonWithAccess:
     """Someone who was given access."""
 
     name: str
@@ -88,10 +88,10 @@ async def revoke_access(client: KubeClient, name: str) -> bool:
     return found
 
 
-async def list_people(client: KubeClient) -> list[Person]:
+async def list_people(client: KubeClient) -> list[PersonWithAccess]:
     """Return everyone with an account, including those whose token has expired."""
     people = (
-        Person(
+        PersonWithAccess(
             get_str(obj, "metadata", "labels", _PERSON),
             get_str(obj, "metadata", "labels", _ROLE),
             from_rfc3339(get_str(obj, "metadata", "annotations", _EXPIRES)),

@@ -6,7 +6,7 @@ from typing import Any
 from aiohttp import web
 
 from gitops_ctl.lab.simulators.talos.config import SimulatedConfig
-from gitops_ctl.lab.simulators.talos.faults import Fault, TalosFaults
+from gitops_ctl.lab.simulators.talos.faults import TalosFault, TalosFaults
 from gitops_ctl.lab.simulators.talos.machine import SimulatedMachine
 from gitops_ctl.lab.simulators.talos.service import MachineService
 from gitops_ctl.lab.simulators.talos.state import sha256
@@ -59,7 +59,7 @@ class Admin:
         return web.json_response(tree)
 
     async def _fault(self, request: web.Request) -> web.Response:
-        self._faults.add(Fault(**await request.json()))
+        self._faults.add(TalosFault(**await request.json()))
         return web.json_response({})
 
     async def _clear(self, _: web.Request) -> web.Response:

@@ -21,7 +21,7 @@ from gitops_ctl.lab.demo.cni.worker import (
     mount_credentials,
 )
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment
-from gitops_ctl.lab.demo.forge import ForgeDriver, ForgeRepository, create_forge_repository
+from gitops_ctl.lab.demo.forge import DemoForgeRepository, ForgeDriver, create_forge_repository
 from gitops_ctl.lab.simulators.helm_pods import HelmPodRunner
 from gitops_ctl.lab.simulators.talos_machines import VERSION as TALOS_VERSION
 from gitops_ctl.lab.simulators.talos_machines import MachineSpec, TalosMachines, render_machine_config
@@ -50,7 +50,7 @@ class CniDriver(ForgeDriver):
     collections = (_OPERATIONS,)
 
     def __init__(
-        self, env: DemoEnvironment, cluster: DemoCluster, repository: ForgeRepository, target: DemoCluster
+        self, env: DemoEnvironment, cluster: DemoCluster, repository: DemoForgeRepository, target: DemoCluster
     ) -> None:
         super().__init__(env, cluster, repository)
         self.target = target

@@ -9,7 +9,7 @@ from typing import Final
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 from gitops_ctl.lab.demo.environment import DemoCluster, DemoEnvironment, build_secret
-from gitops_ctl.lab.demo.forge import ForgeDriver, ForgeRepository, create_forge_repository
+from gitops_ctl.lab.demo.forge import DemoForgeRepository, ForgeDriver, create_forge_repository
 from gitops_ctl.lab.demo.rollout.repository import (
     FIRST,
     NAMESPACE,
@@ -47,7 +47,7 @@ class RolloutDriver(ForgeDriver):
     collections = (_ROLLOUTS,)
 
     def __init__(
-        self, env: DemoEnvironment, cluster: DemoCluster, repository: ForgeRepository, switches: SimulatedFleet
+        self, env: DemoEnvironment, cluster: DemoCluster, repository: DemoForgeRepository, switches: SimulatedFleet
     ) -> None:
         super().__init__(env, cluster, repository)
         self.switches = switches

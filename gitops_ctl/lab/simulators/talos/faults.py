@@ -13,7 +13,7 @@ KINDS = ("delay", "drop-before", "drop-after", "error", "unavailable")
 
 
 @dataclass
-class Fault:
+class TalosFault:
     """A fault to inject into calls of the Talos API.
 
     Attributes:
@@ -35,10 +35,10 @@ class TalosFaults:
     """The pending faults of one machine."""
 
     def __init__(self, abort_connections: Callable[[], None]) -> None:
-        self._faults: list[Fault] = []
+        self._faults: list[TalosFault] = []
         self._abort_connections = abort_connections
 
-    def add(self, fault: Fault) -> None:
+    def add(self, fault: TalosFault) -> None:
         if fault.kind not in KINDS:
             raise ValueError(f"unknown fault kind {fault.kind}")
         fault.since = time.monotonic()
@@ -72,10 +72,10 @@ class TalosFaults:
                 self._consume(fault)
                 await self._drop()
 
-    def _list_matching(self, method: str) -> list[Fault]:
+    def _list_matching(self, method: str) -> list[TalosFault]:
         return [fault for fault in self._faults if fault.method in ("", method)]
 
-    def _consume(self, fault: Fault) -> None:
+    def _consume(self, fault: TalosFault) -> None:
         fault.times -= 1
         if fault.times == 0:
             self._faults.remove(fault)

@@ -15,19 +15,21 @@ from typing import Any
 
 from aiohttp import web
 
-from gitops_ctl.app.notify.model import Notification, Problem, Subject, Topic
+from gitops_ctl.app.notify.model import Notification, NotificationSubject, NotifiedProblem, Topic
 from gitops_ctl.core.ids import NamespacedName
 
 KEY = base64.b64encode(b"planted-signing-key-of-32-bytes!").decode()
 TOKEN = "plantedUrlToken"
 
 
-def a_subject(name: str = "site", *, kind: str = "Sync", namespace: str = "team-a") -> Subject:
-    return Subject("gitops-ctl.dev/v1alpha1", kind, NamespacedName(namespace, name), f"uid-{name}")
+def a_subject(name: str = "site", *, kind: str = "Sync", namespace: str = "team-a") -> NotificationSubject:
+    return NotificationSubject("gitops-ctl.dev/v1alpha1", kind, NamespacedName(namespace, name), f"uid-{name}")
 
 
 def a_notification(message: str = "differs", *, topic: Topic = Topic.DRIFT, name: str = "site", url: str = ""):
-    return Notification(a_subject(name), Problem(topic, "Reason", message, url=url), datetime(2026, 1, 1, tzinfo=UTC))
+    return Notification(
+        a_subject(name), NotifiedProblem(topic, "Reason", message, url=url), datetime(2026, 1, 1, tzinfo=UTC)
+    )
 
 
 def write_settings(path: Path, *endpoints: Mapping[str, Any]) -> Path:

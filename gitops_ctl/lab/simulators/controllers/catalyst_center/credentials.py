@@ -13,7 +13,7 @@ from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import (
     list_values,
     require_members,
 )
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Table
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectTable, SimulatedObjects
 
 _ROOT: Final = "/dna/intent/api/v2/global-credential"
 _HTTPS: Final = (define("description username password", numbers="port"), "username password port")
@@ -31,14 +31,14 @@ _TYPES: Final = {
 """The shape and the required members of each type, in the order of CREDENTIAL_SLOTS."""
 
 
-def _release(store: ObjectStore, credential: Record) -> None:
+def _release(store: SimulatedObjects, credential: Record) -> None:
     settings = list(store.design.settings.values())
     if any(credential["id"] in list_values(settings, f"{slot}.credentialsId") for slot in CREDENTIAL_SLOTS):
         raise Rejection("A site uses the credential", "NCIM01100")
 
 
 TABLES: Final = (
-    Table(
+    ObjectTable(
         name="credentials",
         key="type description",
         fixed="type",

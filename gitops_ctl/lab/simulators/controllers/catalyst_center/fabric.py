@@ -15,7 +15,7 @@ from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import (
     wrap,
 )
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import define, list_values
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Style, Table
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectTable, SimulatedObjects, TableStyle
 
 _SDA: Final = f"{V1}/sda"
 _PROFILES: Final = ("Closed Authentication", "Low Impact", "Open Authentication")
@@ -41,38 +41,38 @@ _FIRST_VLAN: Final = 1021
 _RESERVED_VLANS: Final = (1, 1002, 1003, 1004, 1005, 2046, 4095)
 
 
-def _get_fabric(store: ObjectStore, identifier: str) -> Record:
+def _get_fabric(store: SimulatedObjects, identifier: str) -> Record:
     return next(iter(store.select("fabricZones", id=identifier)), None) or store.get("fabricSites", id=identifier)
 
 
-def _list_members(store: ObjectStore, record: Record) -> list[str]:
+def _list_members(store: SimulatedObjects, record: Record) -> list[str]:
     return [device["networkDeviceId"] for device in store.select("fabricDevices", fabricId=record["fabricId"])]
 
 
-def _list_device(store: ObjectStore, record: Record) -> list[str]:
+def _list_device(store: SimulatedObjects, record: Record) -> list[str]:
     return [record["networkDeviceId"]]
 
 
-def _list_vlans(store: ObjectStore, fabric_id: str) -> list[Record]:
+def _list_vlans(store: SimulatedObjects, fabric_id: str) -> list[Record]:
     return [
         vlan for name in ("anycastGateways", "layer2VirtualNetworks") for vlan in store.select(name, fabricId=fabric_id)
     ]
 
 
-def _prepare_fabric(store: ObjectStore, fabric: Record, old: Record | None) -> None:
+def _prepare_fabric(store: SimulatedObjects, fabric: Record, old: Record | None) -> None:
     for name in () if old else _PROFILES:
         (shared,) = store.select("authenticationProfiles", authenticationProfileName=name, fabricId=None)
         identifier = store.design.create_id()
         store.rows["authenticationProfiles"][identifier] = shared | {"id": identifier, "fabricId": fabric["id"]}
 
 
-def _prepare_zone(store: ObjectStore, zone: Record, old: Record | None) -> None:
+def _prepare_zone(store: SimulatedObjects, zone: Record, old: Record | None) -> None:
     above = store.design.list_lineage(zone["siteId"])[1:]
     require(any(site["siteId"] in above for site in store.select("fabricSites")), "A zone is inside a fabric site")
     _prepare_fabric(store, zone, old)
 
 
-def _release_fabric(store: ObjectStore, fabric: Record) -> None:
+def _release_fabric(store: SimulatedObjects, fabric: Record) -> None:
     for name in ("fabricDevices", "anycastGateways", "layer2VirtualNetworks"):
         require(not store.select(name, fabricId=fabric["id"]), f"The fabric still has {name}")
     zones = (zone["siteId"] for zone in store.select("fabricZones"))
@@ -84,7 +84,7 @@ def _release_fabric(store: ObjectStore, fabric: Record) -> None:
             del store.rows[name][record["id"]]
 
 
-def _prepare_network(store: ObjectStore, network: Record, old: Record | None) -> None:
+def _prepare_network(store: SimulatedObjects, network: Record, old: Record | None) -> None:
     now, before = set(network["fabricIds"]), set(old["fabricIds"] if old else ())
     for identifier in now:
         _get_fabric(store, identifier)
@@ -98,19 +98,19 @@ def _prepare_network(store: ObjectStore, network: Record, old: Record | None) ->
         raise Rejection("One request cannot both add and remove fabrics of an anchored network", "NCHS20477")
 
 
-def _release_network(store: ObjectStore, network: Record) -> None:
+def _release_network(store: SimulatedObjects, network: Record) -> None:
     if network.get("anchoredSiteId") and len(network["fabricIds"]) > 1:
         raise Rejection("Other fabrics use the anchor", "NCHS20691")
 
 
-def _require_network(store: ObjectStore, record: Record, member: str = "virtualNetworkName") -> None:
+def _require_network(store: SimulatedObjects, record: Record, member: str = "virtualNetworkName") -> None:
     _get_fabric(store, record["fabricId"])
     if member in record:
         network = store.get("layer3VirtualNetworks", virtualNetworkName=record[member])
         require(record["fabricId"] in network["fabricIds"], "The virtual network is not in this fabric")
 
 
-def _assign_vlan(store: ObjectStore, record: Record, old: Record | None) -> None:
+def _assign_vlan(store: SimulatedObjects, record: Record, old: Record | None) -> None:
     others = [vlan for vlan in _list_vlans(store, record["fabricId"]) if vlan is not old]
     taken = {*_RESERVED_VLANS, *(vlan["vlanId"] for vlan in others)}
     record.setdefault("vlanId", next(number for number in itertools.count(_FIRST_VLAN) if number not in taken))
@@ -118,7 +118,7 @@ def _assign_vlan(store: ObjectStore, record: Record, old: Record | None) -> None
     require(all(vlan["vlanName"] != record["vlanName"] for vlan in others), "The VLAN name is in use")
 
 
-def _prepare_gateway(store: ObjectStore, gateway: Record, old: Record | None) -> None:
+def _prepare_gateway(store: SimulatedObjects, gateway: Record, old: Record | None) -> None:
     _require_network(store, gateway)
     is_infra = gateway["virtualNetworkName"] == "INFRA_VN"
     require(is_infra == ("poolType" in gateway), "poolType is for INFRA_VN, which needs it")
@@ -135,12 +135,12 @@ def _prepare_gateway(store: ObjectStore, gateway: Record, old: Record | None) ->
     _assign_vlan(store, gateway, old)
 
 
-def _prepare_layer2(store: ObjectStore, network: Record, old: Record | None) -> None:
+def _prepare_layer2(store: SimulatedObjects, network: Record, old: Record | None) -> None:
     _require_network(store, network, "associatedLayer3VirtualNetworkName")
     _assign_vlan(store, network, old)
 
 
-def _release_vlan(store: ObjectStore, vlan: Record) -> None:
+def _release_vlan(store: SimulatedObjects, vlan: Record) -> None:
     for name, member, value in (
         ("portAssignments", "dataVlanName", vlan["vlanName"]),
         ("portAssignments", "voiceVlanName", vlan["vlanName"]),
@@ -153,7 +153,7 @@ def _has_control_plane(devices: list[Record]) -> bool:
     return "CONTROL_PLANE_NODE" in list_values(devices, "deviceRoles")
 
 
-def _prepare_device(store: ObjectStore, device: Record, old: Record | None) -> None:
+def _prepare_device(store: SimulatedObjects, device: Record, old: Record | None) -> None:
     fabric, roles = _get_fabric(store, device["fabricId"]), device["deviceRoles"]
     site_id = store.get("provisionDevices", networkDeviceId=device["networkDeviceId"])["siteId"]
     require(fabric["siteId"] in store.design.list_lineage(site_id), "The device is provisioned outside the fabric")
@@ -170,13 +170,13 @@ def _prepare_device(store: ObjectStore, device: Record, old: Record | None) -> N
         require(_has_control_plane(members), "An edge needs a control plane in the fabric")
 
 
-def _release_device(store: ObjectStore, device: Record) -> None:
+def _release_device(store: SimulatedObjects, device: Record) -> None:
     others = [other for other in store.select("fabricDevices", fabricId=device["fabricId"]) if other is not device]
     is_last = _has_control_plane([device]) and not _has_control_plane(others)
     require(not is_last or "EDGE_NODE" not in list_values(others, "deviceRoles"), "Edges need this control plane")
 
 
-def _require_role(path: str, role: str, store: ObjectStore, record: Record, old: Record | None = None) -> None:
+def _require_role(path: str, role: str, store: SimulatedObjects, record: Record, old: Record | None = None) -> None:
     device = store.get("fabricDevices", fabricId=record["fabricId"], networkDeviceId=record["networkDeviceId"])
     require(role in list_values(device, path), f"The device is not {role}")
 
@@ -185,7 +185,7 @@ _require_edge: Final = partial(_require_role, "deviceRoles", "EDGE_NODE")
 _require_border: Final = partial(_require_role, "borderDeviceSettings.borderTypes")
 
 
-def _prepare_handoff(store: ObjectStore, handoff: Record, old: Record | None) -> None:
+def _prepare_handoff(store: SimulatedObjects, handoff: Record, old: Record | None) -> None:
     _require_border("LAYER_3", store, handoff)
     _require_network(store, handoff)
     store.get("transitNetworks", id=handoff["transitNetworkId"], type="IP_BASED_TRANSIT")
@@ -193,14 +193,14 @@ def _prepare_handoff(store: ObjectStore, handoff: Record, old: Record | None) ->
     require(has_addresses or "externalConnectivityIpPoolName" in handoff, "A handoff needs addresses or a pool")
 
 
-def _prepare_port(store: ObjectStore, port: Record, old: Record | None) -> None:
+def _prepare_port(store: SimulatedObjects, port: Record, old: Record | None) -> None:
     _require_edge(store, port)
     names = {vlan["vlanName"] for vlan in _list_vlans(store, port["fabricId"])}
     for member in ("dataVlanName", "voiceVlanName"):
         require(not port.get(member) or port[member] in names, f"The fabric has no VLAN of this {member}")
 
 
-def _prepare_channel(store: ObjectStore, channel: Record, old: Record | None) -> None:
+def _prepare_channel(store: SimulatedObjects, channel: Record, old: Record | None) -> None:
     _require_edge(store, channel)
     taken = list_values(store.select("portChannels", networkDeviceId=channel["networkDeviceId"]), "portChannelName")
     free = next(name for number in itertools.count(1) if (name := f"Port-channel{number}") not in taken)
@@ -208,9 +208,9 @@ def _prepare_channel(store: ObjectStore, channel: Record, old: Record | None) ->
     channel.setdefault("protocol", "LACP" if channel["connectedDeviceType"] == "TRUNK" else "PAGP")
 
 
-def _define_table(path: str, **facts: Any) -> Table:
-    facts.setdefault("style", Style.LIST)
-    return Table(name=facts.pop("name", path.rpartition("/")[2]), path=f"{_SDA}/{path}", **facts)
+def _define_table(path: str, **facts: Any) -> ObjectTable:
+    facts.setdefault("style", TableStyle.LIST)
+    return ObjectTable(name=facts.pop("name", path.rpartition("/")[2]), path=f"{_SDA}/{path}", **facts)
 
 
 TABLES: Final = (
@@ -236,7 +236,7 @@ TABLES: Final = (
     ),
     _define_table(
         "authenticationProfiles",
-        style=Style.CUSTOM,
+        style=TableStyle.CUSTOM,
         shape=define(
             "id fabricId",
             numbers="dot1xToMabFallbackTimeout",
@@ -360,7 +360,7 @@ TABLES: Final = (
     ),
     _define_table(
         "fabricDevices/layer3Handoffs/sdaTransits",
-        style=Style.CUSTOM,
+        style=TableStyle.CUSTOM,
         shape=define(
             "fabricId networkDeviceId transitNetworkId",
             numbers="affinityIdPrime affinityIdDecider",

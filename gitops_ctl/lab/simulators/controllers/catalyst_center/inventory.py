@@ -13,13 +13,13 @@ from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import (
     wrap,
 )
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import BadRequest, define, require_members
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Style, Table
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectTable, SimulatedObjects, TableStyle
 
 _DEVICE_FILTERS: Final = "id hostname managementIpAddress serialNumber family platformId role"
 _MEMBER_TABLES: Final = {"networkdevice": "devices", "template": "templates"}
 
 
-def _place_devices(store: ObjectStore, device_ids: list[str], site_id: str | None) -> None:
+def _place_devices(store: SimulatedObjects, device_ids: list[str], site_id: str | None) -> None:
     is_place = site_id is None or store.get("sites", id=site_id)["type"] in ("building", "floor")
     require(is_place, "A device belongs to a building or a floor")
     devices = [store.get("devices", id=identifier) for identifier in device_ids]
@@ -30,7 +30,7 @@ def _place_devices(store: ObjectStore, device_ids: list[str], site_id: str | Non
         device["siteId"] = site_id
 
 
-def _remove_device(store: ObjectStore, provisioning: Record) -> None:
+def _remove_device(store: SimulatedObjects, provisioning: Record) -> None:
     """Remove the device of a deleted provisioning from the inventory, with its tags and access point locations."""
     store.design.devices.remove(store.get("devices", id=provisioning["networkDeviceId"]))
     for name, member in (("tagMembers", "instanceUuid"), ("apLocations", "deviceId")):
@@ -38,10 +38,10 @@ def _remove_device(store: ObjectStore, provisioning: Record) -> None:
             del store.rows[name][record["id"]]
 
 
-_PROVISIONING: Final = Table(
+_PROVISIONING: Final = ObjectTable(
     name="provisionDevices",
     path=f"{V1}/sda/provisionDevices",
-    style=Style.LIST,
+    style=TableStyle.LIST,
     shape=define("siteId networkDeviceId"),
     key="networkDeviceId",
     required="siteId networkDeviceId",
@@ -53,10 +53,10 @@ _PROVISIONING: Final = Table(
 )
 TABLES: Final = (
     _PROVISIONING,
-    Table(
+    ObjectTable(
         name="tag",
         path=f"{V1}/tag",
-        style=Style.ID_IN_BODY,
+        style=TableStyle.ID_IN_BODY,
         shape=define(
             "name description",
             flags="systemTag",
@@ -67,7 +67,7 @@ TABLES: Final = (
         defaults={"systemTag": False},
         built_in=({"name": "WAN", "systemTag": True},),
     ),
-    Table(name="tagMembers", key="tagId instanceUuid", refers={"tagId": "tag.id"}),
+    ObjectTable(name="tagMembers", key="tagId instanceUuid", refers={"tagId": "tag.id"}),
 )
 
 
@@ -80,7 +80,7 @@ def _list_devices(call: ApiCall) -> Record:
     return wrap([_render_device(device) for device in devices])
 
 
-def _render_assignment(store: ObjectStore, device: Record) -> Record:
+def _render_assignment(store: SimulatedObjects, device: Record) -> Record:
     if not (site := store.design.sites.get(device.get("siteId") or "")):
         return {"deviceId": device["id"]}
     place = {"siteId": site["id"], "siteNameHierarchy": site["nameHierarchy"], "siteType": site["type"]}

@@ -5,9 +5,9 @@ from functools import partial
 from typing import Final
 
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import Record
-from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import ApiCall, NotFound, Route, wrap
+from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import ApiCall, ObjectNotFound, Route, wrap
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import define, list_values, require_members
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Style, Table
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectTable, SimulatedObjects, TableStyle
 
 _ROOT: Final = f"{V1}/networkProfilesForSites"
 _SWITCHING: Final = "/api/v1/siteprofile"
@@ -15,10 +15,10 @@ _SWITCHING: Final = "/api/v1/siteprofile"
 _TYPES: Final = {"Switching": ("siteprofile", "name"), "Wireless": ("wirelessProfiles", "wirelessProfileName")}
 
 TABLES: Final = (
-    Table(
+    ObjectTable(
         name="siteprofile",
         path=_SWITCHING,
-        style=Style.ID_IN_PATH,
+        style=TableStyle.ID_IN_PATH,
         shape=define(
             "name",
             namespace=("switching",),
@@ -30,7 +30,7 @@ TABLES: Final = (
         defaults={"profileAttributes": []},
     ),
     # A site has one profile of each type.
-    Table(
+    ObjectTable(
         name="siteAssignments",
         key="siteId type",
         refers={"Switching": "siteprofile.id", "Wireless": "wirelessProfiles.id"},
@@ -48,7 +48,7 @@ def _list_switching(call: ApiCall) -> Record:
     return wrap([_render_switching(profile | left_out) for profile in profiles])
 
 
-def _list_profiles(store: ObjectStore) -> list[Record]:
+def _list_profiles(store: SimulatedObjects) -> list[Record]:
     return [
         {"id": profile["id"], "name": profile[member], "type": kind}
         for kind, (table, member) in _TYPES.items()
@@ -60,7 +60,7 @@ def _find_profile(call: ApiCall) -> Record:
     for profile in _list_profiles(call.store):
         if profile["id"] == call.ids["id"]:
             return profile
-    raise NotFound
+    raise ObjectNotFound
 
 
 def _list_templates(call: ApiCall) -> Record:

@@ -7,14 +7,14 @@ from typing import Any, Final, NamedTuple
 
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import Record
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import BadRequest, Shape, list_values, require_members
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Style, Table
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectTable, SimulatedObjects, TableStyle
 
 MAX_LIMIT: Final = 500
 _OTHER_LIMITS: Final = {f"{V1}/lan-automation/status": 10, f"{V1}/global-pool": 25}
 """From Cisco's SDK. For `global-pool` it gives only a default."""
 
 
-class NotFound(Exception):
+class ObjectNotFound(Exception):
     """The path names an object that does not exist."""
 
 
@@ -22,7 +22,7 @@ class NotFound(Exception):
 class ApiCall:
     """A request whose body has the shape of its route. `ids` are the variable parts of the path."""
 
-    store: ObjectStore
+    store: SimulatedObjects
     path: str
     ids: Mapping[str, str]
     query: Mapping[str, str]
@@ -32,7 +32,7 @@ class ApiCall:
         """Return the object that the path names."""
         for record in self.store.select(table, id=self.ids[part]):
             return record
-        raise NotFound
+        raise ObjectNotFound
 
     def is_set(self, parameter: str) -> bool:
         return self.query.get(parameter, "").lower() == "true"
@@ -79,11 +79,11 @@ def select_page(path: str, query: Mapping[str, str], records: list[Record]) -> l
     return records[int(offset) - 1 :][: int(limit)]
 
 
-def build_routes(table: Table) -> list[Route]:
+def build_routes(table: ObjectTable) -> list[Route]:
     """Return a table's standard routes to list, count, create, update and delete; none if it is custom."""
-    if table.style is Style.CUSTOM:
+    if table.style is TableStyle.CUSTOM:
         return []
-    item, is_list = f"{table.path}/{{id}}", table.style is Style.LIST
+    item, is_list = f"{table.path}/{{id}}", table.style is TableStyle.LIST
     routes = [
         Route("GET", table.path, partial(list_objects, table)),
         Route("GET", f"{table.path}/count", lambda call: wrap({"count": len(_select(table, call))})),
@@ -94,19 +94,19 @@ def build_routes(table: Table) -> list[Route]:
         routes.append(Route("GET", item, lambda call: wrap(call.store.render(table.name, call.find(table.name)))))
     if table.is_editable:
         path, shape = (
-            (item, table.shape) if table.style is Style.ID_IN_PATH else (table.path, table.shape | {"id": str})
+            (item, table.shape) if table.style is TableStyle.ID_IN_PATH else (table.path, table.shape | {"id": str})
         )
         routes.append(Route("PUT", path, partial(save_objects, table, "id"), [shape] if is_list else shape))
     return routes
 
 
-def list_objects(table: Table, call: ApiCall) -> Record:
+def list_objects(table: ObjectTable, call: ApiCall) -> Record:
     """Reply with a page of the objects that the query selects."""
     page = select_page(call.path, call.query, _select(table, call))
     return wrap([call.store.render(table.name, record) for record in page])
 
 
-def save_objects(table: Table, also_required: str, call: ApiCall) -> Callable[[], object]:
+def save_objects(table: ObjectTable, also_required: str, call: ApiCall) -> Callable[[], object]:
     """Validate a POST or PUT, and return the change that saves its objects.
 
     The change returns the object's id, unless the table takes lists.
@@ -122,7 +122,7 @@ def save_objects(table: Table, also_required: str, call: ApiCall) -> Callable[[]
 
     def save() -> str:
         identifier = call.store.save(table.name, *items)
-        return "" if table.style is Style.LIST else identifier
+        return "" if table.style is TableStyle.LIST else identifier
 
     return save
 
@@ -132,11 +132,11 @@ def delete_object(name: str, call: ApiCall) -> Callable[[], object]:
     return partial(call.store.delete, name, call.find(name)["id"])
 
 
-def delete_selected(table: Table, call: ApiCall) -> Callable[[], object]:
+def delete_selected(table: ObjectTable, call: ApiCall) -> Callable[[], object]:
     """Return the change that deletes all objects that the query selects. Without a query, that is the whole table."""
     return partial(call.store.delete, table.name, *(record["id"] for record in _select(table, call)))
 
 
-def _select(table: Table, call: ApiCall) -> list[Record]:
+def _select(table: ObjectTable, call: ApiCall) -> list[Record]:
     require_members(dict(call.query), table.scope)
     return call.filter(call.store.select(table.name, **call.ids), " ".join(("id", *table.shape)))

@@ -29,14 +29,14 @@ from gitops_ctl.lab.simulators.controllers.catalyst_center.design import (
 )
 from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import (
     ApiCall,
-    NotFound,
+    ObjectNotFound,
     Route,
     build_routes,
     select_page,
     wrap,
 )
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import BadRequest, conform
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, SimulatedObjects
 from gitops_ctl.lab.simulators.controllers.server import ControllerSimulator
 
 VERSION: Final = "2.3.7.9"
@@ -89,7 +89,7 @@ class CatalystCenterSimulator(ControllerSimulator):
     def __init__(self, directory: Path, *, username: str = "admin", password: str = "") -> None:
         super().__init__(directory, username=username, password=password)
         self.design = NetworkDesign()
-        self.store = ObjectStore(self.design, (table for section in _SECTIONS for table in section.TABLES))
+        self.store = SimulatedObjects(self.design, (table for section in _SECTIONS for table in section.TABLES))
         self.tasks: dict[str, Record] = {}
         self.holds_tasks = False
         self.release = VERSION
@@ -150,7 +150,7 @@ class CatalystCenterSimulator(ControllerSimulator):
             raise _refuse(str(error)) from None
         except BadRequest as error:
             raise _refuse(str(error), error.code or ERROR_CODE) from None
-        except NotFound:
+        except ObjectNotFound:
             raise web.HTTPNotFound from None
         return self._start_task(result) if callable(result) else web.json_response(result)
 

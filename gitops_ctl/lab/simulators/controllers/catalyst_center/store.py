@@ -13,7 +13,7 @@ V1: Final = "/dna/intent/api/v1"
 _DEVICE_FAILURE_CODE: Final = "NCSP11017"
 
 
-class Style(enum.Enum):
+class TableStyle(enum.Enum):
     """The form of the requests that create and update the objects of a table."""
 
     LIST = enum.auto()
@@ -25,7 +25,7 @@ class Style(enum.Enum):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Table:
+class ObjectTable:
     """One type of object in the simulator, with its rules. A text that lists members separates them with spaces.
 
     Attributes:
@@ -45,7 +45,7 @@ class Table:
 
     name: str
     path: str = ""
-    style: Style = Style.CUSTOM
+    style: TableStyle = TableStyle.CUSTOM
     shape: Shape = None
     key: str
     required: str = ""
@@ -57,12 +57,12 @@ class Table:
     built_in: tuple[Record, ...] = ()
     is_editable: bool = True
     most: int = 40
-    prepare: Callable[["ObjectStore", Record, Record | None], None] | None = None
-    release: Callable[["ObjectStore", Record], None] | None = None
-    list_targets: Callable[["ObjectStore", Record], Iterable[str]] | None = None
+    prepare: Callable[["SimulatedObjects", Record, Record | None], None] | None = None
+    release: Callable[["SimulatedObjects", Record], None] | None = None
+    list_targets: Callable[["SimulatedObjects", Record], Iterable[str]] | None = None
 
 
-class ObjectStore:
+class SimulatedObjects:
     """Objects by table and id, in the shape of the API's replies.
 
     Attributes:
@@ -72,7 +72,7 @@ class ObjectStore:
         pushes: each attempt to configure a device, as the table that caused it and the device's id.
     """
 
-    def __init__(self, design: NetworkDesign, tables: Iterable[Table]) -> None:
+    def __init__(self, design: NetworkDesign, tables: Iterable[ObjectTable]) -> None:
         self.design = design
         self.tables = {table.name: table for table in tables}
         self.rows: dict[str, dict[str, Record]] = {name: {} for name in self.tables}
@@ -170,7 +170,7 @@ class ObjectStore:
         if list_targets := self.tables[name].list_targets:
             self.push(name, (target for record in records for target in list_targets(self, record)))
 
-    def _save_one(self, table: Table, body: Record) -> Record:
+    def _save_one(self, table: ObjectTable, body: Record) -> Record:
         old = self.get(table.name, id=body["id"]) if "id" in body else None
         kept = {member: old[member] for member in table.fixed.split() if old and member in old}
         record = deepcopy(table.defaults) | kept | body | {"id": body.get("id") or self.design.create_id()}

@@ -6,7 +6,7 @@ from typing import Final
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import Record, require
 from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import ApiCall, Route, save_objects, wrap
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import define, list_values
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Style, Table
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectTable, SimulatedObjects, TableStyle
 
 _SESSIONS: Final = f"{V1}/lan-automation"
 _ACTIVE: Final = "Discovery in progress"
@@ -18,7 +18,7 @@ def _set_state(server: Record, state: str) -> None:
         node.update(role="PRIMARY", trustState={"ACTIVE": "TRUSTED", "FAILED": "UNTRUSTED"}.get(state, "INIT"))
 
 
-def _prepare_server(store: ObjectStore, server: Record, old: Record | None) -> None:
+def _prepare_server(store: SimulatedObjects, server: Record, old: Record | None) -> None:
     require(old or server.get("sharedSecret"), "A new server needs its shared secret")
     others = [other for other in store.select("policyServers", isIseEnabled=True) if other is not old]
     require(not (server["isIseEnabled"] and others), "There can be one ISE")
@@ -30,13 +30,13 @@ def _prepare_server(store: ObjectStore, server: Record, old: Record | None) -> N
     _set_state(server, old["state"] if old else "INPROGRESS" if server["isIseEnabled"] else "ACTIVE")
 
 
-def _release_server(store: ObjectStore, server: Record) -> None:
+def _release_server(store: SimulatedObjects, server: Record) -> None:
     settings = list(store.design.settings.values())
     paths = (f"{user}.{rank}ServerIp" for user in ("aaaNetwork", "aaaClient") for rank in ("primary", "secondary"))
     require(all(server["ipAddress"] not in list_values(settings, path) for path in paths), "A site uses the server")
 
 
-def _prepare_session(store: ObjectStore, session: Record, old: Record | None) -> None:
+def _prepare_session(store: SimulatedObjects, session: Record, old: Record | None) -> None:
     session["id"] = store.task_id
     seed = session["primaryDeviceManagmentIPAddress"]
     require(store.get("devices", managementIpAddress=seed).get("siteId"), "The seed device is not assigned to a site")
@@ -47,7 +47,7 @@ def _prepare_session(store: ObjectStore, session: Record, old: Record | None) ->
         store.get("reservations", name=name)
 
 
-_SESSION: Final = Table(
+_SESSION: Final = ObjectTable(
     name="lanAutomation",
     shape=define(
         "discoveredDeviceSiteNameHierarchy primaryDeviceManagmentIPAddress peerDeviceManagmentIPAddress "
@@ -71,10 +71,10 @@ _SESSION: Final = Table(
     ),
 )
 TABLES: Final = (
-    Table(
+    ObjectTable(
         name="policyServers",
         path=f"{V1}/authentication-policy-servers",
-        style=Style.ID_IN_PATH,
+        style=TableStyle.ID_IN_PATH,
         shape=define(
             "ipAddress role sharedSecret messageKey encryptionKey",
             retries={str, int},

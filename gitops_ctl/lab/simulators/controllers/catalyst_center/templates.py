@@ -8,7 +8,7 @@ from typing import Final
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import Record, require
 from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import ApiCall, Route, delete_object, save_objects
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import define, list_values, require_members
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Table
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectTable, SimulatedObjects
 
 _ROOT: Final = f"{V1}/template-programmer"
 _ROOT_V2: Final = "/dna/intent/api/v2/template-programmer"
@@ -46,27 +46,27 @@ _DEPLOYMENT: Final = define(
 )
 
 
-def _prepare_template(store: ObjectStore, template: Record, old: Record | None) -> None:
+def _prepare_template(store: SimulatedObjects, template: Record, old: Record | None) -> None:
     template["projectName"] = store.get("projects", id=template["projectId"])["name"]
     for order, parameter in enumerate(template["templateParams"], 1):
         defaults = {"order": order, "required": False, "notParam": False, "paramArray": False, "range": []}
         parameter.update(defaults | parameter, id=store.design.create_id())
 
 
-def _release_template(store: ObjectStore, template: Record) -> None:
+def _release_template(store: SimulatedObjects, template: Record) -> None:
     for name, member in (("versions", "parentTemplateId"), ("tagMembers", "instanceUuid")):
         for record in store.select(name, **{member: template["id"]}):
             del store.rows[name][record["id"]]
 
 
-def _release_project(store: ObjectStore, project: Record) -> None:
+def _release_project(store: SimulatedObjects, project: Record) -> None:
     templates = store.select("templates", projectId=project["id"])
     for template in templates:
         store.require_unused("templates", template)
     store.delete("templates", *list_values(templates, "id"))
 
 
-_PROJECTS: Final = Table(
+_PROJECTS: Final = ObjectTable(
     name="projects",
     shape=define("id name description", tags=_TAGS),
     key="name",
@@ -75,7 +75,7 @@ _PROJECTS: Final = Table(
     built_in=({"name": "Onboarding Configuration"},),
     release=_release_project,
 )
-_TEMPLATES: Final = Table(
+_TEMPLATES: Final = ObjectTable(
     name="templates",
     shape=_PART
     | define(
@@ -102,12 +102,12 @@ _TEMPLATES: Final = Table(
 TABLES: Final = (
     _PROJECTS,
     _TEMPLATES,
-    Table(name="versions", key="parentTemplateId version"),
-    Table(name="deployments", key="id"),
+    ObjectTable(name="versions", key="parentTemplateId version"),
+    ObjectTable(name="deployments", key="id"),
 )
 
 
-def _render_project(store: ObjectStore, project: Record) -> Record:
+def _render_project(store: SimulatedObjects, project: Record) -> Record:
     templates = store.select("templates", projectId=project["id"])
     return project | {"templates": [{key: item[key] for key in ("id", "name", "composite")} for item in templates]}
 
@@ -116,7 +116,7 @@ def _list_projects(call: ApiCall) -> list[Record]:
     return [_render_project(call.store, project) for project in call.filter(call.store.select("projects"), "id name")]
 
 
-def _summarize(store: ObjectStore, template: Record) -> Record:
+def _summarize(store: SimulatedObjects, template: Record) -> Record:
     members = ("id", "version", "versionComment", "versionTime")
     versions = [
         {key: item[key] for key in members} for item in store.select("versions", parentTemplateId=template["id"])
@@ -132,7 +132,7 @@ def _select_templates(call: ApiCall) -> list[Record]:
     return [template for template in templates if template["id"] in committed or call.is_set("unCommitted")]
 
 
-def _render_template(store: ObjectStore, template: Record) -> Record:
+def _render_template(store: SimulatedObjects, template: Record) -> Record:
     members = store.select("tagMembers", instanceUuid=template["id"])
     tags = [{"id": member["tagId"], "name": store.rows["tag"][member["tagId"]]["name"]} for member in members]
     return {"parentTemplateId": template["id"], **template, "tags": tags or template.get("tags", [])}
@@ -174,7 +174,7 @@ def _commit(call: ApiCall) -> Callable[[], object]:
     return commit
 
 
-def _deploy(store: ObjectStore, body: Record) -> Record:
+def _deploy(store: SimulatedObjects, body: Record) -> Record:
     """Deploy a template version to devices, and return the members of the task.
 
     The task succeeds whatever the devices do: only the deployment that its `progress` names has the result.

@@ -7,7 +7,7 @@ from typing import Any, Final
 from gitops_ctl.lab.simulators.controllers.catalyst_center.design import Record, require
 from gitops_ctl.lab.simulators.controllers.catalyst_center.routes import ApiCall, Route, select_page, wrap
 from gitops_ctl.lab.simulators.controllers.catalyst_center.shapes import define, list_values
-from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectStore, Style, Table
+from gitops_ctl.lab.simulators.controllers.catalyst_center.store import V1, ObjectTable, SimulatedObjects, TableStyle
 
 _PROTECTION: Final = ("OPTIONAL", "DISABLED", "REQUIRED")
 _QUEUES: Final = ("PLATINUM", "SILVER", "GOLD", "BRONZE")
@@ -77,14 +77,14 @@ _RF_FLAGS: Final = "defaultRfProfile enableRadioTypeA enableRadioTypeB enableRad
 _DOT11BE_FLAGS: Final = "ofdmaDownLink ofdmaUpLink muMimoDownLink muMimoUpLink ofdmaMultiRu"
 
 
-def _prepare_ssid(store: ObjectStore, ssid: Record, old: Record | None) -> None:
+def _prepare_ssid(store: SimulatedObjects, ssid: Record, old: Record | None) -> None:
     require(old or ssid["siteId"] == store.design.root_id, "An SSID is created at Global")
     require("PERSONAL" not in ssid["authType"] or ssid.get("passphrase"), "A personal SSID needs its passphrase")
     ssid.setdefault("profileName", f"{ssid['ssid']}_profile")
     ssid.setdefault("policyProfileName", ssid["profileName"])
 
 
-def _prepare_profile(store: ObjectStore, profile: Record, old: Record | None) -> None:
+def _prepare_profile(store: SimulatedObjects, profile: Record, old: Record | None) -> None:
     for details in profile["ssidDetails"]:
         ssid = store.get("ssids", ssid=details.get("ssidName"))
         details.setdefault("wlanProfileName", ssid["profileName"])
@@ -95,9 +95,9 @@ def _prepare_profile(store: ObjectStore, profile: Record, old: Record | None) ->
     profile["ssidDetails"].reverse()
 
 
-def _define_table(name: str, key: str, **facts: Any) -> Table:
+def _define_table(name: str, key: str, **facts: Any) -> ObjectTable:
     facts = {"path": f"{V1}/wirelessSettings/{name}", "required": key, **facts}
-    return Table(name=name, key=key, style=Style.ID_IN_PATH, **facts)
+    return ObjectTable(name=name, key=key, style=TableStyle.ID_IN_PATH, **facts)
 
 
 TABLES: Final = (
@@ -185,8 +185,8 @@ TABLES: Final = (
         defaults={"ssidDetails": [], "additionalInterfaces": [], "apZones": []},
         prepare=_prepare_profile,
     ),
-    Table(name="apLocations", key="deviceId", refers={"primary": "sites.id", "secondary": "sites.id"}),
-    Table(name="vlanToSsids", key="fabricId", refers={"vlans.ssidDetails.name": "ssids.ssid"}),
+    ObjectTable(name="apLocations", key="deviceId", refers={"primary": "sites.id", "secondary": "sites.id"}),
+    ObjectTable(name="vlanToSsids", key="fabricId", refers={"vlans.ssidDetails.name": "ssids.ssid"}),
 )
 
 
